@@ -228,6 +228,10 @@ test("a vaccination is shown to somebody without the rest, and a changed file is
   await phone.locator("#way-choose").click();
   await phone.locator("#records button").click();
   await screen(phone, "show");
+  await saved(phone, () => savedWhenCommitted(phone));
+  // One proof lacks the record, and the next has it: so it is when the ledger learns of the record between two questions.
+  const withoutRecord = (route) => route.continue({ url: route.request().url().replace(/record=\w+/, `record=${"ab".repeat(32)}`) });
+  await phone.route(/\/v1\/proofs\?record=/, withoutRecord, { times: 1 });
   const file = await saved(phone, () => savedWhenCommitted(phone));
   assert.ok(file.includes("MMR") && !file.includes("V-77") && !file.includes("Noether") && !file.includes(patient));
 

@@ -19,11 +19,14 @@ export async function shownFields(node: Calls, { resourceType, id = "" }: Entry,
 /** Checks a file by its own proof; where that does not do, by a new one of the node that this page came from. */
 export async function outcomeOf(node: Calls, shown: ShownFile): Promise<Outcome> {
   if (shown.proof.length > 0) {
-    const outcome = await judged(shown, shown.proof).catch((): Outcome => "absent");
+    const outcome = await ownOutcome(shown).catch((): Outcome => "absent");
     if (outcome !== "absent") return outcome;
   }
   return judged(shown, await newestProof(node, shown));
 }
+
+/** Checks a file by its own proof alone, as somebody without a connection has to. */
+export const ownOutcome = (shown: ShownFile): Promise<Outcome> => judged(shown, shown.proof);
 
 /** With all that a device needs which knows nothing but its trust file. */
 const newestProof = (node: Calls, { record }: ShownFile) => node.message(`/v1/proofs?record=${record}&have=0`, "application/vnd.medproof.proof");

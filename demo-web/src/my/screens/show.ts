@@ -5,7 +5,7 @@ import { dayOf } from "../../shared/hospital/days.js";
 import type { About, App, Shown } from "../app.js";
 import { fieldsOf } from "../fields.js";
 import { nameIn } from "../items.js";
-import { outcomeOf, shownFields } from "../showing.js";
+import { ownOutcome, shownFields } from "../showing.js";
 
 /** Chooses single fields of one record, and saves them with their proof. */
 export function show(app: App, { entry }: About): Shown {
@@ -19,7 +19,7 @@ export function show(app: App, { entry }: About): Shown {
     told.textContent = "";
     // Whoever gets the file has to see whether it was given at all.
     const shown = await shownFields(node, entry, [...paths, "status"]);
-    const outcome = await outcomeOf(node, shown);
+    const outcome = await ownOutcome(shown);
     // Whoever has left meanwhile leaves nothing behind.
     if (!told.isConnected) return;
     if (outcome === "committed") download("medproof.mpdisc", "application/vnd.medproof.disclosure", new Blob([shown.disclosure.slice(), shown.proof.slice()]));
