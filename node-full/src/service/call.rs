@@ -58,6 +58,12 @@ impl Call<'_> {
         }
         let role = role(kind)?;
         let sent = services.sent.send(&services.node, (self.caller.member, role), &body, PATIENCE).await;
+        // An earlier try, from before a restart, may have got there meanwhile.
+        if sent.is_err()
+            && let Some((_, receipt)) = self.sent_before(services)?
+        {
+            return Ok(receipt);
+        }
         sent.map_err(|fault| match fault.code() {
             Code::NodeQuorum => Problem::from(fault).retry_after_s(RETRY_S),
             _ => Problem::from(fault).of_kind(kind),

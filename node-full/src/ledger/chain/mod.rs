@@ -6,6 +6,7 @@
 
 mod application;
 mod candidate;
+mod repeats;
 
 pub(crate) use crate::ledger::state::ViewState;
 pub use crate::ledger::state::{chain_id, tip};
@@ -114,6 +115,7 @@ impl Ledger {
         let view = self.view();
         let halves = if is_alone(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
         let bundles = self.pool.first(MAX_PROPOSED_BYTES >> halves, MAX_BLOCK_EVENTS >> halves);
+        let bundles = repeats::left_out(&view, &self.pool, bundles)?;
         let parent = tip(&view)?.time();
         let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
         let mut candidate = Candidate::build(&self.store, &view, &bundles, time)?;
@@ -132,6 +134,9 @@ impl Ledger {
     /// What the rules refuse of a bundle on the newest state: the place of its event, and why. A block may change the answer.
     pub fn refusal(&self, bundle: &Bundle) -> Result<Option<(usize, Fault)>> {
         let view = self.view();
+        if let Some(fault) = repeats::refusal(&view, bundle)? {
+            return Ok(Some((0, fault)));
+        }
         let time = UnixMillis(self.clock.now().0.max(tip(&view)?.time().0 + 1));
         let refused = Candidate::refused(&view, bundle, time)?.pop();
         Ok(refused.map(|(_, place, refusal)| (place, refusal)))
