@@ -69,7 +69,7 @@ pub(crate) fn choose(config: &Config, standing: &Standing) -> Result<(Role, Opti
         None if standing.next.height > Height(1) || used_marker.exists() => return Ok((Role::LostSigningState, None)),
         None => create(&path, used_marker, &chain_id, &public)?,
     };
-    Ok((Role::Validator, Some(Guarded::new(chain_id, key.clone(), state))))
+    Ok((Role::Validator, Some(Guarded::new(chain_id, key.clone(), state, wal_path(config, true)))))
 }
 
 /// What role a stopped node would have at its next start. Writes nothing.

@@ -14,7 +14,11 @@ use medproof_core::{
     hash::Digest,
     keys::{PublicKey, Signature},
 };
-use std::sync::{Arc, Mutex, PoisonError};
+use std::{
+    fs::File,
+    path::PathBuf,
+    sync::{Arc, Mutex, PoisonError},
+};
 
 /// The validator key behind its signing state. One per node; copies share it.
 #[derive(Clone)]
@@ -24,6 +28,8 @@ struct Inner {
     chain_id: Digest,
     key: SigningKey,
     state: Mutex<SigningState>,
+    /// The engine's write-ahead log.
+    log: PathBuf,
     /// Why signing failed, for the error that ends consensus.
     failure: Mutex<Option<SigningError>>,
 }
@@ -35,8 +41,8 @@ impl std::fmt::Debug for Guarded {
 }
 
 impl Guarded {
-    pub(crate) fn new(chain_id: Digest, key: SigningKey, state: SigningState) -> Self {
-        Self(Arc::new(Inner { chain_id, key, state: Mutex::new(state), failure: Mutex::new(None) }))
+    pub(crate) fn new(chain_id: Digest, key: SigningKey, state: SigningState, log: PathBuf) -> Self {
+        Self(Arc::new(Inner { chain_id, key, state: Mutex::new(state), log, failure: Mutex::new(None) }))
     }
 
     /// The key's public half.
@@ -77,6 +83,9 @@ impl Guarded {
 
 impl Inner {
     fn sign_now(&self, ballot: &Ballot) -> Result<VoteSignature, SigningError> {
+        // The engine flushes its log only after signing. A power cut in between would keep the vote and lose its reasons; the
+        // engine would then ask for another vote, and be refused at every start.
+        File::open(&self.log).and_then(|log| log.sync_data()).map_err(SigningError::Disk)?;
         self.state.lock().unwrap_or_else(PoisonError::into_inner).record(ballot)?;
         Ok(VoteSignature(self.key.sign(&ballot.message(&self.chain_id)).to_bytes()))
     }
@@ -110,7 +119,7 @@ impl From<&Proposal> for Ballot {
 #[derive(Clone, Debug)]
 pub(crate) struct StrictVerifier {
     chain_id: Digest,
-    witness: Arc<Mutex<Witness>>,
+    pub(crate) witness: Arc<Mutex<Witness>>,
 }
 
 impl StrictVerifier {
@@ -221,7 +230,25 @@ mod tests {
         let key = SigningKey::from_bytes(&[1; 32]);
         let public = PublicKey(key.verifying_key().to_bytes());
         let state = SigningState::create(&folder.path().join("s"), &CHAIN, &public).unwrap();
-        (Guarded::new(CHAIN, key, state), public)
+        File::create(folder.path().join("log")).unwrap();
+        (Guarded::new(CHAIN, key, state, folder.path().join("log")), public)
+    }
+
+    #[tokio::test]
+    async fn no_vote_is_recorded_before_its_reasons_are_on_disk() {
+        let folder = tempfile::tempdir().unwrap();
+        let ((guarded, public), log) = (guarded(&folder), folder.path().join("log"));
+        // It opens, and cannot be flushed.
+        std::fs::remove_file(&log).unwrap();
+        std::os::unix::fs::symlink("/dev/null", &log).unwrap();
+        let (height, round, address) = (BlockHeight(7), Round::ZERO, Address(public));
+        assert!(
+            guarded
+                .sign_vote(Vote { kind: VoteType::Prevote, height, round, value: NilOrVal::Nil, address })
+                .await
+                .is_err()
+        );
+        assert_eq!(guarded.0.state.lock().unwrap().height(), Height(0));
     }
 
     #[tokio::test]
