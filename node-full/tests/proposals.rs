@@ -3,18 +3,25 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use crate::http_alone::{Alone, ME};
-use medproof_consensus::{Chain, Round};
+use medproof_consensus::{Block, Chain, Judgement, NodeName, Origin, Round};
 use medproof_core::{encoding::Message, event::Event, hash::Digest, header::UnixMillis, keys::KeyNumber};
 use medproof_node::ledger::{
+    author::Intent,
     block::{join, split},
+    chain::signing_set,
     clock::Clock,
     config::Config,
     folder::Folder,
     genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
+    index::Index,
     keyring::{self, MemberKey},
     node::{self, Node},
 };
-use medproof_rules::body::{Act, AuditAnchor, Body};
+use medproof_node::service::{approval::Request, sent::Sent};
+use medproof_rules::{
+    RULES_VERSION,
+    body::{Act, AuditAnchor, Body, RulesVersion, TradeId, TradeStep},
+};
 use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -78,7 +85,7 @@ async fn blocks_become_smaller_from_round_to_round() {
         |first| Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
     for first in 1..=4 {
         let event = node.sign(ME, Role::Hospital, &anchor(first)).expect("signed");
-        ledger.gossiped(join(&[event]).into()).await;
+        ledger.gossiped(NodeName([0; 32]), join(&[event]).into()).await;
     }
     let (start, mut counts) = (clock.now(), Vec::new());
     // Ten thousand events fit into a block, halved eleven times four, twelve times two.
@@ -105,9 +112,70 @@ async fn what_no_member_signed_takes_no_room() {
     let forged = Event::from_bytes(&forged).expect("well-formed");
     let ledger = alone.node.ledger();
     let spread = async |event: &Event| {
-        ledger.gossiped(join(std::slice::from_ref(event)).into()).await;
+        ledger.gossiped(NodeName([0; 32]), join(std::slice::from_ref(event)).into()).await;
         ledger.pool().len()
     };
     assert_eq!((spread(&forged).await, spread(&known).await), (0, 0));
     assert_eq!((spread(&fresh).await, spread(&fresh).await), (1, 1));
+}
+
+/// Only the validators' approval makes a node ask for an upgrade: a peer that merely claims newer rules stops nobody.
+#[tokio::test(flavor = "multi_thread")]
+async fn rules_that_this_program_does_not_know_ask_for_an_upgrade() {
+    let mut alone = Alone::made_before(1).await;
+    alone.stop_consensus().await;
+    let (node, ledger, view) = (&alone.node, alone.node.ledger(), alone.node.view());
+    let (height, now) = (ledger.next().await.unwrap().height, node.clock().now());
+    let judged = async |version, is_approved| {
+        let mut body = Body::new(Digest::ZERO, Act::RulesVersion(RulesVersion { version, approval: None }));
+        let intent = Intent { member: ME, role: Role::Regulator, kind: body.kind() };
+        let at = node.author().next_to_approve(ME, &|path| Index::new(&view).leaf(path)).unwrap();
+        let chain_id = node.genesis().chain_id();
+        let mut request = Request::new(&chain_id, intent, at, now, &body, &signing_set(&view).unwrap());
+        if is_approved {
+            let asked = request.read(&chain_id).unwrap();
+            request.sign(&asked, &node::validator_key(node.folder()).unwrap().key, now).unwrap();
+            body = request.approved(&asked).unwrap();
+        }
+        let event = node.author().sign_at(at, request.not_after(), intent, body.to_bytes()).unwrap();
+        let mut fields = ledger.propose(height, Round(0)).await.unwrap().header.fields().unwrap();
+        fields.rules_version = RULES_VERSION + 1;
+        let block = Block { header: (&fields).into(), body: join(&[event]).into() };
+        ledger.check(&block, Origin::Synced).await.map_err(|fault| fault.to_string())
+    };
+    assert_eq!(judged(RULES_VERSION + 1, false).await, Ok(Judgement::Invalid));
+    assert_eq!(judged(RULES_VERSION, true).await, Ok(Judgement::Invalid));
+    assert!(judged(RULES_VERSION + 1, true).await.unwrap_err().starts_with("node.rules-newer"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_call_that_is_merely_slow_is_not_told_that_there_is_no_quorum() {
+    let alone = Alone::made_before(1).await;
+    for first in 1..100 {
+        let body = Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
+        // A block may be quicker than even this.
+        let sent = Sent::default().send(&alone.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
+        if let Some(code) = sent.err().map(|fault| fault.code().as_str()).filter(|code| *code != "node.busy") {
+            return assert_eq!(code, "node.slow");
+        }
+    }
+    panic!("no call was slow");
+}
+
+/// A node that restarted signs the same call again, under another number and with another trade id.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_that_was_signed_twice_counts_once() {
+    let alone = Alone::region(&Default::default()).await;
+    let sent = |trade| {
+        let step = TradeStep {
+            trade: TradeId([trade; 32]),
+            follows: None,
+            counterparty: medproof_core::identity::MemberId(14),
+        };
+        let body = Body::new(Digest([1; 32]), Act::Order(step)).with_documents(vec![Digest([trade; 32])]);
+        alone.node.submit(alone.node.sign(medproof_node::demo::HOSPITAL, Role::Hospital, &body).unwrap())
+    };
+    let (first, second) = tokio::join!(sent(1), sent(2));
+    let codes = [first, second, sent(3).await].map(|sent| sent.err().map(|fault| fault.code().as_str()));
+    assert_eq!(codes, [None, Some("request.key-reused"), Some("request.key-reused")]);
 }

@@ -45,7 +45,7 @@ impl Before {
         let (data, backup, old_signing) = (Folder::new(at("data")), at("backup"), at("old-signing"));
         node::init(&data, "Hospital", jiff::Timestamp::now()).expect("made");
         let (node, consensus) = run(&data).await.expect("runs");
-        assert_eq!(*consensus.role(), VoteRole::Validator);
+        assert_eq!(consensus.role(), VoteRole::Validator);
         let mut backed_up = Height(0);
         for number in 0..6 {
             if number == 3 {
@@ -128,7 +128,7 @@ async fn the_newest_ledger_goes_on_where_it_was() {
     fs::remove_file(data.store()).expect("removed");
     Store::restore(&backup, &data.store(), &key(&data)).expect("restored");
     let (node, consensus) = run(&data).await.expect("runs");
-    assert_eq!(*consensus.role(), VoteRole::Validator);
+    assert_eq!(consensus.role(), VoteRole::Validator);
     register(&node, 9).await;
     assert!(height(&node) > before.newest && before.backed_up < before.newest);
     let hash = node.view().header(height_before).expect("read").expect("a header").hash();

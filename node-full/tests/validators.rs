@@ -236,3 +236,26 @@ async fn what_waits_in_vain_at_a_follower_is_told() {
     assert_eq!(refused.code().as_str(), "rules.state.dispensed-pack");
     assert_eq!(app.outbox.of_member(ME).expect("read"), []);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_third_large_call_is_refused_and_a_small_one_is_not() {
+    let mut nodes = network().await;
+    let Place { node, handle, _place } = nodes.remove(0);
+    let (PackId { product, .. }, _) = stocked(&node).await;
+    handle.stop().await.expect("stopped");
+    let app = AppState::new(Arc::clone(&node)).expect("a state");
+    let bodies = [300, 1].map(|count| {
+        let serials = (0..count).map(|number| Serial::new(&format!("{number:020}")).expect("a serial")).collect();
+        let [.., register] = goods(&product, &Lot::new("L1").expect("a lot"), serials);
+        Body::new(Digest::ZERO, register)
+    });
+    let send = |body, patience| Box::pin(app.sent.send(&node, (ME, Role::Manufacturer), body, patience));
+    let mut waiting: Vec<_> = (0..2).map(|_| send(&bodies[0], PATIENCE)).collect();
+    for call in &mut waiting {
+        assert!(tokio::time::timeout(Duration::ZERO, call).await.is_err());
+    }
+    let code = async |body| send(body, Duration::ZERO).await.expect_err("no block").code().as_str();
+    assert_eq!([code(&bodies[0]).await, code(&bodies[1]).await], ["node.busy", "node.quorum"]);
+    waiting.pop();
+    assert_eq!(code(&bodies[0]).await, "node.quorum");
+}

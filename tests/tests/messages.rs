@@ -93,7 +93,7 @@ const GENERAL: [&str; 47] = [
 ];
 
 /// Which placeholders a client can fill, by the beginning of the key; others take none.
-const PLACEHOLDERS: [(&str, &[&str]); 37] = [
+const PLACEHOLDERS: [(&str, &[&str]); 42] = [
     ("access.limit", &["most", "seconds"]),
     ("access.login-account", &["name"]),
     ("access.login-service", &["cause"]),
@@ -131,6 +131,7 @@ const PLACEHOLDERS: [(&str, &[&str]); 37] = [
     ),
     ("cli.capture.fault", &["expected", "found"]),
     ("cli.demo", &["console"]),
+    ("cli.testnet.", &["name"]),
     ("cli.import.", &["known", "lots", "packs", "products", "refused"]),
     ("cli.patient.invited", &["code"]),
     ("cli.patient.with-lot", &["lot"]),
@@ -142,6 +143,10 @@ const PLACEHOLDERS: [(&str, &[&str]); 37] = [
         "list.",
         &["cause", "column", "count", "first", "found", "heading", "lot", "most", "other", "row", "second", "sheets"],
     ),
+    ("node.peer.", &["count", "name", "seconds"]),
+    ("node.quorum-lost", &["name"]),
+    ("node.rules-newer", &["found", "known"]),
+    ("node.witness.", &["name"]),
     ("node.member.lane", &["found"]),
     ("node.", &["address", "cause", "field", "height", "member", "mode", "path"]),
     ("proof.", &["bits", "most"]),

@@ -3,6 +3,7 @@
 use crate::{
     candidates::Candidates,
     chain::{Block, Chain, ChainError, Judgement, Next, Origin, Round},
+    config::{Config, NodeName},
     engine::{
         certificate::{core_certificate, engine_certificate},
         codec::{decode, encode},
@@ -11,10 +12,11 @@ use crate::{
         messages::MAX_BATCH,
     },
     error::Error,
-    gossip::{Meter, Spread},
+    gossip::Meter,
     pace::{Pace, Tips},
     signing::{Ballot, SignedVote, SigningError},
     streams::{self, Streamed, Streams},
+    turns::Turns,
     witness::Witness,
 };
 use arc_malachitebft_app::{
@@ -23,7 +25,7 @@ use arc_malachitebft_app::{
     streaming::{StreamContent, StreamMessage},
     types::{
         LocallyProposedValue, MisbehaviorEvidence, PeerId, ProposedValue,
-        core::{CommitCertificate, LinearTimeouts, Round as EngineRound, Validity},
+        core::{CommitCertificate, Round as EngineRound, Validity},
         sync::RawDecidedValue,
     },
 };
@@ -44,7 +46,7 @@ pub(crate) struct App<C> {
     pub(crate) witness: Arc<Mutex<Witness>>,
     /// The key and its signing state; none on a follower.
     pub(crate) signer: Option<Guarded>,
-    pub(crate) timeouts: LinearTimeouts,
+    pub(crate) turns: Turns,
     pub(crate) max_body_bytes: usize,
     pub(crate) network: mpsc::Sender<NetworkMsg<Ledger>>,
     pub(crate) events: TxEvent<Ledger>,
@@ -60,13 +62,47 @@ pub(crate) struct App<C> {
     pub(crate) pace: JoinSet<()>,
 }
 
+/// What it shares with the engine.
+pub(crate) struct Shared {
+    pub(crate) signer: Option<Guarded>,
+    pub(crate) verifier: StrictVerifier,
+    pub(crate) tips: Arc<Tips>,
+    pub(crate) network: mpsc::Sender<NetworkMsg<Ledger>>,
+    pub(crate) events: TxEvent<Ledger>,
+}
+
 impl<C: Chain> App<C> {
+    /// Begins at the chain's next height.
+    pub(crate) async fn new(chain: Arc<C>, config: &Config, shared: Shared) -> Result<Self, Error> {
+        let (Shared { signer, verifier, tips, network, events }, next) = (shared, chain.next().await?);
+        let mut app = Self {
+            chain,
+            witness: Arc::clone(&verifier.witness),
+            verifier,
+            signer,
+            turns: Turns::new(config.timeouts()),
+            max_body_bytes: config.max_body_bytes,
+            network,
+            events,
+            tips,
+            height: next.height.into(),
+            validators: next.set.clone().into(),
+            candidates: Candidates::default(),
+            streams: Streams::new(config.max_body_bytes),
+            meter: Meter::new(),
+            synced: false,
+            pace: JoinSet::new(),
+        };
+        app.begin(next).await?;
+        Ok(app)
+    }
+
     /// Turns to the height to decide next.
     pub(crate) async fn begin(&mut self, next: Next) -> Result<(), Error> {
         self.height = next.height.into();
         self.validators = next.set.into();
         self.witness().begin(self.height);
-        self.candidates.begin(self.chain.kept(next.height).await?);
+        self.candidates.begin(self.height, self.chain.kept(next.height).await?);
         Ok(())
     }
 
@@ -198,8 +234,10 @@ impl<C: Chain> App<C> {
         message: StreamMessage<Part>,
     ) -> Result<Option<ProposedValue<Ledger>>, Error> {
         if let StreamContent::Data(Part::Gossip(bytes)) = message.content {
-            if self.meter.admits(from, bytes.len()) {
-                self.chain.gossiped(bytes).await;
+            if self.meter.admits(from, bytes.len())
+                && let Some(publisher) = NodeName::of_peer_id(&publisher.to_bytes())
+            {
+                self.chain.gossiped(publisher, bytes).await;
             }
             return Ok(None);
         }
@@ -269,8 +307,20 @@ impl<C: Chain> App<C> {
         let block = self.candidates.take(certificate.value_id).ok_or(Error::MissingBlock)?;
         let certified = core_certificate(certificate, &block.header, &self.validators).map_err(Error::Certificate)?;
         self.witness_own(certificate)?;
+        self.note_turns(certificate);
         let next = self.chain.decided(block, certified).await?;
         self.begin(next).await
+    }
+
+    fn note_turns(&mut self, certificate: &CommitCertificate<Ledger>) {
+        let witness = self.witness.lock().unwrap_or_else(PoisonError::into_inner);
+        let own = self.signer.as_ref().map(Guarded::public_key);
+        // A certificate ends at the quorum, so the slowest validator is seldom in it.
+        self.turns.decided(&self.validators, (certificate.height, certificate.round), |key| {
+            own == Some(*key)
+                || witness.has_prevoted(certificate.round, certificate.value_id, key)
+                || certificate.commit_signatures.iter().any(|entry| entry.address.0 == *key)
+        });
     }
 
     /// Compares a precommit of our own key in a certificate with what we know to have signed.
@@ -366,16 +416,11 @@ impl<C: Chain> App<C> {
     }
 
     fn params(&self) -> HeightParams<Ledger> {
-        HeightParams::new(self.validators.clone(), self.timeouts, None)
+        HeightParams::new(self.validators.clone(), self.turns.timeouts(&self.validators, self.height), None)
     }
 
     fn witness(&self) -> MutexGuard<'_, Witness> {
         self.witness.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// What spreads messages beside blocks.
-    pub(crate) fn spread(&self) -> Spread {
-        Spread::new(self.network.clone())
     }
 }
 

@@ -20,9 +20,9 @@ pub(crate) struct Candidates {
 
 impl Candidates {
     /// Those of a new height: what the chain kept of it, and the streams that came early, to be judged now.
-    pub(crate) fn begin(&mut self, kept: Vec<Kept>) {
-        let parked = std::mem::take(&mut self.ahead);
-        *self = Self { parked, ..Self::default() };
+    pub(crate) fn begin(&mut self, height: BlockHeight, kept: Vec<Kept>) {
+        let (ahead, parked) = self.ahead.drain(..).partition(|streamed| streamed.lead.height > height);
+        *self = Self { parked, ahead, ..Self::default() };
         for Kept { round, block } in kept {
             self.add(round, block);
         }
@@ -75,13 +75,21 @@ impl Candidates {
         std::mem::take(&mut self.parked)
     }
 
-    /// Holds a block of the height after `height`, which cannot be judged before that one is decided.
+    /// Holds a block of a height soon after `height`, which cannot be judged yet. Without these a node that fell behind
+    /// under load would get every block by sync, too late for its vote.
     pub(crate) fn hold_ahead(&mut self, height: BlockHeight, streamed: Streamed) {
-        if streamed.lead.height.0 == height.0 + 1 && self.ahead.len() < MAX_PARKED {
+        let held: usize = self.ahead.iter().map(|held| held.body.len()).sum();
+        let has_room = self.ahead.len() < 2 * HEIGHTS_AHEAD && held < MAX_AHEAD_BYTES;
+        if has_room && (1..=HEIGHTS_AHEAD as u64).contains(&streamed.lead.height.0.saturating_sub(height.0)) {
             self.ahead.push(streamed);
         }
     }
 }
+
+/// For how many later heights blocks are held, and the engine holds votes.
+pub(crate) const HEIGHTS_AHEAD: usize = 64;
+
+const MAX_AHEAD_BYTES: usize = 56 << 20;
 
 const MAX_PARKED: usize = 8;
 

@@ -1,6 +1,7 @@
 //! What consensus asks of the chain: blocks to propose, a judgement on those of others, and a place
 //! to keep both.
 
+use crate::config::NodeName;
 use async_trait::async_trait;
 use bytes::Bytes;
 use medproof_core::{
@@ -123,10 +124,10 @@ pub trait Chain: Send + Sync + 'static {
     /// fewer.
     async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<Decided>, ChainError>;
 
-    /// Takes what another node spread with [`Spread`](crate::Spread). Unsigned and bounded in size; whatever it is
-    /// worth, it carries itself.
+    /// Takes what the node `publisher` spread with [`Link::spread`](crate::Link::spread). It is bounded in size, and the
+    /// network has checked that node's signature.
     /// It is awaited before the next question, so it should only put the message somewhere.
-    async fn gossiped(&self, message: Bytes);
+    async fn gossiped(&self, publisher: NodeName, message: Bytes);
 
     /// Takes note of a validator that was seen to sign two different votes of one kind for one height and round:
     /// its node is broken, or its key is in use twice.

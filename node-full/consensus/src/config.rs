@@ -1,6 +1,6 @@
 //! What consensus is started with.
 
-use crate::{error::Error, gossip::MAX_MESSAGE_BYTES};
+use crate::{candidates::HEIGHTS_AHEAD, error::Error, gossip::MAX_MESSAGE_BYTES};
 use arc_malachitebft_app::{
     config::{ConsensusConfig, NodeConfig, P2pConfig, ProtocolNames, ValueSyncConfig},
     net::{Multiaddr, PeerId},
@@ -44,11 +44,13 @@ pub struct ValidatorKey {
 /// Another node: `name@host:port`, the name in hex, or `host:port` where the name need not be proved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
+    name: Option<NodeName>,
+    place: String,
     address: Multiaddr,
 }
 
 /// The name of a node: the public half of its node key. Written as 64 hex digits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NodeName(pub [u8; 32]);
 
 /// How long a validator waits before it votes for nothing, and how much longer in each further round.
@@ -70,7 +72,7 @@ impl Default for Patience {
             propose: Duration::from_secs(3),
             vote: Duration::from_secs(1),
             step: Duration::from_millis(500),
-            status: Duration::from_secs(5),
+            status: Duration::from_secs(1),
         }
     }
 }
@@ -125,13 +127,17 @@ impl Config {
             ..P2pConfig::default()
         };
         p2p.discovery.max_connections_per_ip = MAX_CONNECTIONS_PER_IP;
+        p2p.discovery.dial_max_retries = DIAL_RETRIES;
         let sync = ValueSyncConfig {
             status_update_interval: self.patience.status,
             max_response_size: size(response_bytes)?,
             batch_size: SYNC_BATCH,
             ..ValueSyncConfig::default()
         };
-        Ok(EngineConfig { consensus: ConsensusConfig { p2p, ..ConsensusConfig::default() }, sync })
+        Ok(EngineConfig {
+            consensus: ConsensusConfig { p2p, queue_capacity: HEIGHTS_AHEAD, ..ConsensusConfig::default() },
+            sync,
+        })
     }
 }
 
@@ -145,6 +151,25 @@ impl fmt::Debug for Config {
             .field("open", &self.open)
             .field("folder", &self.folder)
             .finish_non_exhaustive()
+    }
+}
+
+impl Peer {
+    /// The name that it has to prove, if any.
+    pub const fn name(&self) -> Option<NodeName> {
+        self.name
+    }
+
+    /// Its `host:port`.
+    pub fn place(&self) -> &str {
+        &self.place
+    }
+}
+
+impl NodeName {
+    /// The name within the bytes of one of the engine's peer ids.
+    pub(crate) fn of_peer_id(bytes: &[u8]) -> Option<Self> {
+        bytes.strip_prefix(PEER_ID_PREFIX)?.try_into().ok().map(Self)
     }
 }
 
@@ -182,7 +207,7 @@ impl FromStr for Peer {
         let wrong = || Error::Config(format!("`{text}` is no peer: name@host:port"));
         let (host, port) = place.rsplit_once(':').ok_or_else(wrong)?;
         let port = port.parse().map_err(|_| wrong())?;
-        Ok(Self { address: multiaddr(host.trim_matches(['[', ']']), port, name)? })
+        Ok(Self { name, place: place.to_owned(), address: multiaddr(host.trim_matches(['[', ']']), port, name)? })
     }
 }
 
@@ -214,7 +239,7 @@ fn multiaddr(host: &str, port: u16, name: Option<NodeName>) -> Result<Multiaddr,
 
 /// The engine's name of a node: an identity hash over the key in protobuf.
 fn peer_id(name: NodeName) -> Result<PeerId, Error> {
-    let bytes = [&[0x00, 0x24, 0x08, 0x01, 0x12, 0x20][..], &name.0].concat();
+    let bytes = [PEER_ID_PREFIX, &name.0].concat();
     PeerId::from_bytes(&bytes).map_err(|error| Error::Config(error.to_string()))
 }
 
@@ -246,6 +271,11 @@ impl NodeConfig for EngineConfig {
         &mut self.sync
     }
 }
+
+const PEER_ID_PREFIX: &[u8] = &[0x00, 0x24, 0x08, 0x01, 0x12, 0x20];
+
+/// The engine dials again after 1, 2, 3, 5 and 8 s, then starts over. With three tries a mended link is used within 3 s.
+const DIAL_RETRIES: usize = 3;
 
 /// For headers, certificates and the messages around them.
 const SLACK_BYTES: usize = 4 * 1024 * 1024;

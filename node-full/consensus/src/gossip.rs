@@ -1,43 +1,10 @@
-//! Messages beside blocks: what one node has for all others, such as events that wait for a block.
+//! Limits for the messages that nodes spread besides blocks, such as events that wait for a block.
 
-use crate::{
-    engine::context::{Ledger, Part},
-    streams::new_name,
-};
-use arc_malachitebft_app::{
-    streaming::{StreamContent, StreamMessage},
-    types::PeerId,
-};
-use arc_malachitebft_app_channel::NetworkMsg;
-use bytes::Bytes;
+use arc_malachitebft_app::types::PeerId;
 use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
 };
-use tokio::sync::mpsc;
-
-/// Spreads messages to the other nodes.
-#[derive(Clone, Debug)]
-pub struct Spread {
-    network: mpsc::Sender<NetworkMsg<Ledger>>,
-}
-
-impl Spread {
-    pub(crate) fn new(network: mpsc::Sender<NetworkMsg<Ledger>>) -> Self {
-        Self { network }
-    }
-
-    /// Sends `message` to all nodes that are connected now, once; it may be lost. Longer than
-    /// [`MAX_MESSAGE_BYTES`] it is not sent, and the answer is false, as it is after the end.
-    pub async fn spread(&self, message: Bytes) -> bool {
-        if message.len() > MAX_MESSAGE_BYTES {
-            return false;
-        }
-        let part = StreamContent::Data(Part::Gossip(message));
-        let message = StreamMessage::new(new_name(), 0, part);
-        self.network.send(NetworkMsg::PublishProposalPart(message)).await.is_ok()
-    }
-}
 
 /// What each neighbour has delivered in the running second.
 #[derive(Debug)]

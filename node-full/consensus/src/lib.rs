@@ -1,7 +1,7 @@
 //! The consensus engine behind one interface.
 //!
 //! ```text
-//! start(config, chain) ──► Handle (role, spread, ended, stop)
+//! start(config, chain) ──► Handle (role, link, ended, stop)
 //!
 //!            ready, propose, check, keep, decided, decided_range
 //!   chain ◄───────────────────────────────────────────────────── consensus ◄──► peers
@@ -33,18 +33,24 @@ mod config;
 mod engine;
 mod error;
 mod gossip;
+mod link;
+#[cfg(test)]
+#[path = "../tests/memory/mod.rs"]
+mod memory;
 mod pace;
 mod place;
 mod role;
 mod signing;
 mod start;
 mod streams;
+mod turns;
 mod witness;
 
 pub use chain::{Block, Chain, ChainError, Decided, Judgement, Kept, Next, Origin, Round};
 pub use config::{Config, NodeName, Patience, Peer, ValidatorKey};
 pub use error::Error;
-pub use gossip::{MAX_MESSAGE_BYTES, Spread};
+pub use gossip::MAX_MESSAGE_BYTES;
+pub use link::Link;
 pub use role::{Role, Standing, enrol, outlook};
 pub use signing::{Ballot, SignedVote, SigningError, SigningState};
 pub use start::{Handle, start};

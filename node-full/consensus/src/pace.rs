@@ -77,12 +77,12 @@ impl<C: Chain> Pace<C> {
         }
     }
 
-    /// Returns when a validator's vote or proposal for `height` has arrived and its signature verifies.
+    /// Returns when a validator's vote or proposal for `height` or a later one has arrived and its signature verifies.
     async fn begun_elsewhere(&self, height: BlockHeight, validators: &Validators, mut events: RxEvent<Ledger>) {
         use arc_malachitebft_app::engine::util::events::Event;
         loop {
             match events.recv().await {
-                Ok(Event::Received(message)) if message.height() == height => {
+                Ok(Event::Received(message)) if message.height() >= height => {
                     if self.is_signed(&message, validators).await {
                         return;
                     }

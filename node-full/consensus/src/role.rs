@@ -1,4 +1,4 @@
-//! Whether this node votes: decided once, at the start, from what lies in its folder.
+//! Whether this node votes: decided at each start of the engine, from what lies in its folder.
 
 use crate::{
     chain::Next,
@@ -35,7 +35,7 @@ pub enum Role {
     /// Its key was seen to sign elsewhere. It votes no more here.
     SpentKey,
     /// It has voted at this height and lost the log of why, the blocks voted on, or those up to there. It follows, and
-    /// votes again once started above that height.
+    /// votes again by itself once it is past that height.
     LostLog(Height),
 }
 

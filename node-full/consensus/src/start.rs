@@ -1,8 +1,7 @@
 //! Starting the engine, and what is held of it then.
 
 use crate::{
-    app::App,
-    candidates::Candidates,
+    app::{App, Shared},
     chain::Chain,
     config::{Config, EngineConfig, NodeName},
     engine::{
@@ -11,35 +10,31 @@ use crate::{
         crypto::{Guarded, StrictVerifier},
     },
     error::Error,
-    gossip::{Meter, Spread},
+    link::{Link, Running},
     pace::Tips,
-    role::{Role, Standing, choose, forget_log},
-    streams::Streams,
-    witness::Witness,
+    role::{Role, Standing, choose, forget_log, outlook},
 };
 use arc_malachitebft_app::types::Keypair;
 use arc_malachitebft_app_channel::{
-    Channels, ConsensusContext, EngineHandle, NetworkContext, NetworkIdentity, NetworkRequest, RequestContext, Signer,
-    SyncContext, WalContext, start_engine,
+    Channels, ConsensusContext, EngineHandle, NetworkContext, NetworkIdentity, RequestContext, Signer, SyncContext,
+    WalContext, start_engine,
 };
 use medproof_core::keys::PublicKey;
 use std::{
     net::{SocketAddr, TcpListener},
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::{
-    sync::{mpsc, oneshot},
-    task::{JoinHandle, JoinSet},
+    sync::{oneshot, watch},
+    task::JoinHandle,
 };
 
 /// Consensus, running. Dropped without [`Self::stop`], it stops as by a power cut.
 #[derive(Debug)]
 pub struct Handle {
-    role: Role,
     name: NodeName,
-    spread: Spread,
-    network: mpsc::Sender<NetworkRequest>,
+    link: Link,
     listen: SocketAddr,
     stop: Option<oneshot::Sender<()>>,
     task: JoinHandle<Result<(), Error>>,
@@ -50,51 +45,66 @@ pub struct Handle {
 pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Handle, Error> {
     crate::private_folder(&config.folder).map_err(Error::Disk)?;
     config.listen = free_place(config.listen).map_err(Error::Listen)?;
-    let next = chain.next().await?;
-    let kept = chain.kept(next.height).await?.iter().map(|kept| kept.block.header.hash()).collect();
-    let (role, signer) = choose(&config, &Standing { chain_id: chain.chain_id(), next: next.clone(), kept })?;
-    let witness = Arc::new(Mutex::new(Witness::default()));
-    let verifier = StrictVerifier::new(chain.chain_id(), Arc::clone(&witness));
+    let (engine, app) = launch(&config, chain).await?;
+    let (running, link) = watch::channel(engine.running());
+    let (stop, stopped) = oneshot::channel();
+    let (name, listen) = (config.node_name(), config.listen);
+    let task = tokio::spawn(supervise(config, (engine, app), running, stopped));
+    Ok(Handle { name, link: Link(link), listen, stop: Some(stop), task, has_ended: false })
+}
+
+/// Starts the engine in the role that the folder allows.
+async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App<C>), Error> {
+    let (role, signer) = choose(config, &standing(&*chain).await?)?;
+    let verifier = StrictVerifier::new(chain.chain_id(), Arc::default());
     let tips = Arc::new(Tips::new(CLAIM_PATIENCE));
     let settings = config.engine(&chain.chain_id())?;
     let codec = WireCodec::new(Arc::clone(&tips));
-    let engine = Engine::start(&config, settings, signer.clone(), verifier.clone(), codec).await?;
-    let mut app = App {
-        chain,
-        verifier,
-        witness,
+    let engine = Engine::start(config, settings, (role, signer.clone()), verifier.clone(), codec).await?;
+    let shared = Shared {
         signer,
-        timeouts: config.timeouts(),
-        max_body_bytes: config.max_body_bytes,
+        verifier,
+        tips,
         network: engine.channels.network.clone(),
         events: engine.channels.events.clone(),
-        tips,
-        height: next.height.into(),
-        validators: next.set.clone().into(),
-        candidates: Candidates::default(),
-        streams: Streams::new(config.max_body_bytes),
-        meter: Meter::new(),
-        synced: false,
-        pace: JoinSet::new(),
     };
-    app.begin(next).await?;
-    let (stop, stopped) = oneshot::channel();
-    let (spread, network) = (app.spread(), engine.channels.net_requests.clone());
-    let (name, listen) = (config.node_name(), config.listen);
-    let task = tokio::spawn(async move {
-        let ended = engine.run(app, stopped).await;
-        if matches!(ended, Err(Error::MissingBlock)) {
-            forget_log(&config.folder).map_err(Error::Disk)?;
+    let app = App::new(chain, config, shared).await?;
+    Ok((engine, app))
+}
+
+/// Runs the engine to its end. The engine takes its key at its start, so it starts again when the key may vote again.
+async fn supervise<C: Chain>(
+    config: Config,
+    (mut engine, mut app): (Engine, App<C>),
+    running: watch::Sender<Running>,
+    mut stopped: oneshot::Receiver<()>,
+) -> Result<(), Error> {
+    let chain = Arc::clone(&app.chain);
+    loop {
+        match engine.run(app, &config, &mut stopped).await {
+            Ok(End::Stopped) => return Ok(()),
+            Ok(End::MayVote) => tracing::info!("this validator is past its old votes, and votes again"),
+            Err(Error::MissingBlock) => {
+                return Err(forget_log(&config.folder).map_or_else(Error::Disk, |()| Error::MissingBlock));
+            }
+            Err(error) => return Err(error),
         }
-        ended
-    });
-    Ok(Handle { role, name, spread, network, listen, stop: Some(stop), task, has_ended: false })
+        port_closed(config.listen).await?;
+        (engine, app) = launch(&config, Arc::clone(&chain)).await?;
+        running.send_replace(engine.running());
+    }
+}
+
+pub(crate) async fn standing(chain: &impl Chain) -> Result<Standing, Error> {
+    let next = chain.next().await?;
+    let kept = chain.kept(next.height).await?.iter().map(|kept| kept.block.header.hash()).collect();
+    Ok(Standing { chain_id: chain.chain_id(), next, kept })
 }
 
 impl Handle {
-    /// Whether this node votes, and if not, why.
-    pub const fn role(&self) -> &Role {
-        &self.role
+    /// Whether this node votes now, and if not, why.
+    pub fn role(&self) -> Role {
+        self.link.role()
     }
 
     /// The node's name, as its peers configure it.
@@ -102,9 +112,9 @@ impl Handle {
         self.name
     }
 
-    /// What spreads messages to the other nodes.
-    pub fn spread(&self) -> Spread {
-        self.spread.clone()
+    /// The way to the other nodes.
+    pub fn link(&self) -> Link {
+        self.link.clone()
     }
 
     /// Where the node listens: as configured, with the port that the system chose if that was 0.
@@ -114,8 +124,7 @@ impl Handle {
 
     /// How many nodes this one is connected with; 0 after the end.
     pub async fn peers(&self) -> usize {
-        let dump = NetworkRequest::dump_state(&self.network).await;
-        dump.ok().flatten().map_or(0, |network| network.peers.len())
+        self.link.peers().await.len()
     }
 
     /// Returns when consensus has ended, and why, the first time it is asked.
@@ -145,14 +154,21 @@ impl Drop for Handle {
 struct Engine {
     channels: Channels<Ledger>,
     handle: EngineHandle,
+    role: Role,
     signer: Option<Guarded>,
+}
+
+/// Why an engine that did not fail has ended.
+enum End {
+    Stopped,
+    MayVote,
 }
 
 impl Engine {
     async fn start(
         config: &Config,
         settings: EngineConfig,
-        signer: Option<Guarded>,
+        (role, signer): (Role, Option<Guarded>),
         verifier: StrictVerifier,
         codec: WireCodec,
     ) -> Result<Self, Error> {
@@ -181,21 +197,35 @@ impl Engine {
             RequestContext::new(16),
         );
         let (channels, handle) = started.await.map_err(|error| Error::Engine(error.to_string()))?;
-        Ok(Self { channels, handle, signer })
+        Ok(Self { channels, handle, role, signer })
+    }
+
+    fn running(&self) -> Running {
+        Running {
+            role: self.role,
+            network: self.channels.network.clone(),
+            requests: self.channels.net_requests.clone(),
+        }
     }
 
     /// Answers the engine until it ends or is stopped; what was asked before the stop is still answered.
-    async fn run<C: Chain>(mut self, mut app: App<C>, mut stopped: oneshot::Receiver<()>) -> Result<(), Error> {
+    async fn run<C: Chain>(
+        mut self,
+        mut app: App<C>,
+        config: &Config,
+        stopped: &mut oneshot::Receiver<()>,
+    ) -> Result<End, Error> {
         let mut patience = START_PATIENCE;
         let result = loop {
             let question = tokio::select! {
-                _ = &mut stopped => {
+                _ = &mut *stopped => {
                     // The engine waits for an answer soon; stopped in the midst of something it would log errors.
                     tokio::time::sleep(SETTLE).await;
-                    break Ok(());
+                    break Ok(End::Stopped);
                 }
                 question = tokio::time::timeout(patience, self.channels.consensus.recv()) => question,
             };
+            let before = app.height;
             let answered = match question {
                 Ok(Some(question)) => app.answer(question).await,
                 Ok(None) => Err(self.why_ended().await),
@@ -203,6 +233,10 @@ impl Engine {
             };
             if let Err(error) = answered {
                 break Err(error);
+            }
+            if app.height != before && may_vote_again(self.role, config, &*app.chain).await? {
+                tokio::time::sleep(SETTLE).await;
+                break Ok(End::MayVote);
             }
             patience = Duration::MAX;
         };
@@ -237,6 +271,25 @@ impl Drop for Engine {
     fn drop(&mut self) {
         self.handle.actor.kill();
     }
+}
+
+/// Whether a validator that follows past its old votes would vote if it started now.
+async fn may_vote_again(role: Role, config: &Config, chain: &impl Chain) -> Result<bool, Error> {
+    let (Role::LostLog(voted), Some(validator)) = (role, &config.validator) else { return Ok(false) };
+    let standing = standing(chain).await?;
+    Ok(standing.next.height >= voted && outlook(&config.folder, validator, &standing)? == Role::Validator)
+}
+
+/// Returns when the engine that has ended listens no more.
+async fn port_closed(listen: SocketAddr) -> Result<(), Error> {
+    let start = Instant::now();
+    while let Err(error) = free_place(listen) {
+        if start.elapsed() > START_PATIENCE {
+            return Err(Error::Listen(error));
+        }
+        tokio::time::sleep(SETTLE).await;
+    }
+    Ok(())
 }
 
 /// The address, with a free port in place of 0. The engine does not say that it could not listen, so it is tried

@@ -53,6 +53,11 @@ impl Witness {
         validators.set().is_quorum(power)
     }
 
+    /// Whether `key` prevoted for `hash` in `round`.
+    pub(crate) fn has_prevoted(&self, round: Round, hash: HeaderHash, key: &PublicKey) -> bool {
+        self.prevotes.get(&(round, hash)).is_some_and(|voters| voters.contains(key))
+    }
+
     /// The signature of a verified proposal.
     pub(crate) fn signature(&self, proposal: &Proposal) -> Option<VoteSignature> {
         self.proposals.get(&(proposal.round, proposal.lock_round, proposal.value, proposal.address)).copied()

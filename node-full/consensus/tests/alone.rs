@@ -19,13 +19,13 @@ fn alone() -> Node {
 async fn one_validator_makes_certified_blocks_and_goes_on_after_a_restart() {
     let node = alone();
     let handle = node.start().await;
-    assert_eq!(*handle.role(), Role::Validator);
+    assert_eq!(handle.role(), Role::Validator);
     node.chain.reach(5, LIMIT).await;
     handle.stop().await.expect("stops");
     let (before, hashes) = (node.chain.height(), node.chain.hashes());
     // At the first attempt: the stop has closed all files.
     let handle = start(node.config.clone(), Arc::clone(&node.chain)).await.expect("starts again");
-    assert_eq!(*handle.role(), Role::Validator);
+    assert_eq!(handle.role(), Role::Validator);
     node.chain.reach(before + 5, LIMIT).await;
     handle.stop().await.expect("stops");
     node.chain.verify();

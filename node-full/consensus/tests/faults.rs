@@ -19,7 +19,7 @@ fn alone() -> Node {
 
 async fn run_to(node: &Node, height: u64) {
     let handle = node.start().await;
-    assert_eq!(*handle.role(), Role::Validator);
+    assert_eq!(handle.role(), Role::Validator);
     node.chain.reach(height, LIMIT).await;
     handle.stop().await.expect("stops");
 }
@@ -29,7 +29,7 @@ async fn stays_silent(node: &Node) -> Role {
     let before = node.chain.height();
     let handle = node.start().await;
     tokio::time::sleep(Duration::from_millis(500)).await;
-    let role = *handle.role();
+    let role = handle.role();
     handle.stop().await.expect("stops");
     assert_eq!(node.chain.height(), before);
     role
@@ -79,7 +79,7 @@ async fn votes_whose_log_is_lost_bind_a_validator_to_silence_at_their_height() {
     // One of four by itself: it votes for nothing, and decides nothing.
     let node = Node::new(1, Memory::new(vec![(1, set([1, 2, 3, 4]))]));
     let handle = node.start().await;
-    assert_eq!(*handle.role(), Role::Validator);
+    assert_eq!(handle.role(), Role::Validator);
     let state = node.config.folder.join("signing.state");
     let empty = fs::metadata(&state).unwrap().len();
     for _ in 0..200 {
@@ -101,10 +101,9 @@ async fn a_validator_with_an_older_chain_follows_past_its_votes() {
         let newest = nodes[1].chain.height();
         nodes[1].chain = nodes[1].chain.older_by(lost);
         let second = nodes[1].start().await;
-        assert_eq!(*second.role(), Role::LostLog(Height(newest)), "older by {lost}, and the log was kept");
+        assert_eq!(second.role(), Role::LostLog(Height(newest)), "older by {lost}, and the log was kept");
         nodes[1].chain.reach(newest, LIMIT).await;
-        second.stop().await.expect("stops");
-        votes_again(&nodes, first).await;
+        votes_again(&nodes, first, second).await;
     }
 }
 
@@ -122,14 +121,13 @@ async fn a_log_that_names_a_lost_block_is_given_up() {
     drop(state);
     nodes[1].chain = nodes[1].chain.older_by(1);
     let mut second = nodes[1].start().await;
-    assert_eq!(*second.role(), Role::Validator);
+    assert_eq!(second.role(), Role::Validator);
     let ended = tokio::time::timeout(LIMIT, second.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::MissingBlock)), "{ended:?}");
     let second = nodes[1].start().await;
-    assert_eq!(*second.role(), Role::LostLog(Height(newest)));
+    assert_eq!(second.role(), Role::LostLog(Height(newest)));
     nodes[1].chain.reach(newest, LIMIT).await;
-    second.stop().await.expect("stops");
-    votes_again(&nodes, first).await;
+    votes_again(&nodes, first, second).await;
 }
 
 /// Two validators with as many blocks, and no vote on the next. The first runs.
@@ -145,15 +143,14 @@ async fn two_of_which_the_second_stopped() -> (Vec<Node>, Handle) {
 }
 
 /// The second has all blocks again, and its vote is needed for more.
-async fn votes_again(nodes: &[Node], first: Handle) {
+async fn votes_again(nodes: &[Node], first: Handle, second: Handle) {
     let newest = nodes[0].chain.height();
-    let second = nodes[1].start().await;
-    assert_eq!(*second.role(), Role::Validator);
     for node in nodes {
         node.chain.eager_to.store(u64::MAX, Ordering::SeqCst);
         node.chain.work.notify_waiters();
     }
     nodes[0].chain.reach(newest + 3, LIMIT).await;
+    assert_eq!(second.role(), Role::Validator, "without a restart");
     second.stop().await.expect("stops");
     first.stop().await.expect("stops");
 }
@@ -172,7 +169,7 @@ async fn a_key_seen_to_sign_elsewhere_is_spent() {
     let mut second = nodes[1].start().await;
     let ended = tokio::time::timeout(LIMIT, second.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Spent))), "{ended:?}");
-    assert_eq!(*nodes[1].start().await.role(), Role::SpentKey);
+    assert_eq!(nodes[1].start().await.role(), Role::SpentKey);
     first.stop().await.expect("stops");
 }
 

@@ -33,7 +33,7 @@ fn agree(nodes: &[Node], heights: usize) {
 async fn four_validators_agree_one_is_away_and_catches_up_and_a_follower_follows() {
     let nodes = network(4, 1, &vec![(1, set([1, 2, 3, 4]))]);
     let mut handles = start_all(&nodes).await;
-    assert_eq!(handles.iter().map(|handle| *handle.role()).collect::<Vec<_>>()[3..], [Role::Validator, Role::Follower]);
+    assert_eq!(handles.iter().map(|handle| handle.role()).collect::<Vec<_>>()[3..], [Role::Validator, Role::Follower]);
     for node in &nodes {
         node.chain.reach(3, LIMIT).await;
     }
@@ -75,7 +75,7 @@ async fn large_blocks_travel_in_pieces_and_messages_beside_them() {
     for node in &nodes {
         node.chain.reach(4, LIMIT).await;
     }
-    assert!(handles[0].spread().spread("an event".into()).await);
+    assert!(handles[0].link().spread("an event".into()).await);
     for _ in 0..200 {
         if nodes[1].chain.gossip.lock().unwrap().first().is_some_and(|message| &message[..] == b"an event") {
             break;
@@ -83,7 +83,7 @@ async fn large_blocks_travel_in_pieces_and_messages_beside_them() {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     assert_eq!(nodes[1].chain.gossip.lock().unwrap().len(), 1);
-    assert!(!handles[0].spread().spread(vec![0; medproof_consensus::MAX_MESSAGE_BYTES + 1].into()).await);
+    assert!(!handles[0].link().spread(vec![0; medproof_consensus::MAX_MESSAGE_BYTES + 1].into()).await);
     stop_all(handles).await;
     agree(&nodes, 4);
 }

@@ -1,5 +1,6 @@
 //! The chain itself: its anchor, headers, validators and parameters.
 
+use super::network::NetworkHealth;
 use medproof_core::leaf::Parameters;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -130,6 +131,8 @@ pub struct Ready {
     pub height: u64,
     /// How old it is, in ms.
     pub age_ms: u64,
+    /// The nodes of the chain.
+    pub network: NetworkHealth,
 }
 
 impl From<&Parameters> for ParametersView {

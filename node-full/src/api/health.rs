@@ -1,5 +1,6 @@
 //! How the node is, for those who run it.
 
+use super::network::NetworkHealth;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -24,4 +25,6 @@ pub struct NodeHealth {
     pub backup_ms: Option<u64>,
     /// Full days since then; without a backup, since the ledger began.
     pub days_without_backup: u64,
+    /// The nodes of the chain.
+    pub network: NetworkHealth,
 }

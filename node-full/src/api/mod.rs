@@ -15,6 +15,7 @@ pub mod medicine;
 pub mod member;
 pub mod messages;
 pub(crate) mod names;
+pub mod network;
 pub mod packs;
 pub mod patient;
 pub mod problem;

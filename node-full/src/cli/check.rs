@@ -2,14 +2,15 @@
 
 use super::{
     Context,
-    node_client::NodeClient,
-    output::{Answer, Output, Result, Told},
+    node_client::{NodeClient, typed},
+    output::{Answer, Failure, Output, Result, Told},
     patient,
 };
 use clap::{Args, ValueEnum};
 use medproof_core::{
     anchor::Anchor,
     encoding::Message,
+    event::EventKind,
     plain::{Client, Policy, Reading, Verdict, message_from_text, scan_codes},
     verdict::codes::READ_AS,
 };
@@ -18,10 +19,11 @@ use medproof_node::{
         code::Code,
         fault::Fault,
         messages::{self, Language},
+        packs::Verdicts,
     },
     http::path_segment,
     ledger::{clock::Clock, folder},
-    service::capture::Anchored,
+    service::{capture::Anchored, outbox},
 };
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -95,6 +97,8 @@ impl Query {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
         let anchor = folder::read(&context.folder.anchor())?;
+        // Before the proof: what leaves the outbox in between is in the proof.
+        let waiting = waiting(&node, &self.scan)?;
         let codes = scan_codes(&self.scan);
         let about_all = match codes.as_slice() {
             [] | [_] => proof(&node, &self.scan)?,
@@ -107,11 +111,18 @@ impl Query {
         if let Some(code) = settled.code.as_ref().filter(|code| **code != self.scan && codes.first() == Some(code)) {
             settled.verdict = client.verify(code, &proof(&node, code)?, now, &policy).map_err(refused)?;
         }
+        let code = settled.code.as_deref().unwrap_or(&self.scan);
+        if let Some(waiting) = waiting {
+            settled.verdict.reasons.insert(0, waiting.as_str());
+            // A pack that was given out is as it should be for its holder.
+            if !matches!((self.purpose, waiting), (For::Holder, Code::NodeOutboxWaiting)) {
+                settled.verdict.overall = "do-not-use";
+            }
+        }
         let mut answer = answer(&context.output, &settled.verdict, self.purpose);
         answer
             .lines
             .extend(settled.reading.as_ref().filter(|_| settled.verdict.reasons.contains(&READ_AS)).map(read_as));
-        let code = settled.code.as_deref().unwrap_or(&self.scan);
         let timeline = node.get("/v1/timeline", &[("code", code)]).unwrap_or(Value::Null);
         for step in timeline.get("steps").and_then(Value::as_array).into_iter().flatten() {
             let [day, role, kind] = ["day", "role", "kind"].map(|name| step.get(name).map(plain).unwrap_or_default());
@@ -158,6 +169,16 @@ impl For {
             Self::Receiver => "receiver",
         }
     }
+}
+
+/// What this node did with the item that the ledger does not have yet, so that no proof shows it.
+fn waiting(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
+    let verdicts = match node.post("/v1/packs/verify", &[], &[scan]) {
+        // The node belongs to no member, and so has given nothing out.
+        Err(Failure::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
+        answer => typed::<Verdicts>(&answer?)?.verdicts,
+    };
+    Ok(verdicts.first().and_then(|verdict| verdict.waiting).map(|kind| outbox::refusal(EventKind(kind)).code()))
 }
 
 /// The code under which the catalogue names a kind of event.

@@ -3,10 +3,10 @@
 use super::{
     Context,
     output::{Answer, Output, Result, Told},
+    reach,
     run_file::RunFile,
 };
 use medproof_consensus::outlook;
-use medproof_core::{encoding::Message, genesis::Genesis};
 use medproof_node::{
     api::{
         code::Code,
@@ -16,8 +16,8 @@ use medproof_node::{
         chain,
         clock::Clock,
         config::Config,
-        folder::{self, Folder},
-        keyring,
+        folder::Folder,
+        genesis_file, keyring,
         node::{store_key, validator_key},
         silence,
     },
@@ -31,9 +31,10 @@ use std::{
 
 pub(crate) fn perform(context: &Context) -> Result<Answer> {
     let data = &context.folder;
-    let is_running = RunFile::find(data)?.is_some();
+    let run = RunFile::find(data)?;
+    let is_running = run.is_some();
     let mut checks: Vec<(&str, fault::Result)> = vec![
-        ("folder", genesis(data)),
+        ("folder", genesis_file::stored(data).map(|_| ())),
         ("keys", keys(data)),
         ("config", Config::load(data).map(|_| ())),
         ("disk", room(data)),
@@ -46,6 +47,7 @@ pub(crate) fn perform(context: &Context) -> Result<Answer> {
         checks.push(("api", is_free(config.api.listen)));
         checks.push(("consensus", is_free(config.consensus.listen)));
     }
+    checks.extend(reach::checks(context, run.as_ref()));
     let is_well = checks.iter().all(|(_, found)| found.is_ok());
     let lines = checks.iter().map(|(name, found)| line(&context.output, name, found)).collect();
     let views: Vec<Value> = checks
@@ -62,11 +64,6 @@ fn line(output: &Output, name: &str, found: &fault::Result) -> String {
         Ok(()) => format!("+ {name}"),
         Err(fault) => format!("- {name}: {}", output.tell(&fault.into()).replace('\n', " ")),
     }
-}
-
-fn genesis(data: &Folder) -> fault::Result {
-    let path = data.genesis();
-    Genesis::from_bytes(&folder::read(&path)?).map(|_| ()).map_err(|cause| Fault::contents(&path, cause.code()))
 }
 
 /// Every key can be read by its owner, and by nobody else.

@@ -1,11 +1,11 @@
 //! The command line.
 //!
 //! ```text
-//! arguments ─► command ─┬─ on the data folder          init, entry, run, token, keys, backup, restore, migrate, fsck, doctor
-//!                       ├─ on a node of its own        demo, scenario
+//! arguments ─► command ─┬─ on the data folder          init, entry, join, run, token, keys, backup, restore, migrate, fsck, doctor
+//!                       ├─ on nodes of its own         demo, scenario, testnet
 //!                       ├─ over HTTP, with a token      medicine, lot, pack, unit, capture, import, export, patient,
 //!                       │                             member, order, delivery, recall, query, prove, validator, parameters,
-//!                       │                             approval, audit, account
+//!                       │                             approval, audit, account, status
 //!                       └─ on files alone               verify, audit verify
 //! ```
 //!
@@ -21,6 +21,7 @@
 
 mod account;
 mod approval;
+mod attempt;
 mod audit;
 mod backup;
 mod capture;
@@ -34,6 +35,7 @@ mod goods;
 mod help;
 mod import;
 mod init;
+mod join;
 mod keys;
 mod lan;
 mod medicine;
@@ -44,19 +46,23 @@ mod pack;
 mod parameters;
 mod patient;
 mod progress;
+mod reach;
 mod recall;
 mod run;
 mod run_file;
 mod scenario;
 mod serials;
+mod status;
+mod testnet;
 mod token;
 mod trade;
 mod validator;
 
+use attempt::Attempt;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use medproof_node::{api::messages::Language, ledger::folder::Folder};
 use output::{Answer, Output};
-use std::{path::PathBuf, process::ExitCode};
+use std::{path::PathBuf, process::ExitCode, sync::Arc};
 
 /// A ledger of medicine packs that answers with proofs.
 ///
@@ -83,8 +89,11 @@ enum Command {
     /// Make the data folder of a new node.
     Init(init::Init),
     Entry(entry::Entry),
-    /// Run the node until it is interrupted.
-    Run,
+    Join(join::Join),
+    Run(run::Run),
+    /// Show every node of the chain, and what is wrong with it.
+    Status,
+    Testnet(testnet::Testnet),
     /// Make a region's year on a chain of its own, and run it.
     Demo(demo::Demo),
     /// Let a story run on a node of its own, with a proof at each step.
@@ -162,6 +171,7 @@ enum Command {
 struct Context {
     folder: Folder,
     output: Output,
+    attempt: Arc<Attempt>,
 }
 
 pub(crate) fn main() -> ExitCode {
@@ -172,11 +182,16 @@ pub(crate) fn main() -> ExitCode {
         Err(error) => return help::explain(&error, language),
     };
     let output = Output::new(json, Language::of_locale(&language));
-    let context = Context { folder: Folder::new(data), output };
-    match command.perform(&context) {
+    let attempt = Arc::new(Attempt::new(&data, &format!("{command:?}")));
+    let context = Context { folder: Folder::new(data), output, attempt };
+    let exit = match command.perform(&context) {
         Ok(answer) => context.output.show(&answer),
         Err(failure) => context.output.fail(&failure),
+    };
+    if let Some(told) = context.attempt.end().filter(|_| !json) {
+        eprintln!("{}", output.tell(&told));
     }
+    exit
 }
 
 impl Command {
@@ -184,7 +199,10 @@ impl Command {
         match self {
             Self::Init(init) => init.perform(context),
             Self::Entry(entry) => entry.perform(context),
-            Self::Run => run::perform(context),
+            Self::Join(join) => join.perform(context),
+            Self::Run(run) => run.perform(context),
+            Self::Status => status::perform(context),
+            Self::Testnet(testnet) => testnet.perform(context),
             Self::Demo(demo) => demo.perform(context),
             Self::Scenario(scenario) => scenario.perform(context),
             Self::Medicine(medicine) => medicine.perform(context),

@@ -2,6 +2,7 @@
 
 use super::{
     Context,
+    attempt::Attempt,
     output::{Failure, Result},
     run_file::RunFile,
     token,
@@ -9,11 +10,11 @@ use super::{
 use medproof_core::identity::MemberId;
 use medproof_node::{
     api::{code::Code, fault::Fault, messages::Language},
-    ledger::keyring,
+    service::access::{self, Endpoint, Verb},
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 use ureq::{Agent, Body, RequestBuilder, http::Response, typestate::WithBody};
 
 /// The running node, as commands of its own machine call it.
@@ -22,6 +23,8 @@ pub(crate) struct NodeClient {
     api: String,
     token: String,
     language: &'static str,
+    /// Where idempotency keys come from; none for a node that ends with the command.
+    attempt: Option<Arc<Attempt>>,
 }
 
 impl NodeClient {
@@ -34,20 +37,24 @@ impl NodeClient {
     pub(crate) fn for_member(context: &Context, member: Option<u32>) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
         let token = token::own(&context.folder, member.map(MemberId))?;
-        Ok(Self::with(run.local, token, context.output.language()))
+        Ok(Self::of_command(context, run, token))
     }
 
     /// The same, for what only the authority does.
     pub(crate) fn of_the_authority(context: &Context) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
-        Ok(Self::with(run.local, token::of_the_authority(&context.folder)?, context.output.language()))
+        Ok(Self::of_command(context, run, token::of_the_authority(&context.folder)?))
+    }
+
+    fn of_command(context: &Context, run: RunFile, token: String) -> Self {
+        Self { attempt: Some(Arc::clone(&context.attempt)), ..Self::with(run.local, token, context.output.language()) }
     }
 
     /// The node at `api`, called with `token`.
     pub(crate) fn with(api: String, token: String, language: Language) -> Self {
         // The call carries a token and stays on this machine: no proxy of the environment sees it.
         let agent = Agent::config_builder().http_status_as_error(false).timeout_global(Some(PATIENCE)).proxy(None);
-        Self { agent: agent.build().into(), api, token, language: language.tag() }
+        Self { agent: agent.build().into(), api, token, language: language.tag(), attempt: None }
     }
 
     /// A JSON answer to a question.
@@ -62,13 +69,13 @@ impl NodeClient {
 
     /// Sends a change, under an idempotency key of its own.
     pub(crate) fn post(&self, path: &str, query: &[(&str, &str)], body: &impl Serialize) -> Result<Value> {
-        let request = self.change(path)?.query_pairs(query.iter().copied());
-        read_json(&self.read(request.send(&written(body)?[..]))?)
+        let request = self.posting(path).query_pairs(query.iter().copied());
+        read_json(&self.send(path, request, &written(body)?)?.0)
     }
 
     /// Asks a question that is too long for a path, for an answer in bytes of a media type.
     pub(crate) fn post_for_bytes(&self, path: &str, body: &impl Serialize, media_type: &str) -> Result<Vec<u8>> {
-        let request = self.change(path)?.header("accept", media_type);
+        let request = self.posting(path).header("accept", media_type);
         self.read(request.send(&written(body)?[..]))
     }
 
@@ -84,32 +91,46 @@ impl NodeClient {
 
     /// Sends a change that says nothing but its path, and has no answer.
     pub(crate) fn order(&self, path: &str) -> Result<()> {
-        self.read(self.change(path)?.send(b"{}")).map(|_| ())
+        self.send(path, self.posting(path), b"{}").map(|_| ())
     }
 
     /// Sends a JSON document with `headers`, and answers the path where the node tells what becomes of it.
     pub(crate) fn post_document(&self, path: &str, headers: &[(&str, &str)], bytes: &[u8]) -> Result<String> {
-        let mut request = self.change(path)?;
+        let mut request = self.posting(path);
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
-        let sent = request.send(bytes);
-        let place = sent.as_ref().ok().and_then(|response| response.headers().get("location"));
-        let place = place.and_then(|place| place.to_str().ok()).map(str::to_owned);
-        self.read(sent)?;
+        let (_, place) = self.send(path, request, bytes)?;
         place.ok_or_else(|| Fault::new(Code::CliAnswer).with("cause", "no location").into())
     }
 
-    /// A change, under an idempotency key of its own.
-    fn change(&self, path: &str) -> Result<RequestBuilder<WithBody>> {
-        let key = keyring::to_hex(keyring::random()?.get(..16).unwrap_or_default());
-        Ok(self
-            .agent
+    fn posting(&self, path: &str) -> RequestBuilder<WithBody> {
+        self.agent
             .post(format!("{}{path}", self.api))
             .header("authorization", format!("Bearer {}", self.token))
             .header("accept-language", self.language)
             .header("content-type", "application/json")
-            .header("idempotency-key", key))
+    }
+
+    /// Sends `body` to `path`; a change goes under an idempotency key. Returns the answer and its `Location`.
+    fn send(
+        &self,
+        path: &str,
+        mut request: RequestBuilder<WithBody>,
+        body: &[u8],
+    ) -> Result<(Vec<u8>, Option<String>)> {
+        let attempt = self.attempt.as_ref().filter(|_| access::find(Verb::Post, path).is_none_or(Endpoint::is_change));
+        if let Some(attempt) = attempt {
+            request = request.header("idempotency-key", attempt.key(body)?);
+        }
+        let sent = request.send(body);
+        let header = |name| Some(sent.as_ref().ok()?.headers().get(name)?.to_str().ok()?.to_owned());
+        let (place, is_final) = (header("location"), sent.as_ref().is_ok_and(is_final));
+        let answer = self.read(sent);
+        if let Some(attempt) = attempt.filter(|_| is_final && !matches!(answer, Err(Failure::Fault(_)))) {
+            attempt.answered(answer.is_ok())?;
+        }
+        Ok((answer?, place))
     }
 
     fn ask(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> Result<Vec<u8>> {
@@ -134,6 +155,12 @@ impl NodeClient {
 /// An answer as the type that the node gave it. As JSON it is told whole: a newer node may say more.
 pub(crate) fn typed<T: DeserializeOwned>(answer: &Value) -> Result<T> {
     T::deserialize(answer).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause).into())
+}
+
+/// Whether the same call would get no other answer later.
+fn is_final(response: &Response<Body>) -> bool {
+    let status = response.status();
+    status.is_success() || (status.is_client_error() && !response.headers().contains_key("retry-after"))
 }
 
 fn read_json(bytes: &[u8]) -> Result<Value> {

@@ -13,6 +13,7 @@ use std::{
 };
 
 /// How answers are told.
+#[derive(Clone, Copy)]
 pub(crate) struct Output {
     is_json: bool,
     language: Language,

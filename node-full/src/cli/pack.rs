@@ -191,15 +191,16 @@ impl Deed {
 impl Register {
     fn perform(self, context: &Context) -> Result<Answer> {
         let serials = match self.count {
-            Some(count) => serials::random(count)?,
+            Some(count) => serials::random(&context.attempt.chance()?, count),
             None => self.serials.serials(&self.product, &self.lot)?,
         };
         // Before they are on the ledger: a serial there that nobody has written down is lost.
         if let Some(path) = &self.out {
-            if path.exists() {
+            let list = (serials.join("\n") + "\n").into_bytes();
+            if path.exists() && folder::read(path).ok().as_ref() != Some(&list) {
                 return Err(Fault::new(Code::CliExists).with("path", path.display()).into());
             }
-            folder::write_private(path, (serials.join("\n") + "\n").as_bytes())?;
+            folder::write_private(path, &list)?;
         }
         let node = NodeClient::new(context)?;
         let bar = progress::bar(serials.len() as u64);

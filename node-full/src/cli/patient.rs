@@ -317,7 +317,7 @@ fn dispense(context: &Context, node: &NodeClient, patient: &str, code: &str) -> 
     }
     let name = format!("{} {} {}", text(&info, "/name_zh"), text(&info, "/name_en"), text(&info, "/strength"));
     let (lot, expiry) = (verdict.axes.lot_ledger.as_deref(), verdict.axes.expiry_day.map(Day));
-    let given = Given { patient, pack: &pack, name: &name, lot, expiry, time: Clock::wall().now() };
+    let given = Given { patient, pack: &pack, name: &name, lot, expiry, time: context.attempt.time()? };
     let record = given.to_fhir().to_string();
     entered(node, "MedicationDispense", record.as_bytes()).or_else(|_| {
         // The pack is out: what is to be entered must not be lost with the call.

@@ -8,6 +8,7 @@ use super::{
 use clap::{Args, Subcommand, ValueEnum};
 use medproof_node::api::{
     medicine::Names,
+    member::{Me, Role},
     recall::{Impact, Measure, Measures, NewMeasure, TakenMeasure},
     stock::StockRow,
 };
@@ -40,6 +41,9 @@ pub(crate) enum Recall {
         /// Why it is recalled; everybody who scans such a pack reads it.
         #[arg(long, value_enum)]
         cause: Option<Cause>,
+        /// In which role the member acts, such as `hospital`; otherwise the first that may.
+        #[arg(long = "as", value_name = "ROLE")]
+        role: Option<String>,
     },
 }
 
@@ -78,18 +82,21 @@ pub(crate) enum Cause {
 impl Recall {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
+        let is_named = matches!(&self, Self::Add { role: Some(role), .. } if role == "regulator");
+        let is_authority = is_named || typed::<Me>(&node.get("/v1/me", &[])?)?.member_roles == [Role::Regulator];
+        let node = if is_authority { NodeClient::of_the_authority(context)? } else { node };
         match self {
             Self::List => list(context, node.get("/v1/recalls", &[])?),
             Self::Impact(of) => impact(context, of.impact(&node)?),
-            Self::Add { measure, of, severity, depth, reason, cause } => {
+            Self::Add { measure, of, severity, depth, reason, cause, role } => {
                 let (product, lot, cause) = (of.product.clone(), of.lot.clone(), cause.map_or(0, |cause| cause as u8));
                 let asks = NewMeasure { measure, product, lot, severity, depth, reason, cause };
                 // The authority's own measures need its office.
-                let node = if is_the_authoritys(measure) { NodeClient::of_the_authority(context)? } else { node };
-                let receipt = node.post("/v1/recalls", &[], &asks)?;
+                let sender = if is_the_authoritys(measure) { &NodeClient::of_the_authority(context)? } else { &node };
+                let receipt = sender.post("/v1/recalls", role.as_deref().map(|role| ("as", role)).as_slice(), &asks)?;
                 let taken: TakenMeasure = typed(&receipt)?;
                 let told = Told::new("cli.recorded").with("height", taken.recorded.height);
-                let reached = of.impact(&NodeClient::new(context)?)?;
+                let reached = of.impact(&node)?;
                 let mut lines = impact(context, reached.clone())?.lines;
                 if taken.cause_recorded == Some(false) {
                     lines.insert(0, context.output.title(&Told::new("cli.cause-missing")));

@@ -6,6 +6,7 @@ use super::{
     output::{Answer, Result, Told},
     run_file::RunFile,
 };
+use clap::Args;
 use medproof_consensus::{Handle, QUIET, QUIET_ALONE, Role};
 use medproof_node::{
     api::{code::Code, fault::Fault},
@@ -16,32 +17,55 @@ use medproof_node::{
     ledger::{
         clock::Clock,
         config::{Api, Config},
+        genesis_file,
+        joining::adopt,
         keyring::{public_key, to_hex},
-        node::{Node, validator_key},
+        node::{Node, peers, validator_key},
         silence,
     },
+    service::network,
 };
 use medproof_store::{Mark, write_newest};
 use serde_json::json;
-use std::{io::IsTerminal, net::Ipv4Addr, sync::Arc};
+use std::{io::IsTerminal, net::Ipv4Addr, path::PathBuf, sync::Arc};
 use tokio::{
     signal::unix::{Signal, SignalKind, signal},
     task::JoinHandle,
 };
 use tracing_subscriber::EnvFilter;
 
-pub(crate) fn perform(context: &Context) -> Result<Answer> {
-    RunFile::absent(&context.folder)?;
-    if !context.folder.genesis().exists() {
-        return Err(Fault::new(Code::CliNoNode).with("path", context.folder.path().display()).into());
+/// Run the node until it is interrupted.
+#[derive(Debug, Args)]
+pub(crate) struct Run {
+    /// Take the chain and the peers from this file, which `join` wrote. The node keeps a copy.
+    #[arg(long, value_name = "FILE")]
+    pub(super) network: Option<PathBuf>,
+    /// Run with a clock that is wrong by this many seconds; on demonstration chains only.
+    #[arg(long, value_name = "SECONDS", default_value_t = 0, allow_negative_numbers = true)]
+    pub(super) clock_shift: i32,
+}
+
+impl Run {
+    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        let data = &context.folder;
+        RunFile::absent(data)?;
+        if let Some(path) = &self.network {
+            adopt(data, path)?;
+        }
+        if !data.genesis().exists() {
+            return Err(Fault::new(Code::CliNoNode).with("path", data.path().display()).into());
+        }
+        if self.clock_shift != 0 && !genesis_file::stored(data)?.demo {
+            return Err(Fault::new(Code::CliClockShift).into());
+        }
+        let (config, clock) = (Config::load(data)?, Clock::shifted(i64::from(self.clock_shift) * 1_000));
+        write_log(context, &config);
+        block_on(async {
+            let node = Arc::new(Node::open(data.clone(), config, clock)?);
+            let consensus = node.start().await?;
+            serve_until_stopped(context, node, consensus).await
+        })
     }
-    let config = Config::load(&context.folder)?;
-    write_log(context, &config);
-    block_on(async {
-        let node = Arc::new(Node::open(context.folder.clone(), config, Clock::wall())?);
-        let consensus = node.start().await?;
-        serve_until_stopped(context, node, consensus).await
-    })
 }
 
 /// Runs `work` with as many threads as the machine has cores.
@@ -60,6 +84,8 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
         tokio::spawn(Arc::clone(&app.services).keep_commitments()),
         tokio::spawn(Arc::clone(&app.subscriptions).keep()),
         tokio::spawn(Arc::clone(&app.gate).keep()),
+        tokio::spawn(Arc::clone(&app.witnesses).keep()),
+        tokio::spawn(network::watch(Arc::clone(&node), Arc::clone(&app.witnesses))),
         tokio::spawn(keep_marks(Arc::clone(&node))),
     ];
     let control = Control::listen(Arc::clone(&node));
@@ -102,7 +128,7 @@ fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local)
     let local = local.map_or_else(|| api.clone(), |local| format!("http://{}", local.address()));
     let chain_id = to_hex(&node.genesis().chain_id().0);
     let votes_with = match consensus.role() {
-        Role::Validator => Some(to_hex(&public_key(&validator_key(&context.folder)?.key).0)),
+        Role::Validator | Role::LostLog(_) => Some(to_hex(&public_key(&validator_key(&context.folder)?.key).0)),
         _ => None,
     };
     let run = RunFile { api, local, p2p: consensus.listen(), pid: std::process::id(), chain_id, votes_with };
@@ -111,6 +137,12 @@ fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local)
         println!("{}", json!(run));
     } else {
         println!("{}", context.output.tell(&Told::new("cli.run").with("address", &run.api)));
+        if !node.is_alone() {
+            println!(
+                "{}",
+                context.output.detail(&Told::new("cli.run.chain").with("fingerprint", node.anchor().fingerprint()))
+            );
+        }
     }
     Ok(())
 }
@@ -121,18 +153,18 @@ pub(super) fn ended_early(ended: std::result::Result<(), medproof_consensus::Err
 }
 
 /// How the system or a person asks the program to stop.
-struct StopSignals {
+pub(super) struct StopSignals {
     terminate: Signal,
     interrupt: Signal,
 }
 
 impl StopSignals {
-    fn listen() -> std::io::Result<Self> {
+    pub(super) fn listen() -> std::io::Result<Self> {
         Ok(Self { terminate: signal(SignalKind::terminate())?, interrupt: signal(SignalKind::interrupt())? })
     }
 
     /// Returns when somebody asked, since `listen`.
-    async fn asked(mut self) {
+    pub(super) async fn asked(mut self) {
         tokio::select! {
             _ = self.terminate.recv() => (),
             _ = self.interrupt.recv() => (),
@@ -163,7 +195,7 @@ fn height(node: &Node) -> Option<u64> {
 
 /// The log on standard error: `MEDPROOF_LOG` is its filter.
 pub(super) fn write_log(context: &Context, config: &Config) {
-    let quiet = if config.consensus.peers.is_empty() { QUIET_ALONE } else { QUIET };
+    let quiet = if peers(&context.folder, config).is_ok_and(|peers| peers.is_empty()) { QUIET_ALONE } else { QUIET };
     let filter = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| format!("info,{quiet}"));
     let log = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(filter)).with_writer(std::io::stderr);
     let log = log.with_ansi(std::io::stderr().is_terminal());

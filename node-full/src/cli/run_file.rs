@@ -31,12 +31,16 @@ pub(crate) struct RunFile {
 impl RunFile {
     /// The node that runs on `folder`, if one does.
     pub(crate) fn find(folder: &Folder) -> Result<Option<Self>> {
+        Ok(Self::read(folder)?.filter(Self::is_alive))
+    }
+
+    /// What the file says, even if its node has ended.
+    pub(crate) fn read(folder: &Folder) -> Result<Option<Self>> {
         let path = folder.run_file();
         if !path.exists() {
             return Ok(None);
         }
-        let run: Self = serde_json::from_slice(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause))?;
-        Ok(Some(run).filter(Self::is_alive))
+        serde_json::from_slice(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause))
     }
 
     /// Whether the process is there and is this program: its number may have gone to another one since, or to this very

@@ -1,14 +1,14 @@
 //! Codes from arguments, files and standard input, and serials that nobody can guess.
 
 use clap::Args;
-use medproof_core::identity::Lot;
+use medproof_core::{hash::sha256, identity::Lot};
 use medproof_lists::{Code as ListCode, Options, product_text};
 use medproof_node::{
     api::{
         code::Code,
         fault::{Fault, Result},
     },
-    ledger::{folder, keyring},
+    ledger::folder,
     service::import,
 };
 use std::{
@@ -54,9 +54,10 @@ impl Source {
     }
 }
 
-/// So many serials of 16 letters and digits, 80 bits each.
-pub(crate) fn random(count: usize) -> Result<Vec<String>> {
-    (0..count).map(|_| Ok(keyring::random()?.iter().take(LETTERS_PER_SERIAL).map(letter).collect())).collect()
+/// So many serials of 16 letters and digits, 80 bits each, which nobody can guess without `seed`.
+pub(crate) fn random(seed: &[u8; 32], count: usize) -> Vec<String> {
+    let bytes = |number: u64| sha256(&[&seed[..], &number.to_be_bytes()].concat()).0;
+    (0..).take(count).map(|number| bytes(number).iter().take(LETTERS_PER_SERIAL).map(letter).collect()).collect()
 }
 
 /// The bytes of a file, or of standard input.
@@ -106,7 +107,7 @@ mod tests {
 
     #[test]
     fn random_serials_are_serials_and_differ() {
-        let serials = random(1_000).expect("random");
+        let serials = random(&[7; 32], 1_000);
         assert!(serials.iter().all(|serial| medproof_core::identity::Serial::new(serial).is_ok()));
         assert_eq!(serials.iter().collect::<BTreeSet<_>>().len(), 1_000);
         let letters: BTreeSet<char> = serials.iter().flat_map(|serial| serial.chars()).collect();

@@ -6,14 +6,10 @@ use super::{
     run_file::RunFile,
 };
 use clap::Args;
-use medproof_core::{encoding::Message, genesis::Genesis, identity::MemberId};
+use medproof_core::identity::MemberId;
 use medproof_node::{
-    api::fault::{self, Fault},
-    ledger::{
-        clock::Clock,
-        config::Config,
-        folder::{self, Folder},
-    },
+    api::fault,
+    ledger::{clock::Clock, config::Config, folder::Folder, genesis_file},
     service::{
         access::{Caller, Purpose, Staff},
         token::issuer_in,
@@ -75,9 +71,7 @@ pub(super) fn of_the_authority(folder: &Folder) -> fault::Result<String> {
 }
 
 fn issue(folder: &Folder, caller: &Caller, hours: u8) -> fault::Result<String> {
-    let path = folder.genesis();
-    let genesis = Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()))?;
-    issuer_in(folder, &genesis)?.issue(caller, Clock::wall().now(), hours)
+    issuer_in(folder, &genesis_file::stored(folder)?)?.issue(caller, Clock::wall().now(), hours)
 }
 
 /// The member that the folder's node acts for.

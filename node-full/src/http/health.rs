@@ -3,7 +3,8 @@
 use super::{
     answer,
     app_state::{AppState, Shared},
-    metrics::Gauge,
+    ask::Asked,
+    metrics::{self, Gauge},
 };
 use crate::{
     api::{
@@ -11,9 +12,11 @@ use crate::{
         code::Code,
         fault::Fault,
         health::NodeHealth,
+        messages::Language,
         problem::Problem,
     },
     ledger::{chain::tip, clock::Clock, copies},
+    service::network,
 };
 use axum::{extract::State, response::Response};
 use medproof_core::header::{Height, UnixMillis};
@@ -23,18 +26,25 @@ pub(super) async fn live() -> Response {
     answer::json(&Live { status: "live".into() })
 }
 
-/// The node can be read, and its newest header is not old: heartbeats come.
-pub(super) async fn ready(State(app): State<Shared>) -> Result<Response, Problem> {
+/// The node can be read, and its newest header is not old: heartbeats come. Its clock agrees with the others.
+///
+/// A lost quorum alone leaves it ready: its proofs stay fresh for minutes, and it keeps what is dispensed.
+pub(super) async fn ready(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let header = tip(&app.node.view())?.clone();
     let age_ms = age(app.gate.clock.now(), header.time());
-    if is_late(&app, age_ms)? {
-        return Err(Problem::new(Code::NodeNotReady).extra("age_ms", age_ms).retry_after_s(5));
+    let network = network::health(&app.node, &app.witnesses, asked.language)?;
+    if network.is_own_clock_off() || is_late(&app, age_ms)? {
+        let code = if network.is_own_clock_off() { Code::NodeClock } else { Code::NodeNotReady };
+        return Err(Problem::new(code)
+            .extra("age_ms", age_ms)
+            .extra("network", serde_json::json!(network))
+            .retry_after_s(5));
     }
-    Ok(answer::json(&Ready { status: "ready".into(), height: header.height().0, age_ms }))
+    Ok(answer::json(&Ready { status: "ready".into(), height: header.height().0, age_ms, network }))
 }
 
 /// What an administrator looks at: blocks, disk and backup.
-pub(super) async fn node(State(app): State<Shared>) -> Result<Response, Problem> {
+pub(super) async fn node(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let (view, now, file) = (app.node.view(), app.gate.clock.now(), app.node.folder().store());
     let header = tip(&view)?;
     let lost = |cause: &std::io::Error| Problem::from(Fault::file(&file, cause));
@@ -53,6 +63,7 @@ pub(super) async fn node(State(app): State<Shared>) -> Result<Response, Problem>
         free_bytes: disk.f_bavail * disk.f_frsize,
         backup_ms: backup.map(|time| time.0),
         days_without_backup: age(now, since) / DAY_MS,
+        network: network::health(&app.node, &app.witnesses, asked.language)?,
     }))
 }
 
@@ -65,7 +76,14 @@ fn is_late(app: &AppState, age_ms: u64) -> Result<bool, Problem> {
 pub(super) async fn metrics(State(app): State<Shared>) -> Result<Response, Problem> {
     let view = app.node.view();
     let (header, now) = (tip(&view)?.clone(), app.gate.clock.now());
+    let network = network::health(&app.node, &app.witnesses, Language::English)?;
     let gauges = [
+        Gauge { name: "quorum", about: "1 if enough validators vote.", value: network.quorum.into() },
+        Gauge {
+            name: "witness_faults",
+            about: "Witnesses that do not cosign.",
+            value: app.witnesses.faults(view.log_size()).len() as u64,
+        },
         Gauge { name: "height", about: "The newest height.", value: header.height().0 },
         Gauge { name: "header_age_ms", about: "Age of the newest header.", value: age(now, header.time()) },
         Gauge { name: "log_entries", about: "Events since the beginning.", value: view.log_size().0 },
@@ -78,7 +96,7 @@ pub(super) async fn metrics(State(app): State<Shared>) -> Result<Response, Probl
         Gauge { name: "clock_ms", about: "What the node takes for now.", value: now.0 },
         Gauge { name: "wall_clock_ms", about: "What the machine takes for now.", value: Clock::wall().now().0 },
     ];
-    let text = app.gate.metrics.render(&gauges);
+    let text = app.gate.metrics.render(&gauges) + &metrics::peers(&network.nodes);
     Ok(answer::bytes(text.into_bytes(), "text/plain; version=0.0.4; charset=utf-8"))
 }
 

@@ -1,5 +1,6 @@
 //! Figures of the interface, as Prometheus reads them (text format 0.0.4).
 
+use crate::api::network::PeerHealth;
 use axum::http::Method;
 use std::{
     collections::BTreeMap,
@@ -76,6 +77,34 @@ impl Metrics {
         }
         text
     }
+}
+
+/// The figures of each node of the chain, as text.
+pub(super) fn peers(nodes: &[PeerHealth]) -> String {
+    let mut text = String::new();
+    let label = |value: &str| value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
+    let mut gauge = |name: &str, about: &str, value: fn(&PeerHealth) -> Option<f64>| {
+        let _ = writeln!(text, "# HELP medproof_peer_{name} {about}\n# TYPE medproof_peer_{name} gauge");
+        for (node, value) in nodes.iter().filter_map(|node| Some((node, value(node)?))) {
+            let version = node.version.as_deref().filter(|_| name == "info");
+            let version = version.map(|version| format!(",version=\"{}\"", label(version))).unwrap_or_default();
+            let _ = writeln!(
+                text,
+                "medproof_peer_{name}{{node=\"{}\",member=\"{}\"{version}}} {value}",
+                label(&node.id),
+                label(&node.name)
+            );
+        }
+    };
+    gauge("up", "1 if the node reports.", |node| Some(node.height.is_some().into()));
+    gauge("votes", "1 if the validator counts towards the quorum.", |node| (node.power > 0).then(|| node.votes.into()));
+    gauge("height", "The node's newest block.", |node| node.height.map(|height| height as f64));
+    gauge("lag_blocks", "Blocks that the node lacks.", |node| node.lag.map(|lag| lag as f64));
+    gauge("clock_offset_seconds", "Its clock minus the validators' median.", |node| {
+        node.clock_ms.map(|ms| ms as f64 / 1e3)
+    });
+    gauge("info", "The version of its program.", |node| node.version.as_ref().map(|_| 1.0));
+    text
 }
 
 fn durations(text: &mut String, labels: &str, counts: &Counts) {

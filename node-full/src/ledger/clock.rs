@@ -17,23 +17,30 @@ use std::{
 pub struct Clock {
     /// 0 for the wall clock.
     injected_ms: Option<Arc<AtomicU64>>,
+    /// How far it is ahead of the wall clock.
+    shift_ms: i64,
 }
 
 impl Clock {
     /// The wall clock.
     pub const fn wall() -> Self {
-        Self { injected_ms: None }
+        Self::shifted(0)
+    }
+
+    /// A clock that is wrong by `shift_ms`, for a demonstration chain.
+    pub const fn shifted(shift_ms: i64) -> Self {
+        Self { injected_ms: None, shift_ms }
     }
 
     /// A clock that stands at `start` until it is set, for a demonstration chain.
     pub fn injected(start: UnixMillis) -> Self {
-        Self { injected_ms: Some(Arc::new(AtomicU64::new(start.0))) }
+        Self { injected_ms: Some(Arc::new(AtomicU64::new(start.0))), shift_ms: 0 }
     }
 
     /// Now, in ms since 1970.
     pub fn now(&self) -> UnixMillis {
         let injected = self.injected_ms.as_ref().map_or(0, |ms| ms.load(Ordering::Acquire));
-        if injected == 0 { wall_now() } else { UnixMillis(injected) }
+        UnixMillis(if injected == 0 { wall_now().0.saturating_add_signed(self.shift_ms) } else { injected })
     }
 
     /// Sets an injected clock; a time that is not before the wall clock's makes it follow that.

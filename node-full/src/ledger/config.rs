@@ -31,6 +31,19 @@ pub struct Config {
     /// The member's own login service.
     #[serde(skip_serializing_if = "Login::is_default")]
     pub login: Login,
+    /// Who cosigns the log's checkpoints.
+    #[serde(rename = "witness", skip_serializing_if = "Vec::is_empty")]
+    pub witnesses: Vec<Witness>,
+}
+
+/// A witness that speaks C2SP tlog-witness.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct Witness {
+    /// Its address, without `/add-checkpoint`.
+    pub url: String,
+    /// Its verifier key: `name+hash+base64`.
+    pub key: String,
 }
 
 /// For whom the node signs events.
@@ -155,9 +168,7 @@ impl Config {
         if !path.exists() {
             return Ok(Self::default());
         }
-        let text = String::from_utf8(folder::read(&path)?);
-        let text = text.map_err(|cause| Fault::contents(&path, cause))?;
-        let config: Self = toml::from_str(&text).map_err(|cause| Fault::contents(&path, cause.message()))?;
+        let config: Self = folder::read_toml(&path)?;
         // Events of documents, and those that validators approve, would take numbers that this system counts for itself.
         if config.member.lane & (DOCUMENT_LANES | APPROVED_LANES) != 0 {
             return Err(Fault::new(Code::NodeMemberLane).with("found", config.member.lane));

@@ -36,6 +36,16 @@ impl Folder {
         self.0.join("genesis.bin")
     }
 
+    /// The node's copy of the file that the members pass round.
+    pub fn network(&self) -> PathBuf {
+        self.0.join("network.toml")
+    }
+
+    /// Whose the other nodes are, as they last reported.
+    pub fn peers(&self) -> PathBuf {
+        self.0.join("peers.json")
+    }
+
     /// What light clients are shipped with.
     pub fn anchor(&self) -> PathBuf {
         self.0.join("anchor.mpanchor")
@@ -107,6 +117,12 @@ pub fn read_private(path: &Path) -> Result<Vec<u8>> {
 /// Reads a file.
 pub fn read(path: &Path) -> Result<Vec<u8>> {
     fs::read(path).map_err(|cause| Fault::file(path, &cause))
+}
+
+/// Reads a TOML file.
+pub fn read_toml<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
+    let text = String::from_utf8(read(path)?).map_err(|cause| Fault::contents(path, cause))?;
+    toml::from_str(&text).map_err(|cause| Fault::contents(path, cause.message()))
 }
 
 /// The user that this process runs as.

@@ -151,8 +151,7 @@ impl GenesisFile {
 
     /// Reads `genesis.toml`.
     pub fn load(path: &Path) -> Result<Self> {
-        let text = String::from_utf8(folder::read(path)?).map_err(|cause| Fault::contents(path, cause))?;
-        toml::from_str(&text).map_err(|cause| Fault::contents(path, cause.message()))
+        folder::read_toml(path)
     }
 
     /// As TOML.
@@ -194,6 +193,12 @@ impl GenesisFile {
         validators.sort_by_key(|validator| validator.key);
         ValidatorSet::new(validators).map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()))
     }
+}
+
+/// The genesis of the chain in `folder`.
+pub fn stored(folder: &folder::Folder) -> Result<Genesis> {
+    let path = folder.genesis();
+    Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()))
 }
 
 /// The first state of a chain.

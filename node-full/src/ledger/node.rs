@@ -12,15 +12,16 @@ use crate::{
         clock::Clock,
         config::Config,
         folder::{self, Folder},
-        genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role, first_anchor},
+        genesis_file::{self, FirstValidator, GenesisFile, MemberEntry, Role, first_anchor},
         index::{Index, tables},
         keyring::{self, MemberKey},
+        network_file::NetworkFile,
         pool::{Bundle, Outcome, Receipt},
         silence,
     },
 };
 use medproof_consensus::{
-    Error, Handle, NodeName, Role as ConsensusRole, SigningError, Spread, Standing, ValidatorKey, enrol, outlook,
+    Error, Handle, Link, NodeName, Peer, Role as ConsensusRole, SigningError, Standing, ValidatorKey, enrol, outlook,
 };
 use medproof_core::{
     anchor::Anchor,
@@ -42,7 +43,7 @@ use medproof_store::{Options, Row, Store, StoreKey, View, read_newest};
 use std::{
     fs,
     path::Path,
-    sync::{Arc, OnceLock},
+    sync::{Arc, Mutex, PoisonError},
     time::{Duration, Instant},
 };
 use tokio::{task::block_in_place, time::timeout};
@@ -56,8 +57,9 @@ pub struct Node {
     clock: Clock,
     ledger: Arc<Ledger>,
     author: Author,
-    /// What takes events to the other nodes, where there are any.
-    spread: OnceLock<Spread>,
+    peers: Vec<Peer>,
+    /// None until the node is started.
+    link: Mutex<Option<Link>>,
 }
 
 /// Makes the data folder of a chain of one member and one validator: this node.
@@ -145,8 +147,7 @@ pub enum Acted {
 impl Node {
     /// Opens the node in `folder`.
     pub fn open(folder: Folder, config: Config, clock: Clock) -> Result<Self> {
-        let genesis = Genesis::from_bytes(&folder::read(&folder.genesis())?)
-            .map_err(|cause| Fault::contents(&folder.genesis(), cause.code()))?;
+        let genesis = genesis_file::stored(&folder)?;
         let newest = read_newest(&folder.newest())?;
         let options = Options { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
         let store = Store::open(&folder.store(), &store_key(&folder)?, &options)?;
@@ -157,7 +158,10 @@ impl Node {
         let anchor = first_anchor(&genesis)?;
         let author = Author::new(genesis.chain_id(), config.member.lane, clock.clone(), keys);
         let ledger = Arc::new(Ledger::new(store, clock.clone())?);
-        Ok(Self { folder, config, genesis, anchor, clock, ledger, author, spread: OnceLock::new() })
+        chain::require_known_rules(chain::tip(&ledger.view())?.fields().map_or(0, |fields| fields.rules_version))?;
+        let peers = peers(&folder, &config)?;
+        peers.iter().filter_map(Peer::name).for_each(|name| ledger.peers().list(name));
+        Ok(Self { folder, config, genesis, anchor, clock, ledger, author, peers, link: Mutex::default() })
     }
 
     /// Takes part in consensus until the handle is stopped or dropped. A validator that may not sign follows the
@@ -168,17 +172,10 @@ impl Node {
         let node_key = keyring::secret_or_new(&self.folder, NODE_KEY)?;
         let mut config = medproof_consensus::Config::alone(validator, node_key, self.folder.signing());
         config.listen = self.config.consensus.listen;
-        for peer in &self.config.consensus.peers {
-            let peer = peer.parse().map_err(|cause| Fault::new(Code::NodeConsensus).with("cause", cause))?;
-            config.peers.push(peer);
-        }
-        let has_peers = !config.peers.is_empty();
+        config.peers.clone_from(&self.peers);
         let handle = medproof_consensus::start(config, Arc::clone(&self.ledger)).await.map_err(silence::of_error)?;
-        if has_peers {
-            // A node that is started again in the same process keeps the first one.
-            let _ = self.spread.set(handle.spread());
-        }
-        let Some(silent) = silence::of_role(handle.role()) else { return Ok(handle) };
+        *self.link.lock().unwrap_or_else(PoisonError::into_inner) = Some(handle.link());
+        let Some(silent) = silence::of_role(&handle.role()) else { return Ok(handle) };
         let set = chain::signing_set(&self.view())?;
         if set.validators().iter().all(|validator| validator.key == public) {
             // Nobody else makes blocks: a node that only waits would look like one that works.
@@ -226,7 +223,12 @@ impl Node {
 
     /// Whether no other node hears of its events.
     pub fn is_alone(&self) -> bool {
-        self.spread.get().is_none()
+        self.peers.is_empty()
+    }
+
+    /// Its way to consensus, once it was started.
+    pub fn link(&self) -> Option<Link> {
+        self.link.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// What is on disk now.
@@ -263,12 +265,12 @@ impl Node {
     pub async fn hand_in(&self, bundle: Bundle) -> Result<Outcome> {
         let mut outcome = self.ledger.pool().add(bundle.clone())?;
         let stopped = |_| Fault::new(Code::NodeStopped);
-        let Some(spread) = self.spread.get() else { return outcome.await.map_err(stopped) };
+        let Some(link) = self.link().filter(|_| !self.is_alone()) else { return outcome.await.map_err(stopped) };
         let message = bytes::Bytes::from(block::join(bundle.events()));
         // A message may be lost, and a node that does not propose has nothing but messages.
         let (mut pause, height) = (FIRST_PAUSE, chain::tip(&self.view())?.height());
         loop {
-            spread.spread(message.clone()).await;
+            link.spread(message.clone()).await;
             if let Ok(outcome) = timeout(pause, &mut outcome).await {
                 return outcome.map_err(stopped);
             }
@@ -423,10 +425,23 @@ pub fn validator_key(folder: &Folder) -> Result<ValidatorKey> {
     Ok(ValidatorKey { key, used_marker: folder.keys().join(USED_MARKER) })
 }
 
-/// The name by which other nodes reach the node in `folder`.
+/// The name by which other nodes reach the node in `folder`. Makes its key if there is none.
 pub fn peer_name(folder: &Folder) -> Result<NodeName> {
-    let key = ed25519_dalek::SigningKey::from_bytes(&keyring::read_secret(&folder.keys().join(NODE_KEY))?);
+    let key = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, NODE_KEY)?);
     Ok(NodeName(key.verifying_key().to_bytes()))
+}
+
+/// The nodes that the one in `folder` connects with: those of its configuration, and the others of its network file.
+pub fn peers(folder: &Folder, config: &Config) -> Result<Vec<Peer>> {
+    let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(silence::of_error));
+    let mut peers = parsed.collect::<Result<Vec<Peer>>>()?;
+    for entry in NetworkFile::kept(folder)?.iter().flat_map(|file| &file.nodes) {
+        let peer = entry.peer()?;
+        if peer.name() != Some(peer_name(folder)?) && peers.iter().all(|known| known.name() != peer.name()) {
+            peers.push(peer);
+        }
+    }
+    Ok(peers)
 }
 
 /// Makes a new validator key for the node in `folder`, which is stopped: in place of one that was used and may not sign

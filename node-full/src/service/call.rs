@@ -65,7 +65,7 @@ impl Call<'_> {
             return Ok(receipt);
         }
         sent.map_err(|fault| match fault.code() {
-            Code::NodeQuorum => Problem::from(fault).retry_after_s(RETRY_S),
+            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(fault).retry_after_s(RETRY_S),
             _ => Problem::from(fault).of_kind(kind),
         })
     }

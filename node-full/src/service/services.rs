@@ -13,6 +13,7 @@ use super::{
     sent::Sent,
     subscriptions::Subscriptions,
     waiting,
+    witnesses::Witnesses,
 };
 use crate::{
     api::fault::Result,
@@ -51,6 +52,8 @@ pub struct Services {
     pub records: Arc<Records>,
     /// Other systems that are told of new events.
     pub subscriptions: Arc<Subscriptions>,
+    /// Who cosigns the log.
+    pub witnesses: Arc<Witnesses>,
 }
 
 impl Services {
@@ -68,6 +71,7 @@ impl Services {
             parties: Parties::default(),
             subscriptions: Arc::new(Subscriptions::new(Arc::clone(&node), Arc::clone(&rows))),
             records: Records::open(node.folder(), Arc::clone(&rows), node.config().records.clone()),
+            witnesses: Arc::new(Witnesses::new(Arc::clone(&node))?),
             rows,
             node,
         })

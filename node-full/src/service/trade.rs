@@ -23,7 +23,7 @@ pub(crate) async fn take(services: &Services, call: &Call<'_>, act: Act, documen
 /// refused, on a state of theirs that is newer.
 fn never_gets_there(services: &Services, problem: &Problem) -> bool {
     match problem.known() {
-        Some(Code::NodeStopped | Code::NodeQuorum) => false,
+        Some(Code::NodeStopped | Code::NodeQuorum | Code::NodeSlow) => false,
         Some(Code::Rule(_)) => services.node.is_alone(),
         _ => true,
     }

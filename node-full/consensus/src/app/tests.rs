@@ -1,15 +1,12 @@
 //! The engine's questions as the engine would ask them, answered over a chain in memory.
 
-#[path = "../../tests/memory/mod.rs"]
-mod memory;
-
 use super::*;
+use crate::memory::{Memory, key, now, set};
 use crate::{chain::Kept, engine::context::Vote, pace::Tips};
 use arc_malachitebft_app::types::core::{NilOrVal, VoteType};
 use arc_malachitebft_signing::Verifier;
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_core::{certificate::vote_message, header::UnixMillis, keys::PublicKey};
-use memory::{Memory, key, now, set};
 use tokio::sync::oneshot;
 
 const ROUND_0: EngineRound = EngineRound::ZERO;
@@ -40,7 +37,7 @@ async fn case() -> Case {
         verifier: StrictVerifier::new(chain.chain_id(), Arc::clone(&witness)),
         witness,
         signer: None,
-        timeouts: LinearTimeouts::default(),
+        turns: Turns::default(),
         max_body_bytes: 1 << 20,
         network,
         events: TxEvent::new(),
@@ -250,7 +247,7 @@ async fn a_block_of_several_rounds_is_found_in_each_of_them_after_a_restart_too(
     let rounds = [Round(1), Round(3)];
     let (mut added, mut restarted) = (Candidates::default(), Candidates::default());
     rounds.iter().for_each(|round| added.add(*round, block.clone()));
-    restarted.begin(rounds.iter().map(|round| Kept { round: *round, block: block.clone() }).collect());
+    restarted.begin(case.app.height, rounds.iter().map(|round| Kept { round: *round, block: block.clone() }).collect());
     for candidates in [added, restarted] {
         // Another block for a round that was signed already would stop the node for good.
         assert_eq!(rounds.map(|round| candidates.of_round(round)), [Some(&block); 2]);

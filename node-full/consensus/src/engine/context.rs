@@ -1,6 +1,6 @@
 //! The engine's types, filled with core's.
 
-use arc_malachitebft_app::types::core::{self as engine, LinearTimeouts, NilOrVal, Round, VoteType};
+use arc_malachitebft_app::types::core::{self as engine, NilOrVal, Round, VoteType};
 use bytes::Bytes;
 use ed25519_dalek::SigningKey;
 use medproof_core::{
@@ -371,7 +371,7 @@ impl engine::Context for Ledger {
     type Proposal = Proposal;
     type Validator = Validator;
     type ValidatorSet = Validators;
-    type Timeouts = LinearTimeouts;
+    type Timeouts = crate::turns::Timeouts;
     type Value = HeaderHash;
     type Vote = Vote;
     type Extension = ();

@@ -20,7 +20,7 @@ use medproof_core::{
 use std::{
     net::{SocketAddr, TcpListener},
     sync::{
-        Arc, Mutex,
+        Arc, Mutex, OnceLock,
         atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering},
     },
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
@@ -45,6 +45,8 @@ pub(crate) struct Memory {
     /// Whether the disk has failed.
     pub(crate) broken: AtomicBool,
     pub(crate) body_len: usize,
+    /// A clock that stands still, in place of the machine's.
+    pub(crate) time: OnceLock<UnixMillis>,
 }
 
 impl Memory {
@@ -65,6 +67,7 @@ impl Memory {
             work: Notify::new(),
             broken: AtomicBool::new(false),
             body_len,
+            time: OnceLock::new(),
         })
     }
 
@@ -109,6 +112,10 @@ impl Memory {
             assert_eq!(decided.certificate.verify(header, &self.set_at(height)), Ok(()));
             parent = header.hash();
         }
+    }
+
+    fn now(&self) -> UnixMillis {
+        self.time.get().copied().unwrap_or_else(now)
     }
 
     fn parent(&self) -> (Digest, UnixMillis) {
@@ -165,14 +172,14 @@ impl Chain for Memory {
         let number = self.proposed.fetch_add(usize::from(round == Round(0)), Ordering::SeqCst);
         let mut body = format!("{height:?} {round:?} {number}").into_bytes();
         body.resize(self.body_len.max(body.len()), 7);
-        Ok(self.block(height, body.into(), now()))
+        Ok(self.block(height, body.into(), self.now()))
     }
 
     async fn check(&self, block: &Block, origin: Origin) -> Result<Judgement, ChainError> {
         self.checks.lock().unwrap().push((block.header.height(), origin));
         let (parent, time) = self.parent();
         let fields = block.header.fields().expect("of this version");
-        if origin == Origin::First && fields.time.0.abs_diff(now().0) > 10_000 {
+        if origin == Origin::First && fields.time.0.abs_diff(self.now().0) > 10_000 {
             return Ok(Judgement::Invalid);
         }
         let follows = fields.parent_hash == parent && fields.time > time;
@@ -213,7 +220,7 @@ impl Chain for Memory {
         self.equivocations.lock().unwrap().push(validator);
     }
 
-    async fn gossiped(&self, message: Bytes) {
+    async fn gossiped(&self, _: medproof_consensus::NodeName, message: Bytes) {
         self.gossip.lock().unwrap().push(message);
     }
 }
@@ -239,7 +246,10 @@ pub(crate) fn set(keys: impl IntoIterator<Item = u8>) -> ValidatorSet {
 
 impl Node {
     pub(crate) fn new(number: u8, chain: Arc<Memory>) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        Self::in_folder(number, chain, tempfile::tempdir().unwrap())
+    }
+
+    pub(crate) fn in_folder(number: u8, chain: Arc<Memory>, folder: TempDir) -> Self {
         let key = key(number);
         let validator = ValidatorKey { key: key.clone(), used_marker: folder.path().join("used") };
         let mut config = Config::alone(validator, [number + 100; 32], folder.path().join("consensus"));

@@ -12,6 +12,7 @@ use crate::{
         ask::{Asked, parameter},
     },
     ledger::{chain::tip, keyring::to_hex, proofs},
+    service::checkpoint::VerifierKey,
 };
 use axum::{
     extract::{Path, State},
@@ -36,7 +37,7 @@ pub(in crate::http) async fn anchor(State(app): State<Shared>, asked: Asked) -> 
         name: anchor.name().to_owned(),
         fingerprint: anchor.fingerprint(),
         demo: genesis.demo,
-        checkpoint_key: super::tile::verifier_key(&app)?,
+        checkpoint_key: VerifierKey::of(&app.node)?.to_string(),
         now_ms: app.gate.clock.now().0,
     }))
 }

@@ -1,16 +1,21 @@
 //! What consensus asks of the chain.
 
-use super::{Candidate, Ledger, signing_set, tip};
+use super::{Candidate, Ledger, require_known_rules, signing_set, tip};
 use crate::{
     api::{
         code::Code,
         fault::{Fault, Result},
     },
-    ledger::{index::Index, pool::Bundle},
+    ledger::{
+        index::Index,
+        peers::CLOCK_BOUND_MS,
+        pool::Bundle,
+        report::{Signed, claim},
+    },
 };
 use async_trait::async_trait;
 use bytes::Bytes;
-use medproof_consensus::{Block, Chain, ChainError, Decided, Judgement, Kept, Next, Origin, Round};
+use medproof_consensus::{Block, Chain, ChainError, Decided, Judgement, Kept, Next, NodeName, Origin, Round};
 use medproof_core::{
     certificate::Certificate,
     encoding::{Reader, put_bytes16},
@@ -22,7 +27,7 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_store::{Undecided, View};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 #[async_trait]
 impl Chain for Ledger {
@@ -45,6 +50,9 @@ impl Chain for Ledger {
             tokio::select! {
                 () = due => return,
                 () = self.pool().some() => {}
+            }
+            if tokio::task::block_in_place(|| self.has_work_for_several()) == Ok(true) {
+                return;
             }
             match tokio::task::block_in_place(|| self.build(Round(0))) {
                 // Only refusals, which were answered: nothing to propose.
@@ -111,7 +119,11 @@ impl Chain for Ledger {
         Ok(blocks)
     }
 
-    async fn gossiped(&self, message: Bytes) {
+    async fn gossiped(&self, publisher: NodeName, message: Bytes) {
+        if let Some(signed) = Signed::from_bytes(&message) {
+            let owner = signed.owner(&claim(self.chain_id(), publisher), &Index::new(&self.view()));
+            return self.peers().hear(publisher, owner, signed.report, (Instant::now(), self.clock.now()));
+        }
         let Ok(events) = crate::ledger::block::split(&message) else { return };
         let bundle = Bundle::new(events);
         if !self.pool().holds(&bundle) && tokio::task::block_in_place(|| self.is_from_members(bundle.events())) {
@@ -145,6 +157,10 @@ impl Ledger {
             Some(candidate) => {
                 self.remember(candidate);
                 Ok(Judgement::Valid)
+            }
+            None if origin == Origin::Synced => {
+                let approved = tokio::task::block_in_place(|| Candidate::approved_rules(&view, header, body))?;
+                approved.map_or(Ok(()), require_known_rules).map(|()| Judgement::Invalid)
             }
             None => Ok(Judgement::Invalid),
         }
@@ -194,9 +210,6 @@ fn read_kept(kept: &Undecided) -> Option<Kept> {
     let header = Header::from_bytes(reader.bytes16(0..=1_024).ok()?).ok()?;
     Some(Kept { round: Round(kept.round), block: Block { header, body: reader.rest().to_vec().into() } })
 }
-
-/// How far a first proposal's time may be from this node's clock.
-const CLOCK_BOUND_MS: u64 = 10_000;
 
 /// Where the parameters cannot be read.
 const DEFAULT_HEARTBEAT_MS: u64 = 60_000;

@@ -20,7 +20,10 @@ use medproof_core::{
     leaf::{Leaf, Paths},
     state::Path,
 };
-use medproof_rules::{Applied, Changes, Executor, Fault as Refused, ReadError};
+use medproof_rules::{
+    Applied, Changes, Executor, Fault as Refused, ReadError, Rule,
+    body::{Act, Body},
+};
 use medproof_store::{LogTail, Staged, Store, StoreError, View};
 use std::time::{Duration, Instant};
 
@@ -70,6 +73,19 @@ impl Candidate {
         }
         let candidate = Self::seal(store, view, executed, header.time())?;
         Ok((candidate.header == *header).then_some(candidate))
+    }
+
+    /// The version of the rules that a block sets, if that version alone is why the rules refuse it. They check the
+    /// validators' approval first, so no single node can make this up.
+    pub(crate) fn approved_rules(view: &View, header: &Header, body: &[u8]) -> Result<Option<u32>> {
+        let bundle = Bundle::new(block::split(body).unwrap_or_default());
+        let refused = execute(view, std::slice::from_ref(&bundle), header.time(), &Limits::NONE)?.refused.pop();
+        let refused = refused.filter(|(.., fault)| fault.code() == Code::Rule(Rule::GovernanceVersion));
+        let event = refused.and_then(|(_, place, _)| bundle.events().get(place));
+        Ok(match event.map(|event| Body::decode(event.head().kind, event.body())) {
+            Some(Ok(Body { act: Act::RulesVersion(fields), .. })) => Some(fields.version),
+            _ => None,
+        })
     }
 
     fn seal(store: &Store, view: &View, executed: Executed, time: UnixMillis) -> Result<Self> {

@@ -21,6 +21,7 @@ use crate::{
         block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
         clock::Clock,
         index::project::Projection,
+        peers::Peers,
         pool::{Bundle, Pool, Receipt},
     },
 };
@@ -35,7 +36,7 @@ use medproof_core::{
     log::LeafIndex,
     validators::ValidatorSet,
 };
-use medproof_rules::Effect;
+use medproof_rules::{Effect, RULES_VERSION};
 use medproof_store::{LoggedEvent, NewBlock, Row, Store, View};
 use std::{
     collections::HashMap,
@@ -49,6 +50,7 @@ pub struct Ledger {
     chain_id: Digest,
     clock: Clock,
     pool: Pool,
+    peers: Mutex<Peers>,
     /// Executed blocks of the height to decide next, by header hash.
     candidates: Mutex<HashMap<Digest, Candidate>>,
     /// The newest header.
@@ -60,7 +62,15 @@ impl Ledger {
     pub fn new(store: Store, clock: Clock) -> Result<Self> {
         let header = tip(&store.view())?.clone();
         let (chain_id, tip) = (*header.chain_id(), watch::Sender::new(header));
-        Ok(Self { store, chain_id, clock, pool: Pool::default(), candidates: Mutex::default(), tip })
+        Ok(Self {
+            store,
+            chain_id,
+            clock,
+            pool: Pool::default(),
+            peers: Mutex::default(),
+            candidates: Mutex::default(),
+            tip,
+        })
     }
 
     /// What is on disk now.
@@ -76,6 +86,11 @@ impl Ledger {
     /// Events that wait.
     pub const fn pool(&self) -> &Pool {
         &self.pool
+    }
+
+    /// What the other nodes have reported.
+    pub(crate) fn peers(&self) -> MutexGuard<'_, Peers> {
+        self.peers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The chain's id.
@@ -129,6 +144,13 @@ impl Ledger {
             }
         }
         Ok(candidate)
+    }
+
+    /// Whether there are several validators, and the rules accept what has waited longest. That is reason enough to begin a
+    /// height, and spares all but the proposer the building of a block.
+    fn has_work_for_several(&self) -> Result<bool> {
+        let Some(oldest) = self.pool.first(MAX_PROPOSED_BYTES, 1).pop() else { return Ok(false) };
+        Ok(!is_alone(&self.view())? && self.refusal(&oldest)?.is_none())
     }
 
     /// What the rules refuse of a bundle on the newest state: the place of its event, and why. A block may change the answer.
@@ -220,6 +242,14 @@ pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<Row>) -> Result<View> {
     let next_set = Some(genesis.set.clone());
     let block = NewBlock { header, certificate: None, next_set, events: Vec::new(), staged, rows };
     Ok(store.commit(&block)?)
+}
+
+/// Refuses rules that this program does not know: by the old ones it would call good blocks invalid.
+pub(crate) fn require_known_rules(version: u32) -> Result {
+    if version > RULES_VERSION {
+        return Err(Fault::new(Code::NodeRulesNewer).with("found", version).with("known", RULES_VERSION));
+    }
+    Ok(())
 }
 
 /// The set that signs the next block.

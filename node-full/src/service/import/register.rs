@@ -54,7 +54,7 @@ async fn send(services: &Services, call: &Call<'_>, step: Step) -> (u32, Result<
         let role = call.role(services, kind, None)?;
         let sent = services.sent.send(&services.node, (member, role), &body, PATIENCE).await;
         let receipt = sent.map_err(|fault| match fault.code() {
-            Code::NodeQuorum | Code::NodeBusy => Problem::from(fault).retry_after_s(RETRY_S),
+            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(fault).retry_after_s(RETRY_S),
             _ => Problem::from(fault).of_kind(kind),
         })?;
         Ok((count, receipt.height))

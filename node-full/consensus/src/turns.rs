@@ -1,0 +1,89 @@
+//! Whose turn is not waited for: a validator that is down costs the others their full patience once, not in each turn.
+//!
+//! A validator is *away* from the moment its turn passes without a block until it supports a decided block again. Each node
+//! judges that for itself. Timeouts decide nothing about safety, and every round after each validator's first has the
+//! full ones, so a wrong judgement costs a round.
+
+use crate::engine::context::{BlockHeight, Ledger, Validators};
+use arc_malachitebft_app::types::core::{self as engine, LinearTimeouts, Round, Timeout, TimeoutKind};
+use medproof_core::keys::PublicKey;
+use std::{collections::BTreeSet, time::Duration};
+
+/// The validators that are away.
+#[derive(Debug, Default)]
+pub(crate) struct Turns {
+    usual: LinearTimeouts,
+    away: BTreeSet<PublicKey>,
+}
+
+/// The timeouts of one height.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Timeouts {
+    usual: LinearTimeouts,
+    /// Bit n is set if the proposer of round n is away.
+    skipped: u32,
+}
+
+impl Turns {
+    pub(crate) const fn new(usual: LinearTimeouts) -> Self {
+        Self { usual, away: BTreeSet::new() }
+    }
+
+    /// Notes that `height` was decided in `round`. `is_present` says who supported the block.
+    pub(crate) fn decided(
+        &mut self,
+        validators: &Validators,
+        (height, round): (BlockHeight, Round),
+        is_present: impl Fn(&PublicKey) -> bool,
+    ) {
+        let missed = first_turns(validators, height).take_while(|(turn, _)| Round::new(*turn) < round);
+        self.away.extend(missed.map(|(_, key)| *key));
+        self.away.retain(|key| validators.contains(key) && !is_present(key));
+    }
+
+    pub(crate) fn timeouts(&self, validators: &Validators, height: BlockHeight) -> Timeouts {
+        let skipped = first_turns(validators, height).filter(|(_, key)| self.away.contains(key));
+        Timeouts { usual: self.usual, skipped: skipped.map(|(turn, _)| 1_u32 << turn).sum() }
+    }
+}
+
+impl engine::Timeouts<Ledger> for Timeouts {
+    fn duration_for(&self, timeout: Timeout) -> Duration {
+        let bit = timeout.round.as_u32().and_then(|round| self.skipped.checked_shr(round));
+        let is_step = matches!(timeout.kind, TimeoutKind::Propose | TimeoutKind::Prevote | TimeoutKind::Precommit);
+        if is_step && bit.is_some_and(|bit| bit & 1 == 1) { GLANCE } else { self.usual.duration_for(timeout) }
+    }
+}
+
+/// Each validator's first round at `height`.
+fn first_turns(validators: &Validators, height: BlockHeight) -> impl Iterator<Item = (u32, &PublicKey)> {
+    let rounds = (0..u32::BITS).take(validators.set().validators().len());
+    rounds.map(move |round| (round, validators.proposer(height, Round::new(round)).key()))
+}
+
+/// How long each step of a skipped round waits.
+const GLANCE: Duration = Duration::from_millis(2);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use engine::Timeouts as _;
+    use medproof_core::validators::{Validator, ValidatorSet};
+
+    #[test]
+    fn a_turn_is_skipped_from_a_missed_one_until_its_validator_is_back() {
+        let set = (0..4).map(|key| Validator { key: PublicKey([key; 32]), power: 1 }).collect();
+        let validators: Validators = ValidatorSet::new(set).unwrap().into();
+        let skipped = |turns: &Turns, height| -> Vec<u32> {
+            let timeouts = turns.timeouts(&validators, BlockHeight(height));
+            (0..40).filter(|round| timeouts.duration_for(Timeout::propose(Round::new(*round))) == GLANCE).collect()
+        };
+        let (mut turns, others) = (Turns::default(), |key: &PublicKey| *key != PublicKey([1; 32]));
+        turns.decided(&validators, (BlockHeight(4), Round::ZERO), others);
+        assert!(skipped(&turns, 5).is_empty(), "a late vote is no absence");
+        turns.decided(&validators, (BlockHeight(5), Round::new(2)), others);
+        assert_eq!((skipped(&turns, 6), skipped(&turns, 9)), (vec![3], vec![0]));
+        turns.decided(&validators, (BlockHeight(6), Round::ZERO), |_| true);
+        assert!(skipped(&turns, 9).is_empty());
+    }
+}

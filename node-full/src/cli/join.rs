@@ -1,0 +1,216 @@
+//! `medproof join`: adds this node to the file that the members pass round. `run --network` starts it from that file.
+
+use super::{
+    Context,
+    output::{Answer, Result, Told},
+    run::Run,
+};
+use clap::Args;
+use medproof_consensus::Peer;
+use medproof_core::identity::MemberId;
+use medproof_node::{
+    api::{
+        code::Code,
+        fault::{self, Fault},
+        member::Role,
+    },
+    ledger::{
+        config::Config,
+        folder::Folder,
+        genesis_file::{FirstValidator, GenesisFile, MemberEntry, first_anchor},
+        network_file::{NetworkFile, NodeEntry},
+        node::{founding_keys, peer_name},
+    },
+};
+use serde_json::json;
+use std::{
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    path::PathBuf,
+};
+
+/// Add this node to a network file: as a founder, or later as a follower.
+#[derive(Debug, Args)]
+pub(crate) struct Join {
+    /// The file that the members pass round.
+    file: PathBuf,
+    /// Where the other nodes reach this one.
+    #[arg(long, value_name = "HOST:PORT")]
+    address: String,
+    /// Create the file, for a chain of this name.
+    #[arg(long, value_name = "NAME", requires = "founders")]
+    chain: Option<String>,
+    /// How many founders the new chain has.
+    #[arg(long, requires = "chain", value_parser = clap::value_parser!(u16).range(1..))]
+    founders: Option<u16>,
+    /// A role that it has; may be given more than once.
+    #[arg(long = "role", value_enum, requires_all = ["name_zh", "name_en"])]
+    roles: Vec<Role>,
+    /// The name in Chinese.
+    #[arg(long, requires = "roles")]
+    name_zh: Option<String>,
+    /// The name in English.
+    #[arg(long, requires = "roles")]
+    name_en: Option<String>,
+    /// The number of the member that a later node belongs to.
+    #[arg(long, conflicts_with = "roles")]
+    member: Option<u32>,
+    /// The address for pages and programs.
+    #[arg(long, value_name = "ADDRESS")]
+    api: Option<SocketAddr>,
+    /// Start the node at once.
+    #[arg(long)]
+    run: bool,
+}
+
+impl Join {
+    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        let (data, mut file) = (&context.folder, self.read()?);
+        let mut config = Config::load(data)?;
+        config.consensus.listen = listen_for(&self.address)?;
+        config.api.listen = self.api.unwrap_or(config.api.listen);
+        if !file.nodes.is_empty() {
+            file.require_chain_of(data, &self.file)?;
+        }
+        data.create()?;
+        let entry = self.enter(data, &mut file)?;
+        let fingerprint = (file.missing() == 0).then(|| fingerprint(&file)).transpose()?;
+        config.member.number = entry.member.unwrap_or(config.member.number);
+        // Saving drops an operator's comments.
+        if !data.config().exists() || config != Config::load(data)? {
+            config.save(data)?;
+        }
+        file.save(&self.file)?;
+        let told = match &fingerprint {
+            None => Told::new("cli.join.pass-on").with("count", file.missing()),
+            Some(print) => Told::new(if entry.validator.is_some() { "cli.join" } else { "cli.join.later" })
+                .with("fingerprint", print),
+        };
+        let view = json!({ "peer": entry.peer, "member": entry.member, "missing": file.missing(), "fingerprint": fingerprint });
+        let answer = Answer::told(told.with("path", self.file.display()), view);
+        if !self.run {
+            return Ok(answer);
+        }
+        context.output.show(&answer);
+        Run { network: Some(self.file), clock_shift: 0 }.perform(context)
+    }
+
+    fn read(&self) -> fault::Result<NetworkFile> {
+        let Some((name, founders)) = self.chain.as_ref().zip(self.founders) else {
+            return if self.file.exists() {
+                NetworkFile::load(&self.file)
+            } else {
+                Err(self.fault(Code::CliJoinNoFile))
+            };
+        };
+        if !self.file.exists() {
+            return Ok(NetworkFile {
+                founders,
+                genesis: GenesisFile::new(name, jiff::Timestamp::now()),
+                nodes: Vec::new(),
+            });
+        }
+        let file = NetworkFile::load(&self.file)?;
+        if (&file.genesis.name, file.founders) == (name, founders) {
+            Ok(file)
+        } else {
+            Err(self.fault(Code::CliExists))
+        }
+    }
+
+    /// Adds the node to `file`, or corrects what an earlier call added.
+    fn enter(&self, data: &Folder, file: &mut NetworkFile) -> fault::Result<NodeEntry> {
+        let name = peer_name(data)?;
+        let before = file.node(name).cloned();
+        file.nodes.retain(|node| node.name() != Some(name));
+        if file.nodes.iter().any(|node| node.peer().is_ok_and(|peer| peer.place() == self.address)) {
+            return Err(self.fault(Code::CliJoinAddressTaken).with("address", &self.address));
+        }
+        let (member, validator) = before.map_or((None, None), |entry| (entry.member, entry.validator));
+        let mut entry =
+            NodeEntry { peer: format!("{name}@{}", self.address), member: self.member.or(member), validator };
+        match (self.roles.is_empty(), file.missing()) {
+            (true, 1..) if entry.validator.is_none() => return Err(self.fault(Code::CliJoinFounder)),
+            (true, _) => {}
+            (false, 0)
+                if file
+                    .genesis
+                    .members
+                    .iter()
+                    .any(|known| Some(known.number) == member && *known == self.named(known.clone())) => {}
+            (false, 0) => return Err(self.fault(Code::CliJoinFounded)),
+            (false, _) => self.found(data, &mut file.genesis, &mut entry)?,
+        }
+        file.nodes.push(entry.clone());
+        Ok(entry)
+    }
+
+    fn found(&self, data: &Folder, genesis: &mut GenesisFile, entry: &mut NodeEntry) -> fault::Result {
+        let highest = genesis.members.iter().map(|member| member.number).max().unwrap_or(0);
+        let number = *entry.member.get_or_insert(highest.saturating_add(1));
+        let (key, validator) = founding_keys(data, MemberId(number))?;
+        genesis.members.retain(|member| member.number != number);
+        genesis.members.push(self.named(MemberEntry::new(&key, &[], "")));
+        if entry.validator.replace(validator.clone()).is_none() {
+            genesis.validators.push(FirstValidator { key: validator, power: 1 });
+        }
+        Ok(())
+    }
+
+    fn named(&self, member: MemberEntry) -> MemberEntry {
+        let [name_zh, name_en] = [&self.name_zh, &self.name_en].map(|name| name.clone().unwrap_or_default());
+        MemberEntry { roles: self.roles.clone(), name_zh, name_en, ..member }
+    }
+
+    fn fault(&self, code: Code) -> Fault {
+        Fault::new(code).with("path", self.file.display())
+    }
+}
+
+fn fingerprint(file: &NetworkFile) -> fault::Result<String> {
+    Ok(first_anchor(&file.genesis.genesis()?)?.fingerprint())
+}
+
+/// Where a node listens that others reach at `address`: a router may stand in between, so on every interface.
+fn listen_for(address: &str) -> fault::Result<SocketAddr> {
+    let wrong = || Fault::new(Code::CliJoinAddress).with("address", address);
+    let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<Peer>().is_ok()).ok_or_else(wrong)?;
+    let is_name = !host.is_empty() && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));
+    let ip: IpAddr = match address.parse::<SocketAddr>().map(|address| address.ip()) {
+        Ok(ip) if ip.is_unspecified() => return Err(wrong()),
+        Ok(ip) if ip.is_loopback() => ip,
+        Ok(IpAddr::V6(_)) => Ipv6Addr::UNSPECIFIED.into(),
+        _ if host == "localhost" => Ipv4Addr::LOCALHOST.into(),
+        _ if is_name => Ipv4Addr::UNSPECIFIED.into(),
+        _ => return Err(wrong()),
+    };
+    Ok(SocketAddr::new(ip, port.parse().ok().filter(|port| *port != 0).ok_or_else(wrong)?))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_node_listens_where_its_address_leads() {
+        let listen = |address| super::listen_for(address).map(|listen| listen.to_string()).ok();
+        for (address, expected) in [
+            ("east.example:7411", "0.0.0.0:7411"),
+            ("192.0.2.1:1", "0.0.0.0:1"),
+            ("[2001:db8::1]:1", "[::]:1"),
+            ("127.0.0.2:1", "127.0.0.2:1"),
+            ("localhost:1", "127.0.0.1:1"),
+        ] {
+            assert_eq!(listen(address).as_deref(), Some(expected));
+        }
+        for wrong in [
+            "east.example",
+            "east.example：7411",
+            "https://east.example:1",
+            "0.0.0.0:1",
+            "a:0",
+            ":1",
+            "a b:1",
+            "2001:db8::1",
+        ] {
+            assert_eq!(listen(wrong), None, "{wrong}");
+        }
+    }
+}

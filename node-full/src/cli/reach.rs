@@ -1,0 +1,121 @@
+//! The checks of `medproof doctor` that concern other nodes: the same genesis, and a connection to each.
+
+use super::{Context, run_file::RunFile, status};
+use medproof_consensus::Peer;
+use medproof_node::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+        network::{Condition, NetworkHealth},
+    },
+    ledger::{
+        chain,
+        clock::{Clock, written},
+        config::Config,
+        folder::Folder,
+        genesis_file::{self, GenesisFile, first_anchor},
+        keyring::public_key,
+        network_file::NetworkFile,
+        node::{peer_name, peers, store_key, validator_key},
+    },
+};
+use medproof_store::{Options, Store};
+use std::{
+    io,
+    net::{SocketAddr, TcpStream, ToSocketAddrs},
+    time::Duration,
+};
+
+/// Each check with its name. None if the folder or its configuration cannot be read: other checks say that.
+pub(super) fn checks(context: &Context, run: Option<&RunFile>) -> Vec<(&'static str, Result)> {
+    let data = &context.folder;
+    let (Ok(config), Ok(_)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
+    let network = run.and_then(|_| status::network(context).ok());
+    let mut checks = vec![("genesis", genesis(data))];
+    match peers(data, &config) {
+        Err(fault) => checks.push(("peers", Err(fault))),
+        Ok(peers) if peers.is_empty() => checks.push(("peers", needs_nobody(data, network.as_ref()))),
+        Ok(peers) => {
+            checks.push(("address", own_address(data, config.consensus.listen, &peers, run.is_some())));
+            checks.extend(peers.iter().map(|peer| ("peer", reaches(data, peer, network.as_ref()))));
+        }
+    }
+    checks
+}
+
+/// The chain has begun, and the files that people compare describe it.
+fn genesis(data: &Folder) -> Result {
+    let (genesis, path) = (genesis_file::stored(data)?, data.path().join("genesis.toml"));
+    if genesis.time > Clock::wall().now() {
+        return Err(Fault::new(Code::CliDoctorFuture).with("found", written(genesis.time)));
+    }
+    if path.exists() && GenesisFile::load(&path)?.genesis()?.chain_id() != genesis.chain_id() {
+        return Err(Fault::new(Code::CliJoinOtherChain).with("path", path.display()));
+    }
+    NetworkFile::kept(data)?.map_or(Ok(()), |file| file.require_chain_of(data, &data.network()))
+}
+
+/// A node without peers is the chain's only validator.
+fn needs_nobody(data: &Folder, network: Option<&NetworkHealth>) -> Result {
+    let in_ledger = || -> Result<bool> {
+        let store = Store::open(&data.store(), &store_key(data)?, &Options::default())?;
+        let own = public_key(&validator_key(data)?.key);
+        Ok(chain::signing_set(&store.view())?.validators().iter().any(|validator| validator.key != own))
+    };
+    let has_others = network.map_or_else(|| in_ledger() == Ok(true), |network| network.nodes.len() > 1);
+    if has_others { Err(Fault::new(Code::CliDoctorNoPeers)) } else { Ok(()) }
+}
+
+/// Other machines can reach where the node listens, and the address that it gave them answers.
+fn own_address(data: &Folder, listen: SocketAddr, peers: &[Peer], is_running: bool) -> Result {
+    if is_hidden(listen, peers) {
+        return Err(Fault::new(Code::CliDoctorLoopback).with("address", listen));
+    }
+    let (file, name) = (NetworkFile::kept(data)?.filter(|_| is_running), peer_name(data)?);
+    let Some(own) = file.as_ref().and_then(|file| file.node(name)) else { return Ok(()) };
+    answers(&own.peer()?, Code::CliDoctorOwnAddress)
+}
+
+fn is_hidden(listen: SocketAddr, peers: &[Peer]) -> bool {
+    let is_here = |place: &str| {
+        place.starts_with("localhost:") || place.parse::<SocketAddr>().is_ok_and(|place| place.ip().is_loopback())
+    };
+    listen.ip().is_loopback() && !peers.iter().all(|peer| is_here(peer.place()))
+}
+
+fn reaches(data: &Folder, peer: &Peer, network: Option<&NetworkHealth>) -> Result {
+    answers(peer, Code::CliDoctorUnreachable)?;
+    let (Some(network), Some(name)) = (network, peer.name().map(|name| name.to_string())) else { return Ok(()) };
+    if network.nodes.iter().any(|node| name.starts_with(&node.id) && node.condition == Condition::Unreachable) {
+        let fingerprint = first_anchor(&genesis_file::stored(data)?)?.fingerprint();
+        let fault = Fault::new(Code::CliDoctorTurnedAway).with("address", peer.place());
+        return Err(fault.with("key", peer_name(data)?).with("fingerprint", fingerprint));
+    }
+    Ok(())
+}
+
+/// Something takes a connection at the peer's address.
+fn answers(peer: &Peer, otherwise: Code) -> Result {
+    let connect = || {
+        let mut last = io::Error::from(io::ErrorKind::AddrNotAvailable);
+        for address in peer.place().to_socket_addrs()? {
+            let Err(cause) = TcpStream::connect_timeout(&address, PATIENCE) else { return Ok(()) };
+            last = cause;
+        }
+        Err(last)
+    };
+    connect().map_err(|cause| Fault::new(otherwise).with("address", peer.place()).with("cause", cause))
+}
+
+const PATIENCE: Duration = Duration::from_secs(3);
+
+#[cfg(test)]
+#[expect(clippy::unwrap_used, reason = "tests")]
+mod tests {
+    #[test]
+    fn a_node_on_loopback_is_hidden_from_other_machines_only() {
+        let is_hidden = |listen: &str, peer: &str| super::is_hidden(listen.parse().unwrap(), &[peer.parse().unwrap()]);
+        assert!(is_hidden("127.0.0.1:1", "east.example:1") && is_hidden("[::1]:1", "192.0.2.1:1"));
+        assert!(!is_hidden("0.0.0.0:1", "east.example:1") && !is_hidden("127.0.0.1:1", "127.0.0.1:2"));
+    }
+}

@@ -1,0 +1,53 @@
+//! `medproof status`: the nodes of the chain as the running node sees them.
+
+use super::{
+    Context,
+    node_client::{NodeClient, typed},
+    output::{Answer, Failure, Output, Result, Told},
+};
+use medproof_node::api::network::{NetworkHealth, PeerHealth};
+use serde_json::json;
+use unicode_width::UnicodeWidthStr;
+
+pub(super) fn perform(context: &Context) -> Result<Answer> {
+    let (network, output) = (network(context)?, &context.output);
+    let is_well = network.findings.is_empty();
+    let mut lines = vec![output.title(&Told::new(if is_well { "cli.status" } else { "cli.status.faults" }))];
+    lines.extend(network.findings.iter().map(|found| format!("- {}\n  {}", found.detail, found.next)));
+    lines.push(String::new());
+    lines.extend(table(output, &network.nodes));
+    Ok(Answer { exit: u8::from(!is_well), ..Answer::lines(lines, json!(network)) })
+}
+
+/// What the running node says, ready or not.
+pub(super) fn network(context: &Context) -> Result<NetworkHealth> {
+    match NodeClient::new(context)?.get("/health/ready", &[]) {
+        Ok(answer) => typed(answer.get("network").unwrap_or(&answer)),
+        Err(Failure::Refused(problem)) => problem.get("network").map(typed).unwrap_or(Err(Failure::Refused(problem))),
+        Err(failure) => Err(failure),
+    }
+}
+
+fn table(output: &Output, nodes: &[PeerHealth]) -> Vec<String> {
+    let legend = output.message(&Told::new("cli.status.columns"));
+    let head = legend.title.split(", ").map(String::from).collect();
+    let rows: Vec<Vec<String>> = [head].into_iter().chain(nodes.iter().map(cells)).collect();
+    let width =
+        |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.width()).max().unwrap_or(0);
+    let padded = |(column, cell): (usize, &String)| cell.clone() + &" ".repeat(width(column) + 2 - cell.width());
+    let lines = rows.iter().map(|row| row.iter().enumerate().map(padded).collect::<String>().trim_end().to_owned());
+    lines.chain([legend.detail]).collect()
+}
+
+fn cells(node: &PeerHealth) -> Vec<String> {
+    let cells = [
+        Some(format!("{}{}", node.name, if node.own { " *" } else { "" })),
+        Some(node.condition_text.clone()),
+        node.height.map(|height| height.to_string()),
+        node.lag.map(|lag| lag.to_string()),
+        node.clock_ms.map(|ms| format!("{:+.1} s", (ms / 100) as f64 / 10.0)),
+        node.version.clone(),
+        node.rules_version.map(|version| version.to_string()),
+    ];
+    cells.map(|cell| cell.unwrap_or_else(|| "-".into())).into()
+}

@@ -1,0 +1,124 @@
+//! `medproof testnet`: a whole network on this machine, to try what happens when a node fails.
+
+mod founding;
+mod order;
+mod process;
+mod relay;
+
+use super::{
+    Context,
+    output::{Answer, Result, Told},
+    run::{StopSignals, block_on},
+    run_file::RunFile,
+    status,
+};
+use clap::Args;
+use medproof_node::{
+    api::{code::Code, fault::Fault},
+    ledger::folder::Folder,
+};
+use order::Order;
+use process::Process;
+use rustix::process::Signal;
+use serde_json::json;
+use std::{path::PathBuf, sync::Arc};
+use tokio::{sync::mpsc, task::block_in_place};
+
+/// Run several nodes on this machine. Type commands to stop, pause or cut off one.
+#[derive(Debug, Args)]
+pub(crate) struct Testnet {
+    /// How many validators.
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=10))]
+    validators: u8,
+    /// How many more nodes only follow.
+    #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=5))]
+    followers: u8,
+    /// Where the nodes' data folders are. A network that is there goes on.
+    #[arg(long, value_name = "DIR", default_value = "./medproof-testnet")]
+    dir: PathBuf,
+    /// Begin with this older program and the first rules, to try an upgrade.
+    #[arg(long, value_name = "FILE")]
+    program: Option<PathBuf>,
+}
+
+impl Testnet {
+    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        let program = self.program.clone().map_or_else(own_program, Ok)?;
+        let node = |number| Process::new(Folder::new(self.dir.join(format!("node-{number}"))), program.clone());
+        let mut nodes: Vec<Process> = (1..=self.validators + self.followers).map(node).collect();
+        nodes.iter().try_for_each(|node| RunFile::absent(&node.folder))?;
+        founding::found(&self.dir, &nodes, self.validators.into(), self.program.is_some())?;
+        block_on(async {
+            let stop = StopSignals::listen().map_err(runtime)?;
+            relay::connect(&nodes).await?;
+            let ended = tokio::select! {
+                ended = obey(context, &mut nodes) => ended,
+                () = stop.asked() => Ok(()),
+            };
+            futures_util::future::join_all(nodes.iter_mut().map(|node| node.end(Signal::TERM))).await;
+            ended.map(|()| Answer::told(Told::new("cli.testnet.ended").with("path", self.dir.display()), json!({})))
+        })
+    }
+}
+
+/// Starts the nodes, then does what each line of standard input says.
+async fn obey(context: &Context, nodes: &mut [Process]) -> Result<()> {
+    let mut lines = Vec::new();
+    for node in nodes.iter_mut() {
+        lines.push(node.start().await?);
+    }
+    let folders: Vec<_> = nodes.iter().map(|node| node.folder.path()).collect();
+    context.output.show(&Answer { lines, ..Answer::told(Told::new("cli.testnet"), json!({ "nodes": folders })) });
+    let mut input = input();
+    while let Some(line) = input.recv().await.filter(|line| line.trim() != "quit") {
+        match follow(context, nodes, &line).await {
+            Ok(answer) => context.output.show(&answer),
+            Err(failure) => context.output.fail(&failure),
+        };
+    }
+    Ok(())
+}
+
+async fn follow(context: &Context, nodes: &mut [Process], line: &str) -> Result<Answer> {
+    let unknown = Fault::new(Code::CliTestnetOrder).with("count", nodes.len());
+    let (order, node) =
+        Order::read(line).and_then(|(order, place)| Some((order, nodes.get_mut(place)?))).ok_or(unknown)?;
+    match order {
+        Order::Status => {
+            let there =
+                Context { folder: node.folder.clone(), output: context.output, attempt: Arc::clone(&context.attempt) };
+            return block_in_place(|| status::perform(&there));
+        }
+        Order::Stop => node.end(Signal::TERM).await,
+        Order::Kill => node.end(Signal::KILL).await,
+        Order::Pause => node.signal(Signal::STOP),
+        Order::Resume => node.signal(Signal::CONT),
+        Order::Cut(is_cut) => node.is_cut.send_modify(|was| *was = is_cut),
+        Order::Clock(seconds) => node.clock_shift_s = seconds,
+        Order::Upgrade => node.program = own_program()?,
+        Order::Start => {}
+    }
+    let said = match order {
+        Order::Start | Order::Clock(_) | Order::Upgrade => node.start().await?,
+        _ => context.output.detail(&Told::new("cli.testnet.done").with("name", line.trim())),
+    };
+    Ok(Answer::lines(vec![said], json!({ "done": line.trim() })))
+}
+
+/// The lines of standard input. A thread of its own reads them, or the runtime would wait for one more at its end.
+fn input() -> mpsc::Receiver<String> {
+    let (sender, lines) = mpsc::channel(1);
+    std::thread::spawn(move || {
+        let mut lines = std::io::stdin().lines().map_while(std::io::Result::ok).filter(|line| !line.trim().is_empty());
+        lines.try_for_each(|line| sender.blocking_send(line))
+    });
+    lines
+}
+
+fn own_program() -> Result<PathBuf> {
+    Ok(std::env::current_exe().map_err(runtime)?)
+}
+
+fn runtime(cause: std::io::Error) -> Fault {
+    Fault::new(Code::CliRuntime).with("cause", cause)
+}

@@ -1,0 +1,76 @@
+//! One node of a test network: a process of its own, with its log in its folder.
+
+use crate::cli::run_file::RunFile;
+use medproof_node::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::folder::Folder,
+};
+use rustix::process::{Pid, Signal, kill_process};
+use std::{
+    fs::File,
+    path::PathBuf,
+    process::{Command, Stdio},
+    time::Duration,
+};
+use tokio::{process::Child, sync::watch};
+
+/// A node, running or not. Dropped, it is killed.
+pub(super) struct Process {
+    pub(super) folder: Folder,
+    pub(super) program: PathBuf,
+    pub(super) clock_shift_s: i32,
+    pub(super) is_cut: watch::Sender<bool>,
+    child: Option<Child>,
+}
+
+impl Process {
+    pub(super) fn new(folder: Folder, program: PathBuf) -> Self {
+        Self { folder, program, clock_shift_s: 0, is_cut: watch::Sender::new(false), child: None }
+    }
+
+    /// Its program, on its folder.
+    pub(super) fn command(&self) -> Command {
+        let mut command = Command::new(&self.program);
+        command.arg("--data").arg(self.folder.path()).stdin(Stdio::null());
+        command
+    }
+
+    /// Starts or restarts it, and waits until it serves. Returns a line with its folder and address.
+    pub(super) async fn start(&mut self) -> Result<String> {
+        self.end(Signal::TERM).await;
+        let path = self.folder.path().join("log.txt");
+        let log = File::options().create(true).append(true).open(&path).map_err(|cause| Fault::file(&path, &cause))?;
+        let mut command = tokio::process::Command::from(self.command());
+        command.arg("run").args((self.clock_shift_s != 0).then(|| format!("--clock-shift={}", self.clock_shift_s)));
+        let child = command.stdout(Stdio::null()).stderr(log).kill_on_drop(true).spawn();
+        let child = self.child.insert(child.map_err(|cause| Fault::file(&self.program, &cause))?);
+        while matches!(child.try_wait(), Ok(None)) {
+            if let Some(run) = RunFile::read(&self.folder)?.filter(|run| Some(run.pid) == child.id()) {
+                return Ok(format!("{}  {}", self.folder.path().display(), run.api));
+            }
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        Err(Fault::new(Code::CliTestnetNode).with("path", path.display()))
+    }
+
+    /// Ends it, paused or not, and waits for that.
+    pub(super) async fn end(&mut self, signal: Signal) {
+        self.signal(signal);
+        self.signal(Signal::CONT);
+        if let Some(mut child) = self.child.take() {
+            let _ = child.wait().await;
+            // Its ports may go to somebody else now.
+            RunFile::remove(&self.folder);
+        }
+    }
+
+    /// A node that has ended needs no signal.
+    pub(super) fn signal(&self, signal: Signal) {
+        if let Some(pid) = self.child.as_ref().and_then(Child::id).and_then(|id| Pid::from_raw(id.cast_signed())) {
+            let _ = kill_process(pid, signal);
+        }
+    }
+}

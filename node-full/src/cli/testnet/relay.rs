@@ -1,0 +1,54 @@
+//! The links of a test network. Nodes reach each other through relays, so a node can be cut off while it goes on serving.
+
+use super::{process::Process, runtime};
+use crate::cli::run_file::RunFile;
+use medproof_node::{
+    api::fault::Result,
+    ledger::{config::Config, folder::Folder, node::peer_name},
+};
+use std::net::{Ipv4Addr, SocketAddr};
+use tokio::{
+    net::{TcpListener, TcpStream},
+    sync::watch,
+};
+
+/// Opens a relay from each node to each other, and writes their addresses into the nodes' configurations.
+pub(super) async fn connect(nodes: &[Process]) -> Result {
+    let any = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
+    for from in nodes {
+        let mut config = Config::load(&from.folder)?;
+        (config.api.listen, config.consensus.listen, config.consensus.peers) = (any, any, Vec::new());
+        for to in nodes.iter().filter(|to| to.folder.path() != from.folder.path()) {
+            let listener = TcpListener::bind(any).await.map_err(runtime)?;
+            config.consensus.peers.push(format!(
+                "{}@{}",
+                peer_name(&to.folder)?,
+                listener.local_addr().map_err(runtime)?
+            ));
+            tokio::spawn(relay(listener, to.folder.clone(), [from.is_cut.subscribe(), to.is_cut.subscribe()]));
+        }
+        config.save(&from.folder)?;
+    }
+    Ok(())
+}
+
+async fn relay(listener: TcpListener, to: Folder, cuts: [watch::Receiver<bool>; 2]) {
+    while let Ok((caller, _)) = listener.accept().await {
+        let (Ok(Some(run)), [mut one, mut other]) = (RunFile::read(&to), cuts.clone()) else { continue };
+        tokio::spawn(async move {
+            tokio::select! {
+                biased;
+                _ = one.wait_for(|is_cut| *is_cut) => {}
+                _ = other.wait_for(|is_cut| *is_cut) => {}
+                _ = carry(caller, run.p2p) => {}
+            }
+        });
+    }
+}
+
+async fn carry(mut caller: TcpStream, to: SocketAddr) -> std::io::Result<(u64, u64)> {
+    let mut called = TcpStream::connect(to).await?;
+    caller.set_nodelay(true)?;
+    called.set_nodelay(true)?;
+    tokio::io::copy_bidirectional(&mut caller, &mut called).await
+}

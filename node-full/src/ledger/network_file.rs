@@ -1,0 +1,92 @@
+//! `network.toml`, which the members pass round: the genesis of their chain, and where each node is. It holds no secret.
+
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{
+        folder::{self, Folder},
+        genesis_file::GenesisFile,
+        silence,
+    },
+};
+use medproof_consensus::{NodeName, Peer};
+use serde::{Deserialize, Serialize};
+use std::path::Path;
+
+/// A chain and its nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct NetworkFile {
+    /// How many founders there will be. No node starts before all have joined, or it would begin another chain.
+    pub founders: u16,
+    /// The beginning of the chain.
+    pub genesis: GenesisFile,
+    /// The founders' nodes, and later ones.
+    #[serde(rename = "node")]
+    pub nodes: Vec<NodeEntry>,
+}
+
+/// One node.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct NodeEntry {
+    /// `name@host:port`.
+    pub peer: String,
+    /// The number of its member.
+    pub member: Option<u32>,
+    /// A founder's validator key, hexadecimal.
+    pub validator: Option<String>,
+}
+
+impl NetworkFile {
+    /// Reads the file.
+    pub fn load(path: &Path) -> Result<Self> {
+        let file: Self = folder::read_toml(path)?;
+        file.nodes.iter().try_for_each(|node| node.peer().map(|_| ()))?;
+        Ok(file)
+    }
+
+    /// The copy in a data folder, if it has one.
+    pub fn kept(folder: &Folder) -> Result<Option<Self>> {
+        folder.network().exists().then(|| Self::load(&folder.network())).transpose()
+    }
+
+    /// Writes the file.
+    pub fn save(&self, path: &Path) -> Result {
+        folder::write_public(path, toml::to_string(self).map_err(|cause| Fault::contents(path, cause))?.as_bytes())
+    }
+
+    /// How many founders have yet to join.
+    pub fn missing(&self) -> usize {
+        usize::from(self.founders).saturating_sub(self.genesis.validators.len())
+    }
+
+    /// The entry of the node `name`.
+    pub fn node(&self, name: NodeName) -> Option<&NodeEntry> {
+        self.nodes.iter().find(|node| node.name() == Some(name))
+    }
+
+    /// Refuses if `folder` has begun another chain than this file, which lies at `path`.
+    pub fn require_chain_of(&self, folder: &Folder, path: &Path) -> Result {
+        if folder.genesis().exists()
+            && super::genesis_file::stored(folder)?.chain_id() != self.genesis.genesis()?.chain_id()
+        {
+            return Err(Fault::new(Code::CliJoinOtherChain).with("path", path.display()));
+        }
+        Ok(())
+    }
+}
+
+impl NodeEntry {
+    /// Its name and address.
+    pub fn peer(&self) -> Result<Peer> {
+        self.peer.parse().map_err(silence::of_error)
+    }
+
+    /// Its name.
+    pub fn name(&self) -> Option<NodeName> {
+        self.peer().ok()?.name()
+    }
+}

@@ -1,0 +1,276 @@
+//! What this node knows of the others, and what follows from it: who votes, whose clock is off, whether there is a quorum.
+
+use super::{
+    keyring::to_hex,
+    report::{Owner, Report, Signing},
+};
+use crate::api::network::Condition;
+use medproof_consensus::NodeName;
+use medproof_core::{header::UnixMillis, validators::ValidatorSet};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::{Duration, Instant},
+};
+
+/// The other nodes.
+#[derive(Debug, Default)]
+pub(crate) struct Peers {
+    known: BTreeMap<NodeName, Peer>,
+    /// The chain's height in each of the last seconds, the oldest first.
+    heights: VecDeque<u64>,
+}
+
+#[derive(Debug, Default)]
+struct Peer {
+    owner: Owner,
+    /// Whether the configuration names it. Of others this node hears through its peers.
+    is_listed: bool,
+    is_connected: bool,
+    newest: Option<(Instant, Report)>,
+    /// Its clock minus ours in its last reports. A delay only lowers that, so the greatest is nearest to the truth.
+    offsets_ms: VecDeque<i64>,
+}
+
+/// All nodes at one moment.
+#[derive(Debug)]
+pub(crate) struct Survey {
+    /// This node comes first.
+    pub(crate) nodes: Vec<Surveyed>,
+    pub(crate) has_quorum: bool,
+    /// How far the chain is.
+    pub(crate) height: u64,
+}
+
+/// One node, or a validator whose node is unknown.
+#[derive(Debug)]
+pub(crate) struct Surveyed {
+    pub(crate) name: Option<NodeName>,
+    pub(crate) owner: Owner,
+    pub(crate) power: u32,
+    pub(crate) condition: Condition,
+    /// Its report, if that is fresh.
+    pub(crate) report: Option<Report>,
+    /// With a report: its clock minus the validators' median.
+    pub(crate) clock_ms: i64,
+}
+
+impl Peers {
+    /// Notes a node of the configuration.
+    pub(crate) fn list(&mut self, name: NodeName) {
+        self.known.entry(name).or_default().is_listed = true;
+    }
+
+    /// Notes whose node `name` is, unless it has said so itself.
+    pub(crate) fn introduce(&mut self, name: NodeName, owner: Owner) {
+        if let Some(peer) = self.entry(name).filter(|peer| peer.newest.is_none()) {
+            peer.owner = owner;
+        }
+    }
+
+    /// Whose nodes they are, by their names in hexadecimal.
+    pub(crate) fn owners(&self) -> BTreeMap<String, Owner> {
+        self.known
+            .iter()
+            .filter(|(_, peer)| peer.owner != Owner::default())
+            .map(|(name, peer)| (name.to_string(), peer.owner.clone()))
+            .collect()
+    }
+
+    /// Notes a report that arrived `at` a moment when this node's clock said `time`.
+    pub(crate) fn hear(&mut self, name: NodeName, owner: Owner, report: Report, (at, time): (Instant, UnixMillis)) {
+        let Some(peer) = self.entry(name) else { return };
+        push(&mut peer.offsets_ms, report.time_ms.wrapping_sub(time.0).cast_signed(), CLOCK_SAMPLES);
+        (peer.owner, peer.newest) = (owner, Some((at, report)));
+    }
+
+    /// Notes, once a second, who is connected and how far the chain is.
+    pub(crate) fn tick(&mut self, connected: &[NodeName], height: u64) {
+        connected.iter().for_each(|name| self.list(*name));
+        self.known.iter_mut().for_each(|(name, peer)| peer.is_connected = connected.contains(name));
+        push(&mut self.heights, height, BEHIND_TICKS);
+    }
+
+    /// How this node and the others are, where `set` signs the next block.
+    pub(crate) fn survey(
+        &self,
+        (name, owner, report): (NodeName, Owner, Report),
+        set: &ValidatorSet,
+        now: Instant,
+    ) -> Survey {
+        let powers: BTreeMap<String, u32> =
+            set.validators().iter().map(|one| (to_hex(&one.key.0), one.power)).collect();
+        let own_height = report.height;
+        let own = Peer { owner, newest: Some((now, report)), ..Peer::default() };
+        let shown = self.known.iter().filter(|(_, peer)| peer.is_listed || peer.fresh(now).is_some());
+        let mut nodes: Vec<Surveyed> =
+            [(&name, &own)].into_iter().chain(shown).map(|(name, peer)| peer.surveyed(*name, &powers, now)).collect();
+        let reporting = || {
+            nodes
+                .iter()
+                .filter(|node| node.power > 0)
+                .filter_map(|node| Some((node.clock_ms, node.report.as_ref()?.height)))
+        };
+        // Between two medians a node believes the one that is nearer to its own clock.
+        let clock_ms =
+            medians(reporting().map(|(clock_ms, _)| clock_ms)).min_by_key(|ms| ms.unsigned_abs()).unwrap_or(0);
+        let height = medians(reporting().map(|(_, height)| height)).fold(own_height, u64::max);
+        let due = self.heights.front().copied().filter(|_| self.heights.len() == BEHIND_TICKS).unwrap_or(0);
+        nodes.iter_mut().for_each(|node| node.judge(clock_ms, due));
+        nodes.extend(self.without_node(&powers, &nodes));
+        let voting = powers
+            .iter()
+            .filter(|(key, _)| nodes.iter().any(|node| node.owner.validator.as_ref() == Some(key) && node.votes()));
+        Survey { has_quorum: set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum()), nodes, height }
+    }
+
+    /// The validators that none of `nodes` claims. They may be among those that have never reported.
+    fn without_node(&self, powers: &BTreeMap<String, u32>, nodes: &[Surveyed]) -> Vec<Surveyed> {
+        let may_be_there =
+            nodes.iter().any(|node| node.condition == Condition::Unreported && node.owner.validator.is_none());
+        let condition = if may_be_there { Condition::Unreported } else { Condition::Unreachable };
+        let unclaimed =
+            powers.iter().filter(|(key, _)| nodes.iter().all(|node| node.owner.validator.as_ref() != Some(key)));
+        let surveyed = |(key, power): (&String, &u32)| {
+            let known = self.known.values().find(|peer| peer.owner.validator.as_ref() == Some(key));
+            let owner = Owner { member: known.and_then(|peer| peer.owner.member), validator: Some(key.clone()) };
+            Surveyed { name: None, owner, power: *power, condition, report: None, clock_ms: 0 }
+        };
+        unclaimed.map(surveyed).collect()
+    }
+
+    fn entry(&mut self, name: NodeName) -> Option<&mut Peer> {
+        (self.known.len() < MAX_NODES || self.known.contains_key(&name)).then(|| self.known.entry(name).or_default())
+    }
+}
+
+impl Peer {
+    fn fresh(&self, now: Instant) -> Option<&Report> {
+        self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < SILENCE).map(|(_, report)| report)
+    }
+
+    /// With the condition that it has without a fresh report.
+    fn surveyed(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> Surveyed {
+        Surveyed {
+            name: Some(name),
+            owner: self.owner.clone(),
+            power: self.owner.validator.as_ref().and_then(|key| powers.get(key)).copied().unwrap_or(0),
+            condition: match (self.is_connected, &self.newest) {
+                (false, _) => Condition::Unreachable,
+                (true, None) => Condition::Unreported,
+                (true, Some(_)) => Condition::Silent,
+            },
+            report: self.fresh(now).cloned(),
+            clock_ms: self.offsets_ms.iter().max().copied().unwrap_or(0),
+        }
+    }
+}
+
+impl Surveyed {
+    /// Whether it counts towards the quorum. One that is behind catches up when the chain waits for it.
+    pub(crate) fn votes(&self) -> bool {
+        let signs = |report: &Report| report.signing == Signing::Yes && self.clock_ms.unsigned_abs() <= CLOCK_BOUND_MS;
+        self.power > 0 && self.report.as_ref().map_or(self.condition == Condition::Unreported, signs)
+    }
+
+    fn judge(&mut self, median_ms: i64, due_height: u64) {
+        let Some(report) = &self.report else { return };
+        self.clock_ms = self.clock_ms.saturating_sub(median_ms);
+        self.condition = match report.signing {
+            _ if self.clock_ms > CLOCK_WARNING_MS => Condition::ClockFast,
+            _ if self.clock_ms < -CLOCK_WARNING_MS => Condition::ClockSlow,
+            Signing::Later if self.power > 0 => Condition::Restored,
+            Signing::No if self.power > 0 => Condition::NotSigning,
+            _ if report.height < due_height => Condition::Behind,
+            _ if self.power > 0 => Condition::Votes,
+            _ => Condition::Follows,
+        };
+    }
+}
+
+/// The value in the middle, or the two.
+fn medians<T: Ord>(values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
+    let mut values: Vec<T> = values.collect();
+    values.sort();
+    let count = values.len();
+    values.into_iter().skip(count.saturating_sub(1) / 2).take(2 - count % 2)
+}
+
+fn push<T>(last: &mut VecDeque<T>, value: T, most: usize) {
+    if last.len() == most {
+        last.pop_front();
+    }
+    last.push_back(value);
+}
+
+/// How far a first proposal's time may be from a validator's clock.
+pub(crate) const CLOCK_BOUND_MS: u64 = 10_000;
+
+/// Two clocks that are off by this much in opposite directions reach the bound.
+const CLOCK_WARNING_MS: i64 = CLOCK_BOUND_MS.cast_signed() / 2;
+const CLOCK_SAMPLES: usize = 3;
+
+/// For how long a report is fresh.
+pub(crate) const SILENCE: Duration = Duration::from_secs(5);
+
+/// A node is behind if it lacks a block after this many seconds. More than [`SILENCE`], or a dead one would seem behind first.
+const BEHIND_TICKS: usize = 8;
+
+/// A peer can invent nodes; those of the configuration always have room.
+const MAX_NODES: usize = 512;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use Condition::*;
+    use medproof_core::{keys::PublicKey, validators::Validator};
+
+    const NOW_MS: u64 = 1_800_000_000_000;
+
+    fn node(number: u8, ahead_s: i64) -> (NodeName, Owner, Report) {
+        let time_ms = NOW_MS.saturating_add_signed(ahead_s * 1_000);
+        let report = Report { height: 9, time_ms, signing: Signing::Yes, version: String::new(), rules_version: 1 };
+        (NodeName([number; 32]), Owner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
+    }
+
+    /// Node 0 of four validators has heard `reports`, and looks `later`.
+    fn seen(reports: &[(NodeName, Owner, Report)], connected: &[u8], later: Duration) -> (Vec<Condition>, bool) {
+        let (mut peers, start) = (Peers::default(), Instant::now());
+        for (name, owner, report) in reports.iter().cloned() {
+            peers.list(name);
+            peers.hear(name, owner, report, (start, UnixMillis(NOW_MS)));
+        }
+        let connected: Vec<_> = connected.iter().map(|number| NodeName([*number; 32])).collect();
+        (0..BEHIND_TICKS).for_each(|_| peers.tick(&connected, 9));
+        let set = ValidatorSet::new((0..4).map(|key| Validator { key: PublicKey([key; 32]), power: 1 }).collect());
+        let survey = peers.survey(node(0, 0), &set.expect("a set"), start + later);
+        (survey.nodes.iter().map(|node| node.condition).collect(), survey.has_quorum)
+    }
+
+    #[test]
+    fn the_clock_that_differs_from_most_is_off() {
+        let clocks = |[a, b, c]: [i64; 3]| seen(&[node(1, a), node(2, b), node(3, c)], &[], Duration::ZERO);
+        assert_eq!(clocks([0, 600, 1]), (vec![Votes, Votes, ClockFast, Votes], true));
+        assert_eq!(clocks([600, 601, 600]), (vec![ClockSlow, Votes, Votes, Votes], true));
+        assert_eq!(clocks([0, -600, -600]), (vec![Votes, Votes, ClockSlow, ClockSlow], false));
+        assert_eq!(clocks([0, 7, 7]), (vec![Votes, Votes, ClockFast, ClockFast], true), "a warning before votes fail");
+        let delayed = [node(1, 0), node(1, -20), node(2, 0), node(3, 0)];
+        assert_eq!(seen(&delayed, &[], Duration::ZERO), (vec![Votes; 4], true));
+    }
+
+    #[test]
+    fn each_reason_for_a_missing_vote_has_its_name() {
+        let mut all = [1, 2, 3, 4].map(|number| node(number, 0));
+        assert_eq!(seen(&all, &[1], SILENCE), (vec![Votes, Silent, Unreachable, Unreachable, Unreachable], false));
+        (all[0].2.signing, all[1].2.signing, all[2].2.height) = (Signing::Later, Signing::No, 8);
+        assert_eq!(seen(&all, &[], Duration::ZERO), (vec![Votes, Restored, NotSigning, Behind, Follows], false));
+        assert_eq!(seen(&[], &[], SILENCE), (vec![Votes, Unreachable, Unreachable, Unreachable], false));
+        assert!(seen(&[], &[1, 2, 3], SILENCE).1, "older programs vote without reporting");
+    }
+
+    #[test]
+    fn a_key_counts_once_however_many_nodes_claim_it() {
+        let (_, owner, report) = node(1, 0);
+        assert!(!seen(&[node(1, 0), (NodeName([9; 32]), owner, report)], &[], Duration::ZERO).1);
+    }
+}

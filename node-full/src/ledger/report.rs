@@ -1,0 +1,134 @@
+//! What each node tells the others of itself, once a second. No vote and no verdict depends on it.
+//!
+//! ```text
+//! report = "MPST" ‖ JSON
+//! claim  = a signature over "medproof node claim" ‖ chain id 32 ‖ node name 32
+//! ```
+//!
+//! The network proves which node a report comes from; the claims prove whose node that is. Older programs read the first
+//! four bytes as too many events, and drop the message.
+
+use super::{
+    index::Index,
+    keyring::{MemberKey, from_hex, public_key, to_hex},
+};
+use ed25519_dalek::{Signer, SigningKey};
+use medproof_consensus::NodeName;
+use medproof_core::{
+    hash::Digest,
+    identity::MemberId,
+    keys::{KeyNumber, PublicKey, Signature},
+    leaf::Leaf,
+};
+use serde::{Deserialize, Serialize};
+
+/// A report with its claims.
+#[derive(Debug, Deserialize, Serialize)]
+pub(crate) struct Signed {
+    pub(crate) report: Report,
+    /// The validator key, and its claim.
+    validator: (String, String),
+    /// The member, the number of its key, and that key's claim.
+    member: Option<(u32, u16, String)>,
+}
+
+/// How a node is, by its own account.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub(crate) struct Report {
+    pub(crate) height: u64,
+    /// Its clock, Unix ms.
+    pub(crate) time_ms: u64,
+    pub(crate) signing: Signing,
+    pub(crate) version: String,
+    pub(crate) rules_version: u32,
+}
+
+/// Whether its validator key may sign.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Signing {
+    Yes,
+    /// As soon as it is past its old votes.
+    Later,
+    #[serde(other)]
+    No,
+}
+
+/// Whose node it is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub(crate) struct Owner {
+    pub(crate) member: Option<u32>,
+    /// Its validator key, hexadecimal, in force or not.
+    pub(crate) validator: Option<String>,
+}
+
+impl Signed {
+    pub(crate) fn new(report: Report, claim: &[u8], validator: &SigningKey, member: Option<&MemberKey>) -> Self {
+        Self {
+            report,
+            validator: (to_hex(&public_key(validator).0), to_hex(&validator.sign(claim).to_bytes())),
+            member: member.map(|key| (key.member.0, key.number.0, to_hex(&key.sign(claim).0))),
+        }
+    }
+
+    pub(crate) fn to_bytes(&self) -> Vec<u8> {
+        [MAGIC, &serde_json::to_vec(self).unwrap_or_default()].concat()
+    }
+
+    /// `None` for every other message.
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let signed: Self =
+            serde_json::from_slice(bytes.strip_prefix(MAGIC).filter(|json| json.len() <= MAX_BYTES)?).ok()?;
+        // It reaches terminals and logs.
+        let version = &signed.report.version;
+        (version.len() <= 32 && version.bytes().all(|byte| byte.is_ascii_graphic())).then_some(signed)
+    }
+
+    /// The validator and the member that signed `claim`.
+    pub(crate) fn owner(&self, claim: &[u8], index: &Index<'_>) -> Owner {
+        let member = self.member.as_ref().filter(|(member, number, signature)| {
+            let leaf = index.leaf(&index.paths().key(MemberId(*member), KeyNumber(*number)));
+            matches!(leaf, Ok(Some(Leaf::Key(key))) if key.revoked_at.is_none() && is_signed(&key.key, claim, signature))
+        });
+        Owner { member: member.map(|(member, ..)| *member), validator: self.validator(claim) }
+    }
+
+    fn validator(&self, claim: &[u8]) -> Option<String> {
+        let (key, signature) = &self.validator;
+        from_hex(key).filter(|key| is_signed(&PublicKey(*key), claim, signature)).map(|key| to_hex(&key))
+    }
+}
+
+/// What a key signs to say that `node` is its node.
+pub(crate) fn claim(chain_id: &Digest, node: NodeName) -> Vec<u8> {
+    [&b"medproof node claim"[..], &chain_id.0, &node.0].concat()
+}
+
+fn is_signed(key: &PublicKey, claim: &[u8], signature: &str) -> bool {
+    from_hex(signature).is_some_and(|signature| key.verify(claim, &Signature(signature)))
+}
+
+const MAGIC: &[u8] = b"MPST";
+const MAX_BYTES: usize = 4_096;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_claim_counts_for_one_node_of_one_chain() {
+        let (key, own) = (SigningKey::from_bytes(&[1; 32]), claim(&Digest::ZERO, NodeName([2; 32])));
+        let sent = |version: &str| {
+            let report =
+                Report { height: 1, time_ms: 1, signing: Signing::Yes, version: version.into(), rules_version: 1 };
+            Signed::new(report, &own, &key, None).to_bytes()
+        };
+        let read = Signed::from_bytes(&sent("0.1.0")).expect("a report");
+        assert_eq!(read.validator(&own), Some(to_hex(&public_key(&key).0)));
+        assert_eq!(read.validator(&claim(&Digest::ZERO, NodeName([3; 32]))), None);
+        assert_eq!(read.validator(&claim(&Digest([1; 32]), NodeName([2; 32]))), None);
+        assert!(Signed::from_bytes(&sent("\u{1b}[2J")).is_none());
+        assert!(crate::ledger::block::split(&sent("0.1.0")).is_err(), "no program takes it for events");
+    }
+}

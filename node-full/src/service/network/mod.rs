@@ -1,0 +1,122 @@
+//! How the nodes of the chain are, with their members' names and in the caller's language.
+
+mod watch;
+
+pub use watch::watch;
+
+use super::witnesses::Witnesses;
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+        messages::{self, Language},
+        network::{Finding, NetworkHealth, PeerHealth},
+    },
+    ledger::{
+        chain,
+        index::Index,
+        keyring::{public_key, to_hex},
+        node::{Node, peer_name, validator_key},
+        peers::{Survey, Surveyed},
+        report::{Owner, Report, Signing},
+    },
+};
+use medproof_consensus::Role;
+use medproof_core::identity::MemberId;
+use medproof_rules::RULES_VERSION;
+use std::{collections::BTreeMap, time::Instant};
+
+/// Every node, and what is wrong.
+pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> Result<NetworkHealth> {
+    let (survey, view) = (survey(node)?, node.view());
+    let shown = |(place, one)| shown(one, place == 0, survey.height, &Index::new(&view), language);
+    let mut nodes = survey.nodes.iter().enumerate().map(shown).collect::<Result<Vec<_>>>()?;
+    nodes.sort_by_key(|one| (one.power == 0, one.member.is_none(), one.member));
+    let mut findings = Vec::new();
+    if !survey.has_quorum {
+        let missing: Vec<&str> = nodes.iter().filter(|one| one.power > 0 && !one.votes).map(|one| &*one.name).collect();
+        let comma = if language == Language::Chinese { "、" } else { ", " };
+        findings.push(finding("node.quorum-lost", &[("name", missing.join(comma))], language));
+    }
+    findings.extend(
+        witnesses.faults(view.log_size()).iter().map(|fault| finding(fault.code().as_str(), fault.values(), language)),
+    );
+    for one in nodes.iter().filter(|one| !one.condition.is_well()) {
+        let seconds = (one.clock_ms.unwrap_or(0).unsigned_abs() + 500) / 1_000;
+        let values =
+            [("name", one.name.clone()), ("seconds", seconds.to_string()), ("count", one.lag.unwrap_or(0).to_string())];
+        findings.push(finding(one.condition.code(), &values, language));
+    }
+    Ok(NetworkHealth { quorum: survey.has_quorum, nodes, findings })
+}
+
+/// Why an event that still waits is in no block yet.
+pub(crate) fn why_late(node: &Node) -> Fault {
+    Fault::new(if survey(node).is_ok_and(|survey| survey.has_quorum) { Code::NodeSlow } else { Code::NodeQuorum })
+}
+
+fn survey(node: &Node) -> Result<Survey> {
+    let member = Some(node.config().member.id()).filter(|member| node.author().members().contains(member));
+    let validator = to_hex(&public_key(&validator_key(node.folder())?.key).0);
+    let own = (
+        peer_name(node.folder())?,
+        Owner { member: member.map(|member| member.0), validator: Some(validator) },
+        report(node)?,
+    );
+    let set = chain::signing_set(&node.view())?;
+    Ok(node.ledger().peers().survey(own, &set, Instant::now()))
+}
+
+fn report(node: &Node) -> Result<Report> {
+    Ok(Report {
+        height: chain::tip(&node.view())?.height().0,
+        time_ms: node.clock().now().0,
+        signing: match node.link().filter(|link| !link.has_ended()).map(|link| link.role()) {
+            Some(Role::Validator) => Signing::Yes,
+            Some(Role::LostLog(_)) => Signing::Later,
+            _ => Signing::No,
+        },
+        version: env!("CARGO_PKG_VERSION").into(),
+        rules_version: RULES_VERSION,
+    })
+}
+
+fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: Language) -> Result<PeerHealth> {
+    let id = node.name.map(|name| name.to_string()).or_else(|| node.owner.validator.clone());
+    let id: String = id.unwrap_or_default().chars().take(ID_DIGITS).collect();
+    let info = node.owner.member.map(|member| index.member(MemberId(member))).transpose()?.flatten();
+    let names = info.map(|info| {
+        if language == Language::Chinese { [info.name_zh, info.name_en] } else { [info.name_en, info.name_zh] }
+    });
+    let name = names.into_iter().flatten().find(|name| !name.is_empty());
+    let report = node.report.as_ref();
+    Ok(PeerHealth {
+        name: name.map_or_else(|| id.clone(), |name| name.replace(char::is_control, " ")),
+        id,
+        member: node.owner.member,
+        own,
+        power: node.power,
+        votes: node.votes(),
+        condition: node.condition,
+        condition_text: messages::tell(node.condition.code(), &BTreeMap::new(), language).title,
+        height: report.map(|report| report.height),
+        lag: report.map(|report| height.saturating_sub(report.height)),
+        clock_ms: report.map(|_| node.clock_ms),
+        version: report.map(|report| report.version.clone()),
+        rules_version: report.map(|report| report.rules_version),
+    })
+}
+
+fn finding(code: &str, values: &[(&str, String)], language: Language) -> Finding {
+    let mut values: BTreeMap<String, String> =
+        values.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
+    let message = messages::tell(code, &values, language);
+    Finding {
+        code: code.into(),
+        name: values.remove("name").unwrap_or_default(),
+        detail: message.detail,
+        next: message.next,
+    }
+}
+
+const ID_DIGITS: usize = 12;

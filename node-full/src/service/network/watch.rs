@@ -1,0 +1,103 @@
+//! Once a second the node reports to the others, and logs what has gone wrong or has ended.
+
+use super::{health, report, survey};
+use crate::{
+    api::{
+        fault::{Fault, Result},
+        messages::Language,
+        network::Finding,
+    },
+    ledger::{
+        folder,
+        index::Index,
+        network_file::NetworkFile,
+        node::{Node, peer_name, validator_key},
+        report::{Owner, Signed, claim},
+    },
+    service::witnesses::Witnesses,
+};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use tokio::time::MissedTickBehavior;
+
+/// Watches for as long as the node runs.
+pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
+    let (mut owners, mut lasting) = (introduce(&node), Lasting::default());
+    let mut tick = tokio::time::interval(Duration::from_secs(1));
+    tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        tick.tick().await;
+        let done = exchange(&node).await.and_then(|()| {
+            lasting.log(health(&node, &witnesses, Language::English)?.findings);
+            keep_owners(&node, &mut owners)
+        });
+        if let Err(fault) = done {
+            tracing::error!(%fault, "the node cannot watch its peers");
+        }
+    }
+}
+
+/// Notes who is connected, and reports to them.
+async fn exchange(node: &Node) -> Result {
+    let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
+    let (connected, height) = (link.peers().await, survey(node)?.height);
+    node.ledger().peers().tick(&connected, height);
+    if !connected.is_empty() {
+        link.spread(signed(node)?.to_bytes().into()).await;
+    }
+    Ok(())
+}
+
+fn signed(node: &Node) -> Result<Signed> {
+    let view = node.view();
+    let member = node.author().key(node.config().member.id(), &|path| Index::new(&view).leaf(path)).ok();
+    let claim = claim(node.ledger().chain_id(), peer_name(node.folder())?);
+    Ok(Signed::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
+}
+
+/// Names the nodes that have not reported since the start: by the network file, and by what they reported before. Returns the
+/// latter. Without either the node only shows fewer names.
+fn introduce(node: &Node) -> BTreeMap<String, Owner> {
+    let kept = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let kept: BTreeMap<String, Owner> = kept.unwrap_or_default();
+    let entries = NetworkFile::kept(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
+    let listed =
+        entries.filter_map(|entry| Some((entry.name()?, Owner { member: entry.member, validator: entry.validator })));
+    let reported = kept.iter().filter_map(|(name, owner)| Some((name.parse().ok()?, owner.clone())));
+    listed.chain(reported).for_each(|(name, owner)| node.ledger().peers().introduce(name, owner));
+    kept
+}
+
+fn keep_owners(node: &Node, kept: &mut BTreeMap<String, Owner>) -> Result {
+    let (owners, path) = (node.ledger().peers().owners(), node.folder().peers());
+    if owners == *kept {
+        return Ok(());
+    }
+    *kept = owners;
+    folder::write_public(&path, &serde_json::to_vec(kept).map_err(|cause| Fault::contents(&path, cause))?)
+}
+
+/// For how many ticks each finding has lasted, by its code and name.
+#[derive(Default)]
+struct Lasting(BTreeMap<(String, String), u64>);
+
+impl Lasting {
+    fn log(&mut self, findings: Vec<Finding>) {
+        let before = std::mem::take(&mut self.0);
+        for Finding { code, name, detail, next } in findings {
+            let key = (code, name);
+            let ticks = before.get(&key).map_or(1, |ticks| ticks + 1);
+            if ticks == LOGGED_AFTER {
+                tracing::warn!(code = key.0, "{detail} {next}");
+            }
+            self.0.insert(key, ticks);
+        }
+        for ((code, name), _) in
+            before.iter().filter(|(key, ticks)| **ticks >= LOGGED_AFTER && !self.0.contains_key(key))
+        {
+            tracing::info!(code, name, "this warning has ended");
+        }
+    }
+}
+
+/// A node that starts or wakes up needs a moment to hear the others.
+const LOGGED_AFTER: u64 = 4;

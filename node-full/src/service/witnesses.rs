@@ -1,0 +1,176 @@
+//! Asks witnesses to cosign the log's checkpoints (C2SP tlog-witness).
+//!
+//! A witness cosigns only a log that continues the one it saw last. So of two different logs at most one gets its signature.
+
+use super::{
+    checkpoint::{Checkpoint, VerifierKey},
+    outgoing,
+};
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{config, node::Node},
+};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use medproof_core::log::TreeSize;
+use medproof_store::View;
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+use ureq::Agent;
+
+/// The witnesses of the configuration, and their last answers.
+pub struct Witnesses {
+    node: Arc<Node>,
+    all: Vec<Witness>,
+    last: Mutex<Option<Round>>,
+}
+
+struct Witness {
+    url: String,
+    key: VerifierKey,
+    agent: Agent,
+}
+
+/// What all witnesses said to one checkpoint.
+struct Round {
+    at: Instant,
+    checkpoint: Checkpoint,
+    refusals: Vec<Refusal>,
+}
+
+struct Refusal {
+    fault: Fault,
+    /// Another node showed the witness this many entries first. That is no fault once this node has as many.
+    ends_at: Option<TreeSize>,
+}
+
+impl Witnesses {
+    /// Refuses a witness whose address or key is unusable.
+    pub fn new(node: Arc<Node>) -> Result<Self> {
+        let all = node.config().witnesses.iter().map(Witness::new).collect::<Result<_>>()?;
+        Ok(Self { node, all, last: Mutex::default() })
+    }
+
+    /// Asks them now and then, for as long as the node runs.
+    pub async fn keep(self: Arc<Self>) {
+        if self.all.is_empty() {
+            return;
+        }
+        loop {
+            let this = Arc::clone(&self);
+            if let Ok(Err(fault)) = tokio::task::spawn_blocking(move || this.ask()).await {
+                tracing::error!(%fault, "the node cannot sign a checkpoint");
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+
+    /// The checkpoint that the witnesses saw last, with their signatures. Without witnesses, the newest.
+    pub(crate) fn checkpoint(&self) -> Result<Checkpoint> {
+        let last = self.last().as_ref().map(|round| round.checkpoint.clone());
+        last.map_or_else(|| Checkpoint::of(&self.node, &self.node.view()), Ok)
+    }
+
+    /// Why witnesses have not cosigned, now that the log has `size` entries.
+    pub(crate) fn faults(&self, size: TreeSize) -> Vec<Fault> {
+        let last = self.last();
+        let refusals = last.iter().flat_map(|round| &round.refusals);
+        refusals
+            .filter(|refusal| refusal.ends_at.is_none_or(|end| size < end))
+            .map(|refusal| refusal.fault.clone())
+            .collect()
+    }
+
+    fn ask(&self) -> Result {
+        let view = self.node.view();
+        let own = Checkpoint::of(&self.node, &view)?;
+        let suffices = |round: &Round| {
+            round.checkpoint.text == own.text && round.refusals.is_empty() && round.at.elapsed() < RENEWAL
+        };
+        if self.last().as_ref().is_some_and(suffices) {
+            return Ok(());
+        }
+        let mut round = Round { at: Instant::now(), checkpoint: own.clone(), refusals: Vec::new() };
+        for witness in &self.all {
+            match witness.cosign(&own, &view) {
+                Ok(line) => round.checkpoint.signatures += &line,
+                Err(refusal) => round.refusals.push(refusal),
+            }
+        }
+        *self.last() = Some(round);
+        Ok(())
+    }
+
+    fn last(&self) -> MutexGuard<'_, Option<Round>> {
+        self.last.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Witness {
+    fn new(config::Witness { url, key }: &config::Witness) -> Result<Self> {
+        let key = VerifierKey::of_witness(key.trim()).filter(|_| outgoing::is_safe(url));
+        let key = key.ok_or_else(|| Fault::new(Code::NodeWitnessConfig).with("address", url))?;
+        Ok(Self {
+            url: format!("{}/add-checkpoint", url.trim_end_matches('/')),
+            key,
+            agent: outgoing::agent(None, PATIENCE)?,
+        })
+    }
+
+    /// Its signature line. Other nodes of the chain show it checkpoints too, so each round first learns how far it is.
+    fn cosign(&self, checkpoint: &Checkpoint, view: &View) -> std::result::Result<String, Refusal> {
+        let mut old = TreeSize(0);
+        for _ in 0..TRIES {
+            let (status, answer) = self.send(old, checkpoint, view).map_err(|cause| self.failed(cause))?;
+            match (status, answer.trim_end().parse().map(TreeSize)) {
+                (200, _) => {
+                    let line = answer.lines().find(|line| self.key.has_cosigned(&checkpoint.text, line));
+                    return line
+                        .map(|line| format!("{line}\n"))
+                        .ok_or_else(|| self.refusal(Code::NodeWitnessSignature));
+                }
+                (409, Ok(known)) if known > view.log_size() => {
+                    return Err(Refusal { ends_at: Some(known), ..self.refusal(Code::NodeWitnessAhead) });
+                }
+                (409, Ok(known)) if known != old => old = known,
+                (409 | 422, _) => return Err(self.refusal(Code::NodeWitnessOtherLog)),
+                _ => return Err(self.failed(format!("HTTP {status}"))),
+            }
+        }
+        Err(self.failed("HTTP 409"))
+    }
+
+    fn send(
+        &self,
+        old: TreeSize,
+        checkpoint: &Checkpoint,
+        view: &View,
+    ) -> std::result::Result<(u16, String), Box<dyn std::error::Error>> {
+        let proof = if old.0 == 0 { None } else { view.consistency(old, view.log_size())? };
+        let proof: String =
+            proof.iter().flat_map(|proof| proof.hashes()).map(|hash| STANDARD.encode(hash.as_bytes()) + "\n").collect();
+        let request = self.agent.post(&self.url).config().http_status_as_error(false).build();
+        let mut answer = request.send(format!("old {}\n{proof}\n{checkpoint}", old.0))?;
+        Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(MAX_ANSWER_BYTES).read_to_string()?))
+    }
+
+    fn refusal(&self, code: Code) -> Refusal {
+        Refusal { fault: Fault::new(code).with("name", &self.key.name), ends_at: None }
+    }
+
+    fn failed(&self, cause: impl std::fmt::Display) -> Refusal {
+        Refusal { fault: self.refusal(Code::NodeWitnessFailed).fault.with("cause", cause), ends_at: None }
+    }
+}
+
+const PAUSE: Duration = Duration::from_secs(5);
+
+/// A cosignature has a time, so an unchanged log gets a new one after this long.
+const RENEWAL: Duration = Duration::from_secs(300);
+const PATIENCE: Duration = Duration::from_secs(5);
+const TRIES: usize = 4;
+const MAX_ANSWER_BYTES: u64 = 64 << 10;
