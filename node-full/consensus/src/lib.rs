@@ -41,6 +41,8 @@ mod pace;
 mod place;
 mod role;
 mod signing;
+#[cfg(test)]
+mod simulation;
 mod start;
 mod streams;
 mod turns;

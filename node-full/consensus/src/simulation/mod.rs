@@ -1,0 +1,56 @@
+//! Validators without a network or a clock: a seed decides which message is lost, late or repeated, and who crashes when.
+//!
+//! Real are the engine's state machine, our answers to it, signatures and the signing state. Simulated are the engine's actors:
+//! transport, timers, sync and the write-ahead log. The chain is the one in memory. A validator that signs twice is a pair of
+//! twins: two nodes with one key, on different sides of each split.
+//!
+//! `MEDPROOF_SEEDS=17..18` repeats one seed.
+
+mod replica;
+mod world;
+
+use std::ops::Range;
+use world::World;
+
+fn seeds() -> Range<u64> {
+    let Ok(text) = std::env::var("MEDPROOF_SEEDS") else { return 0..50 };
+    let (from, to) = text.split_once("..").expect("MEDPROOF_SEEDS is FROM..TO");
+    from.parse().unwrap()..to.parse().unwrap()
+}
+
+#[tokio::test]
+async fn no_height_gets_two_certificates() {
+    let mut sums = [("seeds", 0), ("blocks", 0), ("crashes", 0), ("messages lost", 0), ("double votes", 0)];
+    for seed in seeds() {
+        // Shown above a panic within a replica.
+        println!("seed {seed}");
+        let world = World::run(seed, 1).await;
+        assert_eq!(world.forks(), 0, "seed {seed}");
+        assert_eq!(world.double_votes(false), 0, "seed {seed}: an honest validator signed twice");
+        assert!(world.has_recovered(), "seed {seed}: the chain stands still on a healthy network");
+        let counts = [1, world.height() as usize, world.crashes, world.lost, world.double_votes(true)];
+        sums.iter_mut().zip(counts).for_each(|((_, sum), count)| *sum += count);
+    }
+    for (what, sum) in sums {
+        println!("fault\tsimulation\t{what}\t{sum}");
+        assert!(sum > 0 || seeds().count() < 50, "no {what}");
+    }
+}
+
+#[tokio::test]
+async fn a_seed_repeats() {
+    let signed = async |seed| World::run(seed, 1).await.votes;
+    let first = signed(7).await;
+    assert!(first == signed(7).await && first != signed(8).await);
+}
+
+/// Half of the power is more than the protocol bears: this shows that the simulation finds a fork where there is one.
+#[tokio::test]
+async fn two_validators_that_sign_twice_split_the_chain() {
+    for seed in 0..50 {
+        if World::run(seed, 2).await.forks() > 0 {
+            return;
+        }
+    }
+    panic!("no seed has a fork");
+}

@@ -1,0 +1,172 @@
+//! Time, chance and the network between replicas, and every vote that was ever signed.
+
+use super::replica::{Message, Replica};
+use crate::{
+    engine::context::{Address, Vote},
+    memory::{key, set},
+};
+use medproof_core::{
+    certificate::VoteKind,
+    hash::{Digest, sha256},
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) struct World {
+    seed: u64,
+    draws: u64,
+    now_ms: u64,
+    /// Validators 1 to 4, then the twins of the first ones.
+    replicas: Vec<Replica>,
+    twins: usize,
+    /// Messages pass only within a side.
+    sides: Vec<bool>,
+    loss_percent: u64,
+    /// Sender, receiver and message, by time of arrival and order of sending.
+    flying: BTreeMap<(u64, u64), (usize, usize, Message)>,
+    /// The greatest height when the faults ended.
+    healed_at: Option<u64>,
+    pub(super) votes: Vec<Vote>,
+    pub(super) crashes: usize,
+    pub(super) lost: usize,
+}
+
+impl World {
+    /// Runs with faults, then without until every honest validator has two more blocks.
+    pub(super) async fn run(seed: u64, twins: usize) -> Self {
+        let keys = (1..=4).chain((1..=4).take(twins));
+        let replicas: Vec<_> =
+            keys.zip(0..).map(|(key, place)| Replica::new(place, key, usize::from(key) <= twins)).collect();
+        let mut world = Self {
+            seed,
+            draws: 0,
+            now_ms: 0,
+            sides: vec![false; replicas.len()],
+            replicas,
+            twins,
+            loss_percent: 0,
+            flying: BTreeMap::new(),
+            healed_at: None,
+            votes: Vec::new(),
+            crashes: 0,
+            lost: 0,
+        };
+        while !world.has_recovered() && world.now_ms < END_MS && world.forks() == 0 {
+            world.second().await;
+        }
+        world
+    }
+
+    pub(super) fn height(&self) -> u64 {
+        self.replicas.iter().map(Replica::height).max().unwrap()
+    }
+
+    pub(super) fn has_recovered(&self) -> bool {
+        self.healed_at.is_some_and(|height| self.replicas[self.twins..4].iter().all(|one| one.height() >= height + 2))
+    }
+
+    /// Certificates beyond one a height that could be put together from all votes, whether or not a node did.
+    pub(super) fn forks(&self) -> usize {
+        let mut signers: BTreeMap<_, BTreeSet<Address>> = BTreeMap::new();
+        for vote in self
+            .votes
+            .iter()
+            .filter(|vote| vote.vote_kind() == VoteKind::Precommit && vote.header_hash() != Digest::ZERO)
+        {
+            signers.entry((vote.height, vote.header_hash(), vote.round)).or_default().insert(vote.address);
+        }
+        let set = set(1..=4);
+        let certified = signers.iter().filter(|(_, signers)| set.is_quorum(signers.len() as u64));
+        let blocks: BTreeSet<_> = certified.map(|((height, hash, _), _)| (height, hash)).collect();
+        blocks.len() - blocks.iter().map(|(height, _)| height).collect::<BTreeSet<_>>().len()
+    }
+
+    /// Steps in which the first validator, or one of the others, voted for two things.
+    pub(super) fn double_votes(&self, of_first: bool) -> usize {
+        let (first, mut steps) = (key(1).verifying_key().to_bytes(), BTreeMap::<_, BTreeSet<Digest>>::new());
+        for vote in self.votes.iter().filter(|vote| (vote.address.0.0 == first) == of_first) {
+            steps
+                .entry((vote.address, vote.height, vote.round, vote.vote_kind() as u8))
+                .or_default()
+                .insert(vote.header_hash());
+        }
+        steps.values().filter(|hashes| hashes.len() > 1).count()
+    }
+
+    async fn second(&mut self) {
+        if self.now_ms < FAULTS_MS {
+            self.harm();
+        } else if self.healed_at.is_none() {
+            (self.healed_at, self.loss_percent) = (Some(self.height()), 0);
+            self.sides.fill(false);
+        }
+        for place in 0..self.replicas.len() {
+            self.wake(place).await;
+        }
+        for _ in 0..1_000 / STEP_MS {
+            self.now_ms += STEP_MS;
+            while let Some(due) = self.flying.first_entry().filter(|first| first.key().0 <= self.now_ms) {
+                let (from, to, message) = due.remove();
+                self.replicas[to].receive(from, message, self.now_ms).await;
+            }
+            for place in 0..self.replicas.len() {
+                self.replicas[place].pass_time(self.now_ms).await;
+                self.collect(place);
+            }
+        }
+    }
+
+    fn harm(&mut self) {
+        if self.draw(4) == 0 {
+            let is_split = self.draw(3) > 0;
+            self.sides = (0..4).map(|_| self.draw(2) == 0 && is_split).collect();
+            (0..self.twins).for_each(|twin| self.sides.push(self.sides[twin] != is_split));
+            self.loss_percent = self.draw(25);
+        }
+        if self.draw(3) == 0 {
+            let (place, effects) = (self.draw(self.replicas.len() as u64) as usize, self.draw(40));
+            self.replicas[place].crash_after(effects);
+        }
+    }
+
+    /// Starts a replica that is down, and offers it the next blocks of another.
+    async fn wake(&mut self, place: usize) {
+        if self.replicas[place].is_down() {
+            self.crashes += usize::from(self.now_ms > 0);
+            self.replicas[place].start(self.now_ms).await;
+        }
+        let (from, height) = (self.draw(self.replicas.len() as u64) as usize, self.replicas[place].height());
+        for message in self.replicas[from].blocks_after(height).await {
+            self.send(from, place, &message);
+        }
+    }
+
+    fn collect(&mut self, from: usize) {
+        let (votes, messages) = self.replicas[from].take_output();
+        self.votes.extend(votes);
+        for message in messages {
+            (0..self.replicas.len()).filter(|to| *to != from).for_each(|to| self.send(from, to, &message));
+        }
+    }
+
+    fn send(&mut self, from: usize, to: usize, message: &Message) {
+        if self.sides[from] != self.sides[to] || self.draw(100) < self.loss_percent {
+            self.lost += 1;
+            return;
+        }
+        for _ in 0..=u8::from(self.draw(20) == 0) {
+            let most_ms = if self.healed_at.is_none() && self.draw(10) == 0 { 4_000 } else { 300 };
+            let arrival = self.now_ms + self.draw(most_ms);
+            self.flying.insert((arrival, self.draws), (from, to, message.clone()));
+        }
+    }
+
+    fn draw(&mut self, below: u64) -> u64 {
+        self.draws += 1;
+        let hash = sha256(&[self.seed.to_be_bytes(), self.draws.to_be_bytes()].concat());
+        u64::from_be_bytes(*hash.0.first_chunk().unwrap()) % below
+    }
+}
+
+const STEP_MS: u64 = 20;
+const FAULTS_MS: u64 = 20_000;
+const END_MS: u64 = 600_000;
