@@ -13,6 +13,18 @@ export interface Health {
   free_bytes: number;
   backup_ms: number | null;
   days_without_backup: number;
+  network: { quorum: boolean; nodes: Peer[]; findings: { detail: string; next: string }[] };
+}
+
+/** A node of the chain. Its figures are null unless it reports. */
+export interface Peer {
+  name: string;
+  own: boolean;
+  condition_text: string;
+  height: number | null;
+  lag: number | null;
+  clock_ms: number | null;
+  version: string | null;
 }
 
 export const healthOf = (node: Calls): Promise<Health> => node.get<Health>("/v1/node");

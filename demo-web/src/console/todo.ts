@@ -62,6 +62,7 @@ const CHECKS: (Check & { needs?: ScreenName })[] = [
   { label: "todoDeliveries", severity: "note", screen: "goods-in", needs: "orders", find: async ({ node }) => (await coming(node)).length },
   { label: "todoOrders", severity: "warn", screen: "orders", needs: "order-send", find: async ({ node }) => (await unsent(node)).length },
   { label: "todoLevels", severity: "warn", screen: "levels", find: async ({ node }) => (await levels(node)).filter(isLow).length },
+  { label: "todoNetwork", severity: "warn", screen: "node", about: { view: "network" }, find: async ({ node }) => (await healthOf(node)).network.findings.length },
   {
     label: "todoBackup",
     severity: "warn",
