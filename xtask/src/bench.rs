@@ -1,7 +1,7 @@
 //! `cargo xtask bench`: times and sizes natively, then times in Node beside other libraries, then through the
 //! bindings. `cargo xtask bench bindings` measures those alone, `cargo xtask bench browser` the npm package in Chromium,
 //! `cargo xtask bench page` the patient page and the console there, `cargo xtask bench photographs` what scanners read,
-//! `cargo xtask bench node` the node.
+//! `cargo xtask bench node` the node, `cargo xtask bench network` four validators.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, app, bindings, command, machine, npm, place, setup, size, web};
@@ -19,10 +19,11 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["page"] => page(),
         ["bindings"] => languages(),
         ["photographs"] => app::photographs(),
-        ["node", flags @ ..] => node(flags),
+        ["node", flags @ ..] => node("node", flags),
+        ["network"] => node("network", &[]),
         ["engines", flags @ ..] => engines(flags),
         _ => Err(
-            "usage: cargo xtask bench [bindings | browser | page | photographs | node [FLAG]... | engines [FLAG]...]"
+            "usage: cargo xtask bench [bindings | browser | page | photographs | network | node [FLAG]... | engines [FLAG]...]"
                 .into(),
         ),
     }
@@ -56,10 +57,10 @@ fn page() -> Result {
     web::bench()
 }
 
-/// The node against its aims; `--help` lists the flags.
-fn node(flags: &[&str]) -> Result {
+/// A benchmark of the node against its aims; `node --help` lists the flags.
+fn node(name: &str, flags: &[&str]) -> Result {
     machine::print();
-    let bench = ["bench", "--profile", "measure", "--package", "medproof-node", "--bench", "node", "--"];
+    let bench = ["bench", "--profile", "measure", "--package", "medproof-node", "--bench", name, "--"];
     command::run(command::cargo().args(bench).args(flags))
 }
 

@@ -1,9 +1,9 @@
-//! `cargo xtask faults`: harm done to a whole node, many times over, and what came of it.
+//! `cargo xtask faults`: harm done to a whole node or a network, many times over, and what came of it.
 //!
 //! The tests of the node do the same a few times with each run of `cargo xtask test`.
 
-use crate::{Result, command, machine, table};
-use std::time::Instant;
+use crate::{Result, command, machine, place, programs, table};
+use std::{ffi::OsString, path::PathBuf, time::Instant};
 
 /// How often each harm is done.
 #[derive(Debug, PartialEq, Eq)]
@@ -16,20 +16,38 @@ struct Counts {
 const HARMS: [(&str, &str); 2] = [("killed::", "MEDPROOF_NODE_KILLS"), ("flipped::", "MEDPROOF_NODE_FLIPS")];
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    let counts = Counts::read(arguments)?;
+    let harms: Vec<(&str, &str, OsString)> = match arguments {
+        ["network"] => vec![("network_faults::no_event", TIMED, "1".into())],
+        ["upgrade"] => vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", released()?.into())],
+        ["simulation"] => vec![(SIMULATION, "MEDPROOF_SEEDS", "0..1000".into())],
+        _ => {
+            let Counts { kills, flips } = Counts::read(arguments)?;
+            let harms = HARMS.into_iter().zip([kills, flips]).filter(|(_, count)| *count > 0);
+            harms.map(|((test, variable), count)| (test, variable, count.to_string().into())).collect()
+        }
+    };
     machine::print();
     let mut rows = Vec::new();
-    for ((test, variable), count) in HARMS.into_iter().zip([counts.kills, counts.flips]) {
-        if count == 0 {
-            continue;
-        }
-        let (started, mut cargo) = (Instant::now(), command::cargo());
-        cargo.args(["test", "--package", "medproof-node", "--test", "all", "--", test, "--nocapture"]);
-        command::run_reading(cargo.env(variable, count.to_string()), |line| rows.extend(row(line)))?;
+    for (test, variable, value) in harms {
+        let (started, mut cargo) =
+            (Instant::now(), programs::tests(if test == SIMULATION { &["--lib"] } else { &["--test", "all"] }, test));
+        command::run_reading(cargo.env(TIMED, "1").env(variable, value), |line| rows.extend(row(line)))?;
         rows.push(vec![test.into(), "minutes".into(), format!("{:.1}", started.elapsed().as_secs_f64() / 60.0)]);
     }
     table::print("Faults", &["harm", "what", "count"], &rows);
     Ok(())
+}
+
+/// Builds the released program from the repository's history.
+fn released() -> Result<PathBuf> {
+    let (sources, archive) = (place::target().join("released"), place::target().join("released.tar"));
+    std::fs::create_dir_all(&sources)?;
+    command::run(command::program("git").args(["archive", RELEASED, "--output"]).arg(&archive))?;
+    command::run(command::program("tar").arg("-xf").arg(&archive).current_dir(&sources))?;
+    let mut cargo = command::cargo();
+    cargo.args(["build", "--package", "medproof-node", "--bin", programs::NODE]).current_dir(&sources);
+    command::run(cargo.env("CARGO_TARGET_DIR", sources.join("target")))?;
+    Ok(sources.join("target/debug").join(programs::NODE))
 }
 
 impl Counts {
@@ -56,7 +74,13 @@ fn row(line: &str) -> Option<Vec<String>> {
     Some(figure.split('\t').map(String::from).collect())
 }
 
-const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N]";
+const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N] | network | upgrade | simulation";
+
+const RELEASED: &str = "1e0e874";
+const SIMULATION: &str = "simulation::no_height";
+
+/// Makes the network's tests run at length, and hold their times against the bounds.
+const TIMED: &str = "MEDPROOF_NETWORK_FAULTS";
 
 #[cfg(test)]
 mod tests {

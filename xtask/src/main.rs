@@ -34,6 +34,7 @@ mod test;
 mod variants;
 mod vectors;
 mod web;
+mod witness;
 
 use std::process::ExitCode;
 
@@ -74,9 +75,9 @@ const TASKS: &[Task] = &[
     },
     Task {
         name: "bench",
-        arguments: "[bindings | browser | page | photographs | node | engines]",
+        arguments: "[bindings | browser | page | photographs | node | network | engines]",
         about: "measure times natively, in Node, in Chromium and through the bindings \
-            (or one of these words alone: also the node, or other state trees)",
+            (or one of these words alone: also the node, four validators, or other state trees)",
         run: bench::task,
     },
     Task {
@@ -106,8 +107,9 @@ const TASKS: &[Task] = &[
     },
     Task {
         name: "faults",
-        arguments: "[--kills N] [--flips N]",
-        about: "kill a node under load and flip bits in its file, 200 times each unless told otherwise",
+        arguments: "[--kills N] [--flips N] | network | upgrade | simulation",
+        about: "kill a node under load and flip bits in its file, 200 times each unless told otherwise \
+            (or harm four validators, upgrade them under load, or simulate 1,000 seeds)",
         run: faults::task,
     },
     Task {

@@ -2,6 +2,7 @@
 
 use crate::{Result, command, place};
 use std::path::PathBuf;
+use std::process::Command;
 use std::sync::Mutex;
 
 /// The node.
@@ -27,4 +28,11 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
         BUILT.lock().map_err(|_| "a build panicked")?.push(name.to_owned());
     }
     Ok(place::target().join("debug").join(name))
+}
+
+/// Runs the tests of `targets` whose names contain `filter`, with the same features, and shows what they print.
+pub(crate) fn tests(targets: &[&str], filter: &str) -> Command {
+    let mut cargo = command::cargo();
+    cargo.args(["test", "--quiet", "--workspace", "--all-features"]).args(targets).args(["--", filter, "--nocapture"]);
+    cargo
 }

@@ -4,7 +4,7 @@ use crate::setup::{self, Part};
 use crate::stage::{Outcome, Run, Stage};
 use crate::{
     Result, app, bench, bindings, clients, command, cover, faults, features, fuzz, install, lint, miri, npm, place,
-    reproduce, size, vectors, web,
+    reproduce, size, vectors, web, witness,
 };
 
 /// The stages in their order: quick ones first. A new check is one more entry here.
@@ -15,6 +15,7 @@ const STAGES: &[Stage] = &[
     Stage::new("features", &[], features::stage),
     Stage::new("tests", &[], tests),
     Stage::new("bench-node", &[], bench::node_stage),
+    Stage::new("witness", &[], witness::stage),
     Stage::new("core-plain", &[], core_without_features),
     Stage::new("no-std", &[&setup::BARE_TARGET], no_std),
     Stage::new("docs", &[], docs),
@@ -48,11 +49,15 @@ const LONG: &[Stage] = &[
     Stage::new("wasm-pack", npm::wasm_pack::NEEDS, npm::wasm_pack::stage),
     Stage::new("fuzz-long", &[&setup::NIGHTLY, &setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
     Stage::new("faults", &[], |_| passed(faults::task(&[]))),
+    Stage::new("faults-network", &[], |_| passed(faults::task(&["network"]))),
+    Stage::new("faults-upgrade", &[], |_| passed(faults::task(&["upgrade"]))),
+    Stage::new("faults-simulation", &[], |_| passed(faults::task(&["simulation"]))),
     Stage::new("miri", &[&setup::NIGHTLY, &setup::RUST_SRC, &setup::MIRI], |_| passed(miri::task(&[]))),
     Stage::new("cover", &[&setup::LLVM_TOOLS, &setup::CARGO_LLVM_COV], |_| passed(cover::task(&[]))),
     Stage::new("reproduce", web::NEEDS, |_| passed(reproduce::task(&[]))),
     Stage::new("bench", web::TEST_NEEDS, |_| passed(bench::task(&[]))),
     Stage::new("bench-node-long", &[], |_| passed(bench::task(&["node"]))),
+    Stage::new("bench-network", &[], |_| passed(bench::task(&["network"]))),
 ];
 
 /// Runs all stages, or those named. One that fails keeps none of the others from running.

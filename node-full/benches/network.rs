@@ -1,0 +1,168 @@
+//! `cargo xtask bench network`: four validators on this machine, with all up, with one down, and under too much load.
+//!
+//! The callers and the test network's relays run on the same cores as the nodes.
+
+#![allow(
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    clippy::unwrap_used,
+    reason = "a benchmark fails by panicking"
+)]
+
+#[path = "../tests/testnet/mod.rs"]
+mod testnet;
+
+use medproof_core::{encoding::Message, proof::Proof};
+use serde_json::{Value, json};
+use std::{
+    collections::BTreeMap,
+    process::ExitCode,
+    sync::atomic::{AtomicUsize, Ordering},
+    thread::{self, sleep},
+    time::{Duration, Instant},
+};
+use testnet::{Member, Testnet};
+
+/// How many calls got each status; 0 is no answer.
+type Statuses = BTreeMap<u16, usize>;
+
+fn main() -> ExitCode {
+    let mut met = Vec::new();
+    // Each case has a new chain: a pack costs more in a larger ledger.
+    for (case, up) in [("one down", 3), ("four validators", 4)] {
+        let mut net = Testnet::start(0, None);
+        net.settle();
+        if up == 3 {
+            net.order("kill 4");
+        }
+        let nodes = &net.nodes[..up];
+        met.push(latency(case, nodes));
+        let (calls_per_s, is_met) = throughput(case, nodes);
+        met.push(is_met);
+        if up == 4 {
+            met.extend(overload(nodes, 10.0 * calls_per_s));
+        }
+    }
+    if met.contains(&false) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+}
+
+fn figure(name: &str, value: &str, aim: &str, is_met: bool) -> bool {
+    println!("{name:<58} {value:<48} aim: {aim}{}", if is_met { "" } else { "  MISSED" });
+    is_met
+}
+
+fn serials(count: usize) -> Vec<String> {
+    static NEXT: AtomicUsize = AtomicUsize::new(0);
+    (NEXT.fetch_add(count, Ordering::Relaxed)..).take(count).map(|number| format!("S{number}")).collect()
+}
+
+/// Registers a pack. Returns the time from the call that dispenses it to a proof of that on another node.
+fn dispense(node: &Member, other: &Member) -> Duration {
+    let serials = serials(1);
+    node.record("/v1/packs/register", &serials[0], &node.packs(&serials));
+    let (scan, start) = (node.scan(&serials[0]), Instant::now());
+    let height = loop {
+        let (status, answer) = node.post("/v1/packs/dispense", &scan, &json!([scan])).unwrap();
+        let answer: Value = serde_json::from_slice(&answer).unwrap();
+        if status != 202 || start.elapsed() > OVERLOAD {
+            break answer["height"].as_u64().unwrap_or_else(|| panic!("{answer}"));
+        }
+        sleep(Duration::from_millis(10));
+    };
+    while Proof::from_bytes(&other.get(&format!("/v1/proofs?code={scan}")).unwrap().1).unwrap().header().height().0
+        < height
+    {
+        assert!(start.elapsed() < OVERLOAD, "no proof");
+        sleep(Duration::from_millis(1));
+    }
+    start.elapsed()
+}
+
+fn latency(case: &str, nodes: &[Member]) -> bool {
+    let timed = |turn: usize| {
+        // One more block now and then, so that dispenses fall into every validator's turn.
+        if turn.is_multiple_of(5) {
+            register(&nodes[0], 1);
+        }
+        dispense(&nodes[turn % nodes.len()], &nodes[(turn + 1) % nodes.len()]).as_millis()
+    };
+    let mut times: Vec<u128> = (0..200).map(timed).collect();
+    times.sort_unstable();
+    let value = format!("median {} ms, p95 {} ms, most {} ms", times[100], times[189], times[199]);
+    figure(&format!("{case}: from a dispense to a proof elsewhere"), &value, "p95 100 ms", times[189] <= 100)
+}
+
+fn register(node: &Member, packs: usize) -> u16 {
+    let serials = serials(packs);
+    node.post("/v1/packs/register", &serials[0], &node.packs(&serials)).map_or(0, |(status, _)| status)
+}
+
+/// Two callers at each node register as fast as they are answered. Returns their calls a second.
+fn throughput(case: &str, nodes: &[Member]) -> (f64, bool) {
+    let start = Instant::now();
+    let calls = |node| {
+        (0..).take_while(|_| start.elapsed() < Duration::from_secs(10)).filter(|_| register(node, PACKS) == 201).count()
+    };
+    let done: usize = thread::scope(|scope| {
+        let callers: Vec<_> = nodes.iter().chain(nodes).map(|node| scope.spawn(move || calls(node))).collect();
+        callers.into_iter().map(|caller| caller.join().unwrap()).sum()
+    });
+    let rate = done as f64 / start.elapsed().as_secs_f64();
+    let packs = rate * PACKS as f64;
+    (rate, figure(&format!("{case}: packs registered a second"), &format!("{packs:.0}"), "5000", packs >= 5_000.0))
+}
+
+/// Calls at a fixed rate, however late the answers come.
+fn overload(nodes: &[Member], calls_per_s: f64) -> [bool; 3] {
+    let (start, mut peaks_mib, mut statuses) = (Instant::now(), [0; 4], Statuses::new());
+    let recovery = thread::scope(|scope| {
+        let mut callers = Vec::new();
+        for (number, node) in nodes.iter().cycle().take((calls_per_s * OVERLOAD.as_secs_f64()) as usize).enumerate() {
+            let due = Duration::from_secs_f64(number as f64 / calls_per_s);
+            sleep(due.saturating_sub(start.elapsed()));
+            callers.push(scope.spawn(move || register(node, PACKS)));
+            let peak = &mut peaks_mib[(4.0 * due.div_duration_f64(OVERLOAD)) as usize];
+            *peak = memory_mib(node).max(*peak);
+            for caller in callers.extract_if(.., |caller| caller.is_finished()) {
+                *statuses.entry(caller.join().unwrap()).or_default() += 1;
+            }
+        }
+        let end = Instant::now();
+        testnet::until("calls are quick again", || dispense(&nodes[0], &nodes[1]) <= Duration::from_millis(100));
+        let recovery = end.elapsed();
+        callers.into_iter().for_each(|caller| *statuses.entry(caller.join().unwrap()).or_default() += 1);
+        recovery
+    });
+    let is_orderly = statuses.keys().all(|status| [200, 201, 202, 429, 503].contains(status));
+    [
+        figure(
+            &format!("{calls_per_s:.0} calls a second for 60 s: statuses"),
+            &format!("{statuses:?}"),
+            "2xx, 429, 503",
+            is_orderly,
+        ),
+        figure(
+            "  the largest node in each quarter",
+            &format!("{peaks_mib:?} MiB"),
+            "the last within 20 % of the second",
+            5 * peaks_mib[3] <= 6 * peaks_mib[1],
+        ),
+        figure(
+            "  until a dispense takes 100 ms again",
+            &format!("{recovery:.1?}"),
+            "5 s",
+            recovery <= Duration::from_secs(5),
+        ),
+    ]
+}
+
+fn memory_mib(node: &Member) -> u64 {
+    let status = std::fs::read_to_string(format!("/proc/{}/status", node.running().unwrap()["pid"])).unwrap();
+    let kib = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.split_whitespace().next());
+    kib.unwrap().parse::<u64>().unwrap() / 1_024
+}
+
+/// Packs in one call.
+const PACKS: usize = 1_000;
+const OVERLOAD: Duration = Duration::from_secs(60);

@@ -1,0 +1,175 @@
+//! From empty folders to a chain by `medproof join`, and what the commands say when something is wrong with it.
+
+use crate::{
+    cli::Running,
+    testnet::{Member, until},
+};
+use serde_json::{Value, json};
+use std::{fs, net::TcpListener, process::Stdio};
+
+/// Empty folders, each with a port that is held until its node starts.
+struct Region {
+    members: Vec<Member>,
+    ports: Vec<Option<TcpListener>>,
+    place: tempfile::TempDir,
+}
+
+impl Region {
+    fn new(count: usize) -> Self {
+        let place = tempfile::tempdir().unwrap();
+        let members = (1..=count).map(|number| Member::new(place.path(), number)).collect();
+        Self { members, ports: (0..count).map(|_| TcpListener::bind("127.0.0.1:0").ok()).collect(), place }
+    }
+
+    fn join(&self, place: usize, more: &str) -> String {
+        format!(
+            "join network.toml --api 127.0.0.1:0 --address {}{more}",
+            self.ports[place].as_ref().unwrap().local_addr().unwrap()
+        )
+    }
+
+    /// The first `count` of the founders join.
+    fn found(&self, count: usize) {
+        for (place, names) in FOUNDERS.iter().enumerate().take(count) {
+            let first = if place == 0 { format!(" --chain Region --founders {count}") } else { String::new() };
+            assert_eq!(self.members[place].json(&self.join(place, &(first + names)))["missing"], count - place - 1);
+        }
+    }
+
+    fn run(&mut self, place: usize, line: &str) -> Running {
+        self.ports[place] = None;
+        let member = &self.members[place];
+        let node = Running(member.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+        until("the node runs", || member.running().is_some_and(|run| run["pid"] == node.0.id()));
+        node
+    }
+
+    fn edit(&self, file: &str, change: impl FnOnce(String) -> String) {
+        let path = self.place.path().join(file);
+        fs::write(&path, change(fs::read_to_string(&path).unwrap())).unwrap();
+    }
+}
+
+const FOUNDERS: [&str; 4] = [
+    " --role regulator --name-zh 药监局 --name-en Regulator",
+    " --role manufacturer --role hospital --name-zh 东湖医院 --name-en East\"Lake",
+    " --role wholesaler --name-zh 批发商 --name-en Wholesaler",
+    " --role pharmacy --name-zh 药房 --name-en Pharmacy",
+];
+const RUN: &str = "run --network network.toml";
+
+fn refusal(member: &Member, line: &str) -> Value {
+    serde_json::from_slice::<Value>(&member.call(&format!("{line} --json")).stderr).expect(line)["type"].take()
+}
+
+#[test]
+fn four_founders_need_two_commands_each_and_a_follower_one() {
+    let mut region = Region::new(5);
+    let members = region.members.clone();
+    region.found(4);
+    let mut nodes: Vec<_> = (0..4).map(|place| region.run(place, RUN)).collect();
+    until("the first block", || members[..4].iter().all(|member| member.height() > 0));
+    medproof_tests::report::ran("founders with two commands each and no edit", nodes.len());
+    let [regulator, hospital, .., follower] = &members[..] else { panic!() };
+    regulator.says("status --language zh", "所有节点运行正常");
+    assert_eq!(regulator.json("doctor")["well"], true);
+    let metrics = String::from_utf8(regulator.get("/metrics").unwrap().1).unwrap();
+    assert!(
+        metrics
+            .lines()
+            .any(|line| line.starts_with("medproof_peer_votes") && line.ends_with(r#"member="East\"Lake"} 1"#)),
+        "{metrics}"
+    );
+    let page = include_str!("../../docs/operate.en.md");
+    for name in page.lines().filter(|line| line.contains("expr:")).flat_map(|line| line.split([' ', '(', ')'])) {
+        assert!(!name.starts_with("medproof_") || metrics.contains(&format!("# TYPE {name} ")), "an alert uses {name}");
+    }
+
+    hospital.stock();
+    hospital.record("/v1/packs/register", "A1", &hospital.packs(&["A1".into()]));
+    let query = format!("query {} --json", hospital.scan("A1"));
+    regulator.says(&query, r#""overall":"ok""#);
+    let recalled =
+        regulator.json(&format!("recall add --product {} --lot L1 --cause contaminated", hospital.product()));
+    assert_eq!(recalled["impact"]["stock"][0]["packs"], 1, "the regulator sees other members' packs");
+
+    nodes.push(region.run(4, &region.join(4, " --run")));
+    follower.says("doctor", "It does not list this node");
+    drop(nodes.remove(0));
+    follower.says("doctor", "Nothing answers at");
+    nodes.push(region.run(0, RUN));
+    follower.says(&query, "recalled");
+}
+
+#[test]
+fn without_a_quorum_nothing_is_offered_twice_and_a_repeated_command_counts_once() {
+    let mut region = Region::new(2);
+    region.found(2);
+    let (regulator, _node, hospital) = (region.run(0, RUN), region.run(1, RUN), region.members[1].clone());
+    hospital.stock();
+    hospital.record("/v1/packs/register", "A", &hospital.packs(&["A1", "A2", "A3"].map(String::from)));
+    drop(regulator);
+    let [given, aside, _] = ["A1", "A2", "A3"].map(|serial| hospital.scan(serial));
+    hospital.json(&format!("pack dispense {given}"));
+    hospital.json(&format!("pack quarantine {aside} --reason 1"));
+    let verdict =
+        |scan: &str, purpose: &str| hospital.call(&format!("query {scan} --purpose {purpose}")).status.code().unwrap();
+    assert_eq!(
+        [verdict(&given, "dispenser"), verdict(&aside, "holder"), verdict(&hospital.scan("A3"), "dispenser")],
+        [4, 4, 0]
+    );
+    hospital.says("status", "Quorum lost. These validators are missing: Regulator.");
+
+    fs::write(region.place.path().join("order.json"), r#"{"packs":7}"#).unwrap();
+    let register = format!("pack register --product {} --lot L1 --count 3 --out serials.txt", hospital.product());
+    let lines = ["order add order --with 1 --document order.json", &register];
+    std::thread::scope(|scope| {
+        for line in lines {
+            scope.spawn(|| assert_eq!(refusal(&hospital, line), "node.quorum"));
+        }
+    });
+    let _regulator = region.run(0, "run");
+    hospital.says("order list --json", "counterparty");
+    for line in lines {
+        let said = hospital.said(line);
+        assert!(said.contains("Both count as one"), "{said}");
+    }
+    let steps = hospital.json("order list")["steps"].take();
+    assert_eq!((steps.as_array().unwrap().len(), &steps[0]["documents"][0]["document"]), (1, &json!({ "packs": 7 })));
+    let stock = hospital.json(&format!("recall impact --product {}", hospital.product()))["stock"].take();
+    assert_eq!(stock.as_array().unwrap().iter().map(|row| row["packs"].as_u64().unwrap()).sum::<u64>(), 6);
+}
+
+#[test]
+fn each_slip_in_founding_is_named() {
+    let mut region = Region::new(3);
+    let [first, second, third] = &region.members.clone()[..] else { panic!() };
+    assert_eq!(refusal(first, &region.join(0, FOUNDERS[0])), "cli.join.no-file");
+    first.json(&region.join(0, " --chain Region --founders 2 --role regulator --name-zh 错 --name-en Typo"));
+    assert_eq!(refusal(first, RUN), "cli.join.incomplete");
+    assert_eq!(refusal(second, &region.join(1, "")), "cli.join.founder");
+    assert_eq!(refusal(second, &region.join(0, FOUNDERS[1])), "cli.join.address-taken");
+    // Saved by a Windows editor on the way.
+    region.edit("network.toml", |text| format!("\u{feff}{}", text.replace('\n', "\r\n")));
+    region.found(2);
+    assert_eq!(second.json(&region.join(1, FOUNDERS[1]))["member"], 2, "typed twice");
+    assert_eq!(refusal(third, &region.join(2, FOUNDERS[2])), "cli.join.founded");
+    assert_eq!(refusal(third, RUN), "cli.join.absent");
+
+    let key = second.json("validator own")["key"].take();
+    let other = third.json("entry 3 --role pharmacy --name-zh 药 --name-en P")["validator"][0]["key"].take();
+    region.edit("network.toml", |text| {
+        text.replace(&key.to_string(), &other.to_string()).replace("time = \"2", "time = \"3")
+    });
+    assert_eq!(refusal(second, RUN), "cli.join.absent", "somebody took its vote");
+    let node = region.run(0, RUN);
+    first.says("status", "Regulator *");
+    first.says("status", "There is no connection to East\"Lake.");
+    drop(node);
+    assert_eq!(refusal(first, "run --clock-shift 60"), "cli.clock-shift");
+    first.says("doctor", "The chain begins in the future");
+    region.edit("network.toml", |text| text.replace("Region", "Another"));
+    assert_eq!(refusal(first, RUN), "cli.join.other-chain");
+    fs::remove_file(first.data.join("network.toml")).unwrap();
+    first.says("doctor", "This node knows no other node");
+}

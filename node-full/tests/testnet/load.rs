@@ -1,0 +1,81 @@
+//! Steady work at every node of a test network, and the comparison of all ledgers with what was acknowledged.
+
+use super::{Member, Testnet, until};
+use medproof_core::{hash::Digest, header::Height, log::LeafIndex};
+use medproof_node::ledger::{folder::Folder, index::Index, node::store_key};
+use medproof_rules::body::Body;
+use medproof_store::{Options, Store};
+use serde_json::json;
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, Weak},
+    thread::{self, JoinHandle},
+    time::Duration,
+};
+
+/// One caller at each node. They end when this is dropped.
+pub(crate) struct Load {
+    alive: Arc<()>,
+    callers: Vec<JoinHandle<usize>>,
+}
+
+impl Load {
+    pub(crate) fn start(net: &Testnet) -> Self {
+        let alive = Arc::new(());
+        let caller = |node: Member| {
+            let alive = Arc::downgrade(&alive);
+            thread::spawn(move || work(&node, &alive))
+        };
+        Self { callers: net.nodes.iter().cloned().map(caller).collect(), alive }
+    }
+
+    /// Ends the work and the network. Every ledger must have the same blocks, and one event for each acknowledged call.
+    /// Returns the numbers of blocks and calls.
+    pub(crate) fn compare(self, net: &mut Testnet) -> (u64, usize) {
+        drop(self.alive);
+        // Two more at each node: its product and its lot.
+        let calls: usize = self.callers.into_iter().map(|caller| caller.join().expect("no call is refused") + 2).sum();
+        let height = net.nodes.iter().map(Member::height).max().unwrap();
+        until("all nodes have all blocks", || net.nodes.iter().all(|node| node.height() >= height));
+        net.end();
+        let ledgers: Vec<_> = net.nodes.iter().map(|node| read(node, height)).collect();
+        assert!(ledgers.iter().all(|ledger| *ledger == ledgers[0]), "the ledgers differ");
+        let (_, recorded) = &ledgers[0];
+        assert_eq!(recorded.iter().collect::<BTreeSet<_>>().len(), calls, "calls were lost");
+        assert_eq!(recorded.len(), calls, "calls were doubled");
+        (height, calls)
+    }
+}
+
+/// Registers packs and sends orders. No rule refuses a second order, so only the node keeps it from counting twice.
+fn work(node: &Member, alive: &Weak<()>) -> usize {
+    let mut calls = 0;
+    while alive.strong_count() > 0 && calls < MOST_CALLS {
+        let key = format!("S{calls}");
+        if calls % 2 == 0 {
+            node.record("/v1/packs/register", &key, &node.packs(std::slice::from_ref(&key)));
+        } else {
+            node.record(
+                "/v1/orders",
+                &key,
+                &json!({ "step": "order", "counterparty": node.number % 4 + 1, "document": { "note": key } }),
+            );
+        }
+        calls += 1;
+        thread::sleep(Duration::from_millis(200));
+    }
+    calls
+}
+
+/// The hashes of its headers up to `height`, and the call behind each event that has one.
+fn read(node: &Member, height: u64) -> (Vec<Digest>, Vec<Digest>) {
+    let folder = Folder::new(&node.data);
+    let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &Options::default()).unwrap();
+    let view = store.view();
+    let events = (0..view.log_size().0).map(|place| Index::new(&view).event(LeafIndex(place)).unwrap().unwrap());
+    let calls = events.map(|event| Body::decode(event.head().kind, event.body()).unwrap().idempotency);
+    let hashes = (0..=height).map(|height| view.header(Height(height)).unwrap().unwrap().hash());
+    (hashes.collect(), calls.filter(|call| *call != Digest::ZERO).collect())
+}
+
+const MOST_CALLS: usize = 20_000;

@@ -1,0 +1,216 @@
+//! `medproof testnet` under the hands of a test or a benchmark, and its nodes as commands and programs call them.
+#![allow(dead_code, reason = "tests and the benchmark each use a part of it")]
+
+pub(crate) mod load;
+
+use serde_json::{Value, json};
+use std::{
+    fs,
+    io::{BufRead, BufReader, PipeReader, Write},
+    path::{Path, PathBuf},
+    process::{Child, Command, Output, Stdio},
+    sync::{Arc, OnceLock},
+    time::{Duration, Instant},
+};
+
+pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_medproof");
+
+/// Ends with all its nodes when it is dropped.
+pub(crate) struct Testnet {
+    process: Child,
+    answers: BufReader<PipeReader>,
+    pub(crate) nodes: Vec<Member>,
+    place: tempfile::TempDir,
+}
+
+/// A member's data folder, and the node on it.
+#[derive(Clone)]
+pub(crate) struct Member {
+    pub(crate) number: usize,
+    pub(crate) data: PathBuf,
+    agent: ureq::Agent,
+    token: Arc<OnceLock<String>>,
+}
+
+impl Testnet {
+    /// Four validators and `followers`. Each member has a product with the lot L1.
+    pub(crate) fn start(followers: usize, program: Option<&Path>) -> Self {
+        let place = tempfile::tempdir().unwrap();
+        let nodes: Vec<_> = (1..=4 + followers).map(|number| Member::new(place.path(), number)).collect();
+        for node in &nodes {
+            fs::create_dir(&node.data).unwrap();
+            // One caller stands for a whole region.
+            fs::write(
+                node.data.join("config.toml"),
+                format!("[member]\nnumber = {}\n[api.limits]\nquery = 6000000\nchange = 6000000\n", node.number),
+            )
+            .unwrap();
+        }
+        let ((answers, output), mut command) = (std::io::pipe().unwrap(), Command::new(PROGRAM));
+        command.args(["testnet", "4", "--json", "--followers", &followers.to_string(), "--dir"]).arg(place.path());
+        command.args(program.map(|program| format!("--program={}", program.display())));
+        let process = command.stdin(Stdio::piped()).stdout(output.try_clone().unwrap()).stderr(output).spawn().unwrap();
+        drop(command);
+        let mut net = Self { process, answers: BufReader::new(answers), nodes, place };
+        net.expect("nodes");
+        net.nodes.iter().for_each(Member::stock);
+        net
+    }
+
+    /// Types a line, and waits until it is done.
+    pub(crate) fn order(&mut self, line: &str) {
+        writeln!(self.process.stdin.as_mut().unwrap(), "{line}").unwrap();
+        self.expect("done");
+    }
+
+    /// Waits until no node finds fault with any.
+    pub(crate) fn settle(&self) -> Duration {
+        until("all nodes are well", || self.nodes.iter().all(|node| node.call("status").status.success()))
+    }
+
+    /// Ends all nodes; their folders stay.
+    pub(crate) fn end(&mut self) {
+        drop(self.process.stdin.take());
+        self.process.wait().unwrap();
+    }
+
+    fn expect(&mut self, field: &str) {
+        let mut line = String::new();
+        self.answers.read_line(&mut line).unwrap();
+        assert!(serde_json::from_str::<Value>(&line).is_ok_and(|answer| answer.get(field).is_some()), "{line}");
+    }
+}
+
+impl Drop for Testnet {
+    fn drop(&mut self) {
+        for node in self.nodes.iter().filter(|_| std::thread::panicking()) {
+            let log = node.log();
+            let last: Vec<&str> = log.lines().skip(log.lines().count().saturating_sub(12)).collect();
+            println!("-- node {}\n{}\n{}", node.number, last.join("\n"), node.said("status"));
+        }
+        self.end();
+    }
+}
+
+impl Member {
+    pub(crate) fn new(place: &Path, number: usize) -> Self {
+        let agent = ureq::Agent::config_builder().http_status_as_error(false).proxy(None).timeout_global(Some(LIMIT));
+        let agent = agent.max_idle_connections(512).max_idle_connections_per_host(512).build().into();
+        Self { number, data: place.join(format!("node-{number}")), agent, token: Arc::default() }
+    }
+
+    /// The words of `line`, typed in the folder above the data folder.
+    pub(crate) fn command(&self, line: &str) -> Command {
+        let mut command = Command::new(PROGRAM);
+        command.args(line.split(' ')).env("MEDPROOF_DATA", &self.data).env("LANG", "C.UTF-8");
+        command.current_dir(self.data.parent().unwrap()).stdin(Stdio::null());
+        command
+    }
+
+    pub(crate) fn call(&self, line: &str) -> Output {
+        self.command(line).output().unwrap()
+    }
+
+    /// All that a command prints.
+    pub(crate) fn said(&self, line: &str) -> String {
+        let Output { stdout, stderr, .. } = self.call(line);
+        String::from_utf8([stdout, stderr].concat()).unwrap()
+    }
+
+    /// Repeats a command until it prints `text`.
+    pub(crate) fn says(&self, line: &str, text: &str) -> Duration {
+        until(&format!("`{line}` at node {} says `{text}`", self.number), || self.said(line).contains(text))
+    }
+
+    /// The JSON of a command that succeeds.
+    pub(crate) fn json(&self, line: &str) -> Value {
+        let Output { status, stdout, stderr } = self.call(&format!("{line} --json"));
+        assert!(status.success(), "{line}: {}", String::from_utf8_lossy(&[stdout, stderr].concat()));
+        serde_json::from_slice(&stdout).unwrap()
+    }
+
+    pub(crate) fn log(&self) -> String {
+        fs::read_to_string(self.data.join("log.txt")).unwrap_or_default()
+    }
+
+    /// Its `run.json`, while it runs.
+    pub(crate) fn running(&self) -> Option<Value> {
+        serde_json::from_slice(&fs::read(self.data.join("run.json")).ok()?).ok()
+    }
+
+    /// Status and body, unless the node is away.
+    pub(crate) fn get(&self, path: &str) -> Option<(u16, Vec<u8>)> {
+        let request = self.agent.get(self.url(path)?).header("authorization", self.token());
+        let accept = if path.starts_with("/v1/proofs") { "application/vnd.medproof.proof" } else { "application/json" };
+        read(request.header("accept", accept).call().ok()?)
+    }
+
+    pub(crate) fn post(&self, path: &str, key: &str, body: &Value) -> Option<(u16, Vec<u8>)> {
+        let request =
+            self.agent.post(self.url(path)?).header("authorization", self.token()).header("idempotency-key", key);
+        read(request.content_type("application/json").send(body.to_string()).ok()?)
+    }
+
+    /// Repeats a change under one key until the ledger has it, as a hospital's system would.
+    pub(crate) fn record(&self, path: &str, key: &str, body: &Value) {
+        until(&format!("node {} records {key}", self.number), || match self.post(path, key, body) {
+            Some((200 | 201, _)) => true,
+            // Another program may have the port of a node that has just ended.
+            None | Some((202 | 401 | 429 | 503, _)) => false,
+            Some((status, body)) => panic!("node {}, {key}: {status} {}", self.number, String::from_utf8_lossy(&body)),
+        });
+    }
+
+    pub(crate) fn height(&self) -> u64 {
+        let metrics = String::from_utf8(self.get("/metrics").expect("a running node").1).unwrap();
+        metrics.lines().find_map(|line| line.strip_prefix("medproof_height ")).unwrap().parse().unwrap()
+    }
+
+    pub(crate) fn product(&self) -> &'static str {
+        ["09504000059101", "09504000059118", "09504000059125", "09504000059132", "09504000059149"][self.number - 1]
+    }
+
+    pub(crate) fn scan(&self, serial: &str) -> String {
+        format!("(01){}(21){serial}", self.product())
+    }
+
+    /// The body that registers packs of its lot.
+    pub(crate) fn packs(&self, serials: &[String]) -> Value {
+        json!({ "product": self.product(), "lot": "L1", "serials": serials })
+    }
+
+    /// Registers its product and lot.
+    pub(crate) fn stock(&self) {
+        let names =
+            "--name-zh 阿莫西林 --name-en Amoxicillin --holder Maker --form capsule --strength 500mg --pack-size 24";
+        self.says(&format!("medicine add --json --product {} {names}", self.product()), "\"height\"");
+        self.says(&format!("lot add --json --product {} --lot L1 --expiry 2099-05-31", self.product()), "\"height\"");
+    }
+
+    fn url(&self, path: &str) -> Option<String> {
+        Some(format!("{}{path}", self.running()?["api"].as_str()?))
+    }
+
+    fn token(&self) -> &str {
+        self.token.get_or_init(|| {
+            format!("Bearer {}", self.said("token --subject his --staff machine --purpose TREAT").trim())
+        })
+    }
+}
+
+/// Waits for `what`, and returns how long that took.
+pub(crate) fn until(what: &str, mut is_so: impl FnMut() -> bool) -> Duration {
+    let start = Instant::now();
+    while !is_so() {
+        assert!(start.elapsed() < LIMIT, "waited in vain until {what}");
+        std::thread::sleep(Duration::from_millis(200));
+    }
+    start.elapsed()
+}
+
+fn read(mut answer: ureq::http::Response<ureq::Body>) -> Option<(u16, Vec<u8>)> {
+    Some((answer.status().as_u16(), answer.body_mut().read_to_vec().ok()?))
+}
+
+/// No aim: after this long nothing more will happen.
+const LIMIT: Duration = Duration::from_secs(120);

@@ -1,0 +1,120 @@
+//! The log before other people's programs: the witness `litewitness` cosigns it, and Go's `tlog` reads it.
+//!
+//! `cargo xtask test witness` builds them and names their folder here.
+
+use crate::{
+    cli::Running,
+    testnet::{Member, until},
+};
+use serde_json::Value;
+use std::{
+    fs,
+    net::TcpListener,
+    path::Path,
+    process::{Command, Stdio},
+};
+
+/// A line for the shell, in `place`, with the programs at hand.
+fn shell(place: &Path, line: &str) -> Command {
+    let mut shell = Command::new("sh");
+    shell
+        .args(["-c", &format!("PATH=\"$MEDPROOF_TLOG_PROGRAMS:$PATH\"; {line}")])
+        .current_dir(place)
+        .env("SSH_AUTH_SOCK", "litewitness.sock");
+    shell
+}
+
+fn printed(place: &Path, line: &str) -> String {
+    let output = shell(place, line).output().unwrap();
+    assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap().trim().to_owned()
+}
+
+/// The witness with the agent that holds its key; its address; its verifier key.
+fn witness(place: &Path) -> ([Running; 2], String, String) {
+    let agent = Running(shell(place, "exec ssh-agent -D -a litewitness.sock > agent.log").spawn().unwrap());
+    until("the agent listens", || fs::read(place.join("agent.log")).is_ok_and(|log| !log.is_empty()));
+    let print =
+        printed(place, "ssh-keygen -q -t ed25519 -N '' -f key && ssh-add -q key && ssh-keygen -lf key | cut -d' ' -f2");
+    // It does not say which port it got.
+    let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let line = format!("exec litewitness -name witness.example -key {print} -listen {address} 2> witness.log");
+    let witness = Running(shell(place, &line).spawn().unwrap());
+    let key = || {
+        Some(
+            fs::read_to_string(place.join("witness.log"))
+                .ok()?
+                .split_once("vkey=")?
+                .1
+                .split_once('\n')?
+                .0
+                .replace('"', ""),
+        )
+    };
+    until("the witness names its key", || key().is_some());
+    ([witness, agent], format!("http://{address}"), key().unwrap())
+}
+
+fn run(node: &Member) -> Running {
+    let running = Running(node.command("run").stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+    until("the node runs", || node.running().is_some());
+    node.stock();
+    running
+}
+
+/// Registers packs one by one, and returns the size of the log.
+fn grow(node: &Member, serials: std::ops::Range<usize>) -> usize {
+    serials
+        .clone()
+        .for_each(|serial| node.record("/v1/packs/register", &serial.to_string(), &node.packs(&[serial.to_string()])));
+    serials.end + 2
+}
+
+#[test]
+fn a_witness_cosigns_one_log_and_refuses_a_second() {
+    if std::env::var_os("MEDPROOF_TLOG_PROGRAMS").is_none() {
+        return println!("skipped: `cargo xtask test witness` runs this test");
+    }
+    let folder = tempfile::tempdir().unwrap();
+    let place = folder.path();
+    let ([node, twin], (_witness, url, witness_key)) =
+        ([1, 2].map(|number| Member::new(place, number)), witness(place));
+    node.json("init");
+    let config = format!(
+        "api.listen = '127.0.0.1:0'\nconsensus.listen = '127.0.0.1:0'\n[[witness]]\nurl = '{url}'\nkey = '{witness_key}'\n"
+    );
+    fs::write(node.data.join("config.toml"), config).unwrap();
+    // The same validator a second time: it will show some people another log.
+    printed(place, "cp -a node-1 node-2");
+    let _nodes = [run(&node), run(&twin)];
+    let [key, twin_key] = [&node, &twin].map(|node| {
+        serde_json::from_slice::<Value>(&node.get("/v1/anchor").unwrap().1).unwrap()["checkpoint_key"]
+            .as_str()
+            .unwrap()
+            .to_owned()
+    });
+    let origin = key.split('+').next().unwrap();
+    let checkpoint = |node: &Member| String::from_utf8(node.get("/checkpoint").unwrap().1).unwrap();
+    let is_cosigned = |size: usize| {
+        let text = checkpoint(&node);
+        text.contains("witness.example") && text.lines().nth(1).unwrap().parse::<usize>().unwrap() >= size
+    };
+    node.says("status", "The call to the witness witness.example failed: HTTP 403");
+    printed(place, &format!("witnessctl add-log -origin {origin} && witnessctl add-key -origin {origin} -key {key}"));
+    let size = grow(&node, 0..3);
+    until("the witness cosigns", || is_cosigned(size));
+
+    printed(place, &format!("witnessctl add-key -origin {origin} -key {twin_key}"));
+    twin.says("status", "has seen events that this node lacks");
+    grow(&twin, 0..6);
+    twin.says("status", "has seen a log that contradicts this node's");
+    assert!(!checkpoint(&twin).contains("witness.example"));
+
+    // More than one full tile.
+    let size = grow(&node, 3..260);
+    until("the witness cosigns again", || is_cosigned(size));
+    let read: usize =
+        printed(place, &format!("tlog {} {key} {witness_key}", node.running().unwrap()["api"])).parse().unwrap();
+    assert!(read >= size && node.call("status").status.success(), "{read}");
+    println!("{read} entries verified");
+}
