@@ -5,19 +5,26 @@ use medproof_tests::report;
 use std::{fs, path::Path, process::Command};
 
 /// The pages in the order of somebody who reads all of them; `LANGUAGE` stands for the end of a name.
-const PAGES: [&str; 5] = [
+const PAGES: [&str; 6] = [
     "README.LANGUAGE.md",
     "docs/lists.LANGUAGE.md",
     "docs/patients.LANGUAGE.md",
     "docs/operate.LANGUAGE.md",
     "docs/scenario.LANGUAGE.md",
+    "docs/network.LANGUAGE.md",
 ];
 
 /// What other checks show, or what changes the machine.
 const NOT_HERE: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
 /// What a reader does before the first command that begins like this, as the text around it says.
-const BEFORE: [(&str, &str); 15] = [
+const BEFORE: [(&str, &str); 17] = [
+    (
+        "medproof --data A join",
+        r#"read a b c d e < <(python3 -c 'import socket
+print(*(one.getsockname()[1] for one in [socket.create_server(("127.0.0.1", 0)) for _ in range(5)]))')"#,
+    ),
+    ("medproof --data A status", "for _ in {1..300}; do medproof --data A status > said && break; sleep 0.2; done"),
     (
         "medproof run",
         // Beside other nodes on this machine, and without waiting until a record's commitment may be sent.
@@ -66,7 +73,9 @@ OLD=$(medproof --data medproof-data validator own | grep -oE '[0-9a-f]{64}' | he
 ];
 
 /// What a reader puts in place of a word.
-const INSTEAD: [(&str, &str); 8] = [
+const INSTEAD: [(&str, &str); 10] = [
+    ("--address ", "--api 127.0.0.1:0 --address 127.0.0.1:$"),
+    (".example:7411", ""),
     (" PATIENT", " $PATIENT"),
     (" RECORD ", " $RECORD "),
     ("--key … --signature …", "$(grep -ohE -- '--(key|signature) [0-9a-f]+' keys | tail -2)"),
@@ -139,8 +148,8 @@ fn script(language: &str) -> (String, usize) {
             }
             let plain = INSTEAD.iter().fold(command.clone(), |command, (word, own)| command.replace(word, own));
             let plain = plain.split("  #").next().unwrap_or_default().trim_end().replace('\'', "'\\''");
-            if plain.ends_with(" run") {
-                let data = if plain.contains("NEW") { "NEW" } else { "medproof-data" };
+            if plain.split(' ').any(|word| word == "run" || word == "--run") {
+                let data = plain.split(' ').skip_while(|word| *word != "--data").nth(1).unwrap_or("medproof-data");
                 script += &format!("serves {name}:{line} '{plain}' {data}\n");
             } else {
                 let code = CODES.iter().find(|(part, _)| command.contains(part)).map_or(0, |(_, code)| *code);
