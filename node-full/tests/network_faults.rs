@@ -125,7 +125,7 @@ fn nodes_upgrade_one_after_another_under_load() {
         until("it has a new block", || node.height() > height);
         measured(&order, "it has a new block", start.elapsed(), 10);
         goes_on(node);
-        assert_eq!(node.json("parameters show")["rules_version"], if node.number == 4 { 2 } else { 1 });
+        assert_eq!(node.json("parameters show")["rules_version"], if node.number == 4 { 2 } else { 0 });
     }
     net.settle();
     let (blocks, calls) = load.compare(&mut net);

@@ -49,8 +49,8 @@ pub struct GenesisFile {
     /// For how many days a light client relies on a header that it trusts.
     #[serde(default = "default_trusting_days")]
     pub trusting_period_days: u32,
-    /// The version of the rules with which the chain begins; files from before it was written here mean 1.
-    #[serde(default = "default_rules")]
+    /// The version of the rules with which the chain begins; files from before it was written here mean 0.
+    #[serde(default)]
     pub rules_version: u32,
     /// The first validators.
     #[serde(rename = "validator")]
@@ -219,10 +219,6 @@ pub fn first_anchor(genesis: &Genesis) -> Result<Anchor> {
 
 const DAY_MS: u64 = 86_400_000;
 
-const fn default_rules() -> u32 {
-    1
-}
-
 fn default_heartbeat() -> u32 {
     60_000
 }
@@ -270,7 +266,7 @@ mod tests {
         assert_eq!(genesis.members[0].info_hash, file.members[0].info().hash());
         // A file from before it named the rules makes the chain that it always made.
         let older = text.replace(&format!("rules_version = {RULES_VERSION}\n"), "");
-        assert_eq!(toml::from_str::<GenesisFile>(&older).expect("read").genesis().expect("a genesis").rules_version, 1);
+        assert_eq!(toml::from_str::<GenesisFile>(&older).expect("read").genesis().expect("a genesis").rules_version, 0);
         let anchor = first_anchor(&genesis).expect("an anchor");
         assert_eq!(*anchor.chain_id(), genesis.chain_id());
     }

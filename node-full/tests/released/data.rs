@@ -6,6 +6,7 @@ use medproof_core::{
     plain::{Client, Policy},
     proof::Proof,
 };
+use medproof_node::ledger::genesis_file::GenesisFile;
 use serde_json::Value;
 use std::{
     fs,
@@ -33,6 +34,19 @@ pub(super) struct Running(Child);
 fn a_data_folder_opens_answers_and_goes_on() {
     for release in releases() {
         Stored::unpack(release).assert_in_use();
+    }
+}
+
+/// A node that joins later begins from this file.
+#[test]
+fn its_genesis_file_describes_the_same_chain() {
+    for release in releases() {
+        let stored = Stored::unpack(release);
+        let file = GenesisFile::load(&stored.data().join("genesis.toml")).expect("read");
+        assert_eq!(
+            file.genesis().expect("a genesis").to_bytes(),
+            fs::read(stored.data().join("genesis.bin")).expect("read")
+        );
     }
 }
 
