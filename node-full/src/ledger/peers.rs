@@ -27,8 +27,10 @@ struct Peer {
     is_listed: bool,
     is_connected: bool,
     newest: Option<(Instant, Report)>,
-    /// Its clock minus ours in its last reports. A delay only lowers that, so the greatest is nearest to the truth.
-    offsets_ms: VecDeque<i64>,
+    /// Its clock minus ours in its last report.
+    sample_ms: Option<i64>,
+    /// The last sample that agreed with the one before. Reports that come late, as after a pause, do not agree.
+    clock_ms: i64,
 }
 
 /// All nodes at one moment.
@@ -79,7 +81,10 @@ impl Peers {
     /// Notes a report that arrived `at` a moment when this node's clock said `time`.
     pub(crate) fn hear(&mut self, name: NodeName, owner: Owner, report: Report, (at, time): (Instant, UnixMillis)) {
         let Some(peer) = self.entry(name) else { return };
-        push(&mut peer.offsets_ms, report.time_ms.wrapping_sub(time.0).cast_signed(), CLOCK_SAMPLES);
+        let sample_ms = report.time_ms.wrapping_sub(time.0).cast_signed();
+        if peer.sample_ms.replace(sample_ms).is_none_or(|before| before.abs_diff(sample_ms) <= JITTER_MS) {
+            peer.clock_ms = sample_ms;
+        }
         (peer.owner, peer.newest) = (owner, Some((at, report)));
     }
 
@@ -87,7 +92,10 @@ impl Peers {
     pub(crate) fn tick(&mut self, connected: &[NodeName], height: u64) {
         connected.iter().for_each(|name| self.list(*name));
         self.known.iter_mut().for_each(|(name, peer)| peer.is_connected = connected.contains(name));
-        push(&mut self.heights, height, BEHIND_TICKS);
+        self.heights.push_back(height);
+        if self.heights.len() > BEHIND_TICKS {
+            self.heights.pop_front();
+        }
     }
 
     /// How this node and the others are, where `set` signs the next block.
@@ -160,7 +168,7 @@ impl Peer {
                 (true, Some(_)) => Condition::Silent,
             },
             report: self.fresh(now).cloned(),
-            clock_ms: self.offsets_ms.iter().max().copied().unwrap_or(0),
+            clock_ms: self.clock_ms,
         }
     }
 }
@@ -195,19 +203,12 @@ fn medians<T: Ord>(values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
     values.into_iter().skip(count.saturating_sub(1) / 2).take(2 - count % 2)
 }
 
-fn push<T>(last: &mut VecDeque<T>, value: T, most: usize) {
-    if last.len() == most {
-        last.pop_front();
-    }
-    last.push_back(value);
-}
-
 /// How far a first proposal's time may be from a validator's clock.
 pub(crate) const CLOCK_BOUND_MS: u64 = 10_000;
 
 /// Two clocks that are off by this much in opposite directions reach the bound.
 const CLOCK_WARNING_MS: i64 = CLOCK_BOUND_MS.cast_signed() / 2;
-const CLOCK_SAMPLES: usize = 3;
+const JITTER_MS: u64 = 250;
 
 /// For how long a report is fresh.
 pub(crate) const SILENCE: Duration = Duration::from_secs(5);
@@ -254,7 +255,7 @@ mod tests {
         assert_eq!(clocks([600, 601, 600]), (vec![ClockSlow, Votes, Votes, Votes], true));
         assert_eq!(clocks([0, -600, -600]), (vec![Votes, Votes, ClockSlow, ClockSlow], false));
         assert_eq!(clocks([0, 7, 7]), (vec![Votes, Votes, ClockFast, ClockFast], true), "a warning before votes fail");
-        let delayed = [node(1, 0), node(1, -20), node(2, 0), node(3, 0)];
+        let delayed = [node(1, 0), node(1, -20), node(1, -19), node(1, -18), node(2, 0), node(3, 0)];
         assert_eq!(seen(&delayed, &[], Duration::ZERO), (vec![Votes; 4], true));
     }
 
