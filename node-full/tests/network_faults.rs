@@ -47,6 +47,7 @@ fn no_event_is_lost_or_doubled_and_status_names_each_cause() {
         }
         restore(&mut net, turn);
     }
+    deafen(&mut net);
     let (blocks, calls) = load.compare(&mut net);
     assert!(!is_long() || blocks >= 200, "{blocks}");
     println!(
@@ -73,6 +74,17 @@ fn suffer(net: &mut Testnet, place: usize, (harm, cure, line): (&str, &str, &str
     }
     net.order(&cure);
     measured(&cure, "all are well", net.settle(), 20);
+}
+
+/// Node 1 keeps its connections, and nothing arrives on them. Afterwards the chain needs its vote.
+fn deafen(net: &mut Testnet) {
+    let (node, others) = (net.nodes[0].clone(), 2..=net.nodes.len());
+    others.clone().for_each(|other| net.order(&format!("pause {other}")));
+    node.says("status", "There is no connection to Member 2.");
+    assert!(node.log().contains("this node connects anew"));
+    others.skip(1).for_each(|other| net.order(&format!("resume {other}")));
+    measured("1 hears nobody", "five more blocks", goes_on(&node), 20);
+    net.order("resume 2");
 }
 
 /// Puts a backup back. Another validator stops meanwhile, so the chain needs the restored one's vote at once.

@@ -84,7 +84,7 @@ pub enum Judgement {
 /// The chain as consensus needs it.
 ///
 /// Consensus asks one question after another, except that [`Self::ready`] runs beside them. A question that has been
-/// asked is waited for, unless [`Handle`](crate::Handle) is dropped.
+/// asked is waited for, unless [`Handle`](crate::Handle) is dropped or the engine is [restarted](crate::Link::restart).
 #[async_trait]
 pub trait Chain: Send + Sync + 'static {
     /// The chain's id, part of everything that a validator signs.

@@ -107,7 +107,8 @@ impl Config {
             propose_delta: step,
             prevote_delta: step,
             precommit_delta: step,
-            rebroadcast: propose + 2 * vote,
+            // A validator that comes back learns of the running round only by this.
+            rebroadcast: 2 * vote,
             ..LinearTimeouts::default()
         }
     }

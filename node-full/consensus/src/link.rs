@@ -1,4 +1,4 @@
-//! The node's way to running consensus. It stays valid when the engine starts again in another role.
+//! The node's way to running consensus. It stays valid when the engine starts again.
 
 use crate::{
     config::NodeName,
@@ -10,7 +10,8 @@ use crate::{
 use arc_malachitebft_app::streaming::{StreamContent, StreamMessage};
 use arc_malachitebft_app_channel::{NetworkMsg, NetworkRequest};
 use bytes::Bytes;
-use tokio::sync::{mpsc, watch};
+use std::sync::Arc;
+use tokio::sync::{Notify, mpsc, watch};
 
 /// Spreads messages to the other nodes, and says who is connected and whether this node votes.
 #[derive(Clone, Debug)]
@@ -22,6 +23,7 @@ pub(crate) struct Running {
     pub(crate) role: Role,
     pub(crate) network: mpsc::Sender<NetworkMsg<Ledger>>,
     pub(crate) requests: mpsc::Sender<NetworkRequest>,
+    pub(crate) restart: Arc<Notify>,
 }
 
 impl Link {
@@ -44,6 +46,11 @@ impl Link {
         }
         let dump = NetworkRequest::dump_state(&requests).await.ok().flatten();
         dump.iter().flat_map(|dump| dump.peers.keys()).filter_map(|id| NodeName::of_peer_id(&id.to_bytes())).collect()
+    }
+
+    /// Starts the engine again, with new connections. It recovers its votes as after a crash.
+    pub fn restart(&self) {
+        self.0.borrow().restart.notify_one();
     }
 
     /// Whether this node votes now, and if not, why.

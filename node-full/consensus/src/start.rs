@@ -12,7 +12,7 @@ use crate::{
     error::Error,
     link::{Link, Running},
     pace::Tips,
-    role::{Role, Standing, choose, forget_log, outlook},
+    role::{Role, Standing, choose, forget_log, outlook, wal_path},
 };
 use arc_malachitebft_app::types::Keypair;
 use arc_malachitebft_app_channel::{
@@ -21,12 +21,13 @@ use arc_malachitebft_app_channel::{
 };
 use medproof_core::keys::PublicKey;
 use std::{
+    fs::File,
     net::{SocketAddr, TcpListener},
     sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::{
-    sync::{oneshot, watch},
+    sync::{Notify, oneshot, watch},
     task::JoinHandle,
 };
 
@@ -82,14 +83,14 @@ async fn supervise<C: Chain>(
     let chain = Arc::clone(&app.chain);
     loop {
         match engine.run(app, &config, &mut stopped).await {
-            Ok(End::Stopped) => return Ok(()),
-            Ok(End::MayVote) => tracing::info!("this validator is past its old votes, and votes again"),
+            Ok(End::Restart) if !stopped.is_terminated() => {}
+            Ok(_) => return Ok(()),
             Err(Error::MissingBlock) => {
                 return Err(forget_log(&config.folder).map_or_else(Error::Disk, |()| Error::MissingBlock));
             }
             Err(error) => return Err(error),
         }
-        port_closed(config.listen).await?;
+        released(&config).await?;
         (engine, app) = launch(&config, Arc::clone(&chain)).await?;
         running.send_replace(engine.running());
     }
@@ -155,13 +156,14 @@ struct Engine {
     channels: Channels<Ledger>,
     handle: EngineHandle,
     role: Role,
+    restart: Arc<Notify>,
     signer: Option<Guarded>,
 }
 
 /// Why an engine that did not fail has ended.
 enum End {
     Stopped,
-    MayVote,
+    Restart,
 }
 
 impl Engine {
@@ -190,19 +192,20 @@ impl Engine {
         let started = start_engine(
             Ledger,
             settings,
-            WalContext::new(crate::role::wal_path(config, signer.is_some()), codec.clone()),
+            WalContext::new(wal_path(config, signer.is_some()), codec.clone()),
             NetworkContext::new(identity, codec.clone()),
             context,
             SyncContext::new(codec),
             RequestContext::new(16),
         );
         let (channels, handle) = started.await.map_err(|error| Error::Engine(error.to_string()))?;
-        Ok(Self { channels, handle, role, signer })
+        Ok(Self { channels, handle, role, restart: Arc::default(), signer })
     }
 
     fn running(&self) -> Running {
         Running {
             role: self.role,
+            restart: Arc::clone(&self.restart),
             network: self.channels.network.clone(),
             requests: self.channels.net_requests.clone(),
         }
@@ -215,35 +218,44 @@ impl Engine {
         config: &Config,
         stopped: &mut oneshot::Receiver<()>,
     ) -> Result<End, Error> {
-        let mut patience = START_PATIENCE;
-        let result = loop {
-            let question = tokio::select! {
-                _ = &mut *stopped => {
-                    // The engine waits for an answer soon; stopped in the midst of something it would log errors.
-                    tokio::time::sleep(SETTLE).await;
-                    break Ok(End::Stopped);
-                }
-                question = tokio::time::timeout(patience, self.channels.consensus.recv()) => question,
-            };
-            let before = app.height;
-            let answered = match question {
-                Ok(Some(question)) => app.answer(question).await,
-                Ok(None) => Err(self.why_ended().await),
-                Err(_) => Err(Error::Engine("it does not begin".to_owned())),
-            };
-            if let Err(error) = answered {
-                break Err(error);
-            }
-            if app.height != before && may_vote_again(self.role, config, &*app.chain).await? {
-                tokio::time::sleep(SETTLE).await;
-                break Ok(End::MayVote);
-            }
-            patience = Duration::MAX;
+        let restart = Arc::clone(&self.restart);
+        let result = tokio::select! {
+            result = self.answer(&mut app, config, stopped) => result,
+            () = restart.notified() => Ok(End::Restart),
         };
         let _ = self.handle.actor.kill_and_wait(None).await;
         drop(app);
         self.signing_state_closed().await;
         result
+    }
+
+    async fn answer<C: Chain>(
+        &mut self,
+        app: &mut App<C>,
+        config: &Config,
+        stopped: &mut oneshot::Receiver<()>,
+    ) -> Result<End, Error> {
+        let mut patience = START_PATIENCE;
+        let end = loop {
+            let question = tokio::select! {
+                _ = &mut *stopped => break End::Stopped,
+                question = tokio::time::timeout(patience, self.channels.consensus.recv()) => question,
+            };
+            let before = app.height;
+            match question {
+                Ok(Some(question)) => app.answer(question).await?,
+                Ok(None) => return Err(self.why_ended().await),
+                Err(_) => return Err(Error::Engine("it does not begin".to_owned())),
+            }
+            if app.height != before && may_vote_again(self.role, config, &*app.chain).await? {
+                tracing::info!("this validator is past its old votes, and votes again");
+                break End::Restart;
+            }
+            patience = Duration::MAX;
+        };
+        // The engine waits for an answer soon; stopped in the midst of something it would log errors.
+        tokio::time::sleep(SETTLE).await;
+        Ok(end)
     }
 
     /// Returns when another start would find the signing state free, or at the latest after some time.
@@ -280,16 +292,16 @@ async fn may_vote_again(role: Role, config: &Config, chain: &impl Chain) -> Resu
     Ok(standing.next.height >= voted && outlook(&config.folder, validator, &standing)? == Role::Validator)
 }
 
-/// Returns when the engine that has ended listens no more.
-async fn port_closed(listen: SocketAddr) -> Result<(), Error> {
+/// Returns when the engine that has ended has let go of its port and its log.
+async fn released(config: &Config) -> Result<(), Error> {
     let start = Instant::now();
-    while let Err(error) = free_place(listen) {
-        if start.elapsed() > START_PATIENCE {
-            return Err(Error::Listen(error));
-        }
+    let is_locked = |is_voting| File::open(wal_path(config, is_voting)).is_ok_and(|log| log.try_lock().is_err());
+    while (is_locked(true) || is_locked(false) || free_place(config.listen).is_err())
+        && start.elapsed() < START_PATIENCE
+    {
         tokio::time::sleep(SETTLE).await;
     }
-    Ok(())
+    free_place(config.listen).map(|_| ()).map_err(Error::Listen)
 }
 
 /// The address, with a free port in place of 0. The engine does not say that it could not listen, so it is tried

@@ -173,6 +173,14 @@ impl Peer {
     }
 }
 
+impl Survey {
+    /// Whether this node has connections, and reports have stopped on all of them.
+    pub(crate) fn hears_nobody(&self) -> bool {
+        let others = || self.nodes.iter().skip(1).filter(|node| node.condition != Condition::Unreachable);
+        others().next().is_some() && others().all(|node| node.condition == Condition::Silent)
+    }
+}
+
 impl Surveyed {
     /// Whether it counts towards the quorum. One that is behind catches up when the chain waits for it.
     pub(crate) fn votes(&self) -> bool {

@@ -21,12 +21,12 @@ use tokio::time::MissedTickBehavior;
 
 /// Watches for as long as the node runs.
 pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
-    let (mut owners, mut lasting) = (introduce(&node), Lasting::default());
+    let (mut owners, mut lasting, mut deaf_ticks) = (introduce(&node), Lasting::default(), 0);
     let mut tick = tokio::time::interval(Duration::from_secs(1));
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         tick.tick().await;
-        let done = exchange(&node).await.and_then(|()| {
+        let done = exchange(&node, &mut deaf_ticks).await.and_then(|()| {
             lasting.log(health(&node, &witnesses, Language::English)?.findings);
             keep_owners(&node, &mut owners)
         });
@@ -37,11 +37,17 @@ pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
 }
 
 /// Notes who is connected, and reports to them.
-async fn exchange(node: &Node) -> Result {
+///
+/// The engine keeps a connection on which nothing arrives, even if its pings fail. So a node that hears nobody connects anew.
+async fn exchange(node: &Node, deaf_ticks: &mut u64) -> Result {
     let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
-    let (connected, height) = (link.peers().await, survey(node)?.height);
-    node.ledger().peers().tick(&connected, height);
-    if !connected.is_empty() {
+    let (connected, survey) = (link.peers().await, survey(node)?);
+    node.ledger().peers().tick(&connected, survey.height);
+    *deaf_ticks = if survey.hears_nobody() { *deaf_ticks + 1 } else { 0 };
+    if *deaf_ticks % RECONNECT_EVERY == LOGGED_AFTER {
+        tracing::warn!("nothing arrives from any peer: this node connects anew");
+        link.restart();
+    } else if !connected.is_empty() {
         link.spread(signed(node)?.to_bytes().into()).await;
     }
     Ok(())
@@ -98,6 +104,9 @@ impl Lasting {
         }
     }
 }
+
+/// Ticks between two tries.
+const RECONNECT_EVERY: u64 = 60;
 
 /// A node that starts or wakes up needs a moment to hear the others.
 const LOGGED_AFTER: u64 = 4;
