@@ -145,6 +145,7 @@ fn each_slip_in_founding_is_named() {
     let mut region = Region::new(3);
     let [first, second, third] = &region.members.clone()[..] else { panic!() };
     assert_eq!(refusal(first, &region.join(0, FOUNDERS[0])), "cli.join.no-file");
+    assert_eq!(refusal(first, &region.join(0, &FOUNDERS[0].replace("药", &"药".repeat(65)))), "cli.join.name");
     first.json(&region.join(0, " --chain Region --founders 2 --role regulator --name-zh 错 --name-en Typo"));
     assert_eq!(refusal(first, RUN), "cli.join.incomplete");
     assert_eq!(refusal(second, &region.join(1, "")), "cli.join.founder");

@@ -119,6 +119,7 @@ codes! {
     CliJoinFounded = "cli.join.founded" => INTERNAL_SERVER_ERROR,
     CliJoinFounder = "cli.join.founder" => INTERNAL_SERVER_ERROR,
     CliJoinIncomplete = "cli.join.incomplete" => INTERNAL_SERVER_ERROR,
+    CliJoinName = "cli.join.name" => INTERNAL_SERVER_ERROR,
     CliJoinNoFile = "cli.join.no-file" => INTERNAL_SERVER_ERROR,
     CliJoinOtherChain = "cli.join.other-chain" => INTERNAL_SERVER_ERROR,
     CliLanCertificate = "cli.lan.certificate" => INTERNAL_SERVER_ERROR,

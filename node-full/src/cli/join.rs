@@ -64,6 +64,7 @@ pub(crate) struct Join {
 
 impl Join {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        self.require_usable_names()?;
         let (data, mut file) = (&context.folder, self.read()?);
         let mut config = Config::load(data)?;
         config.consensus.listen = listen_for(&self.address)?;
@@ -92,6 +93,20 @@ impl Join {
         }
         context.output.show(&answer);
         Run { network: Some(self.file), clock_shift: 0 }.perform(context)
+    }
+
+    /// The genesis cannot be corrected later.
+    fn require_usable_names(&self) -> fault::Result {
+        for (option, name, most_bytes) in
+            [("--chain", &self.chain, 64), ("--name-zh", &self.name_zh, 200), ("--name-en", &self.name_en, 200)]
+        {
+            if name.as_ref().is_some_and(|name| {
+                name.trim().is_empty() || name.len() > most_bytes || name.contains(char::is_control)
+            }) {
+                return Err(Fault::new(Code::CliJoinName).with("key", option).with("len", most_bytes));
+            }
+        }
+        Ok(())
     }
 
     fn read(&self) -> fault::Result<NetworkFile> {

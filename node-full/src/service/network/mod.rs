@@ -30,7 +30,7 @@ use std::{collections::BTreeMap, time::Instant};
 pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> Result<NetworkHealth> {
     let (survey, view) = (survey(node)?, node.view());
     let shown = |(place, one)| shown(one, place == 0, survey.height, &Index::new(&view), language);
-    let mut nodes = survey.nodes.iter().enumerate().map(shown).collect::<Result<Vec<_>>>()?;
+    let mut nodes = survey.nodes.iter().enumerate().map(shown).collect::<Vec<_>>();
     nodes.sort_by_key(|one| (one.power == 0, one.member.is_none(), one.member));
     let mut findings = Vec::new();
     if !survey.has_quorum {
@@ -81,16 +81,17 @@ fn report(node: &Node) -> Result<Report> {
     })
 }
 
-fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: Language) -> Result<PeerHealth> {
+fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: Language) -> PeerHealth {
     let id = node.name.map(|name| name.to_string()).or_else(|| node.owner.validator.clone());
     let id: String = id.unwrap_or_default().chars().take(ID_DIGITS).collect();
-    let info = node.owner.member.map(|member| index.member(MemberId(member))).transpose()?.flatten();
+    // A name that cannot be read must not hide the state of its node.
+    let info = node.owner.member.and_then(|member| index.member(MemberId(member)).ok()?);
     let names = info.map(|info| {
         if language == Language::Chinese { [info.name_zh, info.name_en] } else { [info.name_en, info.name_zh] }
     });
     let name = names.into_iter().flatten().find(|name| !name.is_empty());
     let report = node.report.as_ref();
-    Ok(PeerHealth {
+    PeerHealth {
         name: name.map_or_else(|| id.clone(), |name| name.replace(char::is_control, " ")),
         id,
         member: node.owner.member,
@@ -104,7 +105,7 @@ fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: L
         clock_ms: report.map(|_| node.clock_ms),
         version: report.map(|report| report.version.clone()),
         rules_version: report.map(|report| report.rules_version),
-    })
+    }
 }
 
 fn finding(code: &str, values: &[(&str, String)], language: Language) -> Finding {
