@@ -49,7 +49,7 @@ async function settled(page, name, first, password) {
 
 test("a nurse gets an account, chooses a password, and is in every tab until she leaves", { timeout: 90_000 }, async () => {
   const first = await account("Ward 7 nurse", "nurse");
-  const page = await visit(browser, console());
+  const page = await visit(browser, console(), { more: { bypassCSP: true } });
   await screen(page, "token");
   await login(page, "Ward 7 nurse", "a guess");
   await page.locator(".summary", { hasText: "The name or the password is wrong" }).waitFor();
@@ -59,7 +59,7 @@ test("a nurse gets an account, chooses a password, and is in every tab until she
   await page.locator("#new").fill("short");
   await page.locator('button[type="submit"]').click();
   await page.locator(".summary", { hasText: "Choose another password" }).waitFor();
-  await picture(page, "console-en-password");
+  await inspect(page, "en", "password");
   await page.locator("#new").fill("seven quiet wards");
   await press(page, 'button[type="submit"]', "start");
   assert.match(await told(page), /You are Ward 7 nurse\. Role: nurse\./);

@@ -205,7 +205,7 @@ test("quality assurance enters a medicine, and it is found", { timeout: 60_000 }
 });
 
 test("what was given out is entered again until it is in, and once", { timeout: 60_000 }, async () => {
-  const page = await arrive(browser, node, "pharmacist");
+  const page = await arriveForAxe(browser, node, "pharmacist");
   const keys = [];
   let lost = ["/v1/packs/dispense", "/fhir/MedicationDispense"];
   await page.context().route(/packs\/dispense$|MedicationDispense$/, async (route) => {
@@ -226,7 +226,7 @@ test("what was given out is entered again until it is in, and once", { timeout: 
   await page.locator("button.home").click();
   await page.locator("#open-errands").click();
   await screen(page, "open");
-  await picture(page, "console-en-open");
+  await inspect(page, "en", "open");
   await page.locator(".packs button.main").click();
   await page.locator("#problem h2").waitFor();
   await page.locator(".packs button.main").click();

@@ -114,6 +114,9 @@ test("what must not be given out is not, and says why in its line", { timeout: 6
   await page.locator('#round > [data-progress="refused"]').nth(2).waitFor();
   assert.deepEqual(await lines(page), ["refused", "refused", "refused"]);
   await page.locator("#round").getByText(says("overall.do-not-use.dispenser")).first().waitFor();
+  const isInSight = (item) => item.getBoundingClientRect().top >= 0 && item.getBoundingClientRect().bottom <= innerHeight;
+  const refusals = await page.locator("#round > li").all();
+  assert.ok((await Promise.all(refusals.map((item) => item.evaluate(isInSight)))).includes(true), "a refusal needs no scrolling");
   await picture(page, "console-en-give-refused");
   await press(page, "#round > li:last-child button", "pack");
   assert.deepEqual(await page.locator("[id^=do-]").evaluateAll((buttons) => buttons.map(({ id }) => id)), ["do-quarantine"]);

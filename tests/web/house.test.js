@@ -27,10 +27,11 @@ async function rowsOf(page, words) {
 }
 
 test("packs go to a ward that somebody named, and the stock says where they are", { timeout: 60_000 }, async () => {
-  const page = await arrive(browser, node, "pharmacist", { size: "desktop" });
+  const page = await arriveForAxe(browser, node, "pharmacist", { size: "desktop" });
   // As long as no ward has a name nobody is asked for one.
   await scanPack(page, packs[5]);
   await press(page, "#do-ward-issue", "done");
+  await inspect(page, "en", "done");
   await press(page, "button.home", "start");
   await press(page, "#way-ward", "ward");
   await press(page, "#wards", "wards");
@@ -51,6 +52,7 @@ test("packs go to a ward that somebody named, and the stock says where they are"
   await page.getByText("Scanned: 2").waitFor();
   await press(page, "#next", "collected");
   assert.match(await told(page), /Issued to the ward: 2/);
+  await inspect(page, "en", "collected");
   // One that is scanned by itself goes on from there.
   await scanPack(page, packs[2]);
   await press(page, "#do-ward-issue", "ward");

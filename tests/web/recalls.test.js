@@ -23,7 +23,7 @@ test("a recall says what is here, and its packs go into quarantine and back to t
   const [, lot] = /\u001d10(\w+)/.exec(code);
   const { stock } = await asked(node, "/v1/stock");
   const { packs: held } = stock.find((row) => row.lot === lot && row.standing === "held");
-  const page = await arrive(browser, node, "pharmacist");
+  const page = await arriveForAxe(browser, node, "pharmacist");
   await press(page, "#way-recalls", "recalls");
   assert.match(await told(page), new RegExp(`Here with you, or given out: 1\\s+.*batch ${lot}\\s+Recalled · packs here: ${held}`));
   await picture(page, "console-en-recalls-here");
@@ -46,6 +46,7 @@ test("a recall says what is here, and its packs go into quarantine and back to t
     assert.match(await told(page), new RegExp(`Another medicine or batch, left out: 1\\s+Pack ${/21(\w+)\u001d/.exec(packs[0])[1]}`));
     await press(page, "#yes", "sorted");
     assert.equal(await page.locator("h1").innerText(), yes);
+    if (way === "#aside") await inspect(page, "en", "sorted");
     await press(page, "#recalls", "recalls");
     await press(page, ".found button", "recall");
   }
@@ -107,12 +108,13 @@ test("a medicine that was given out to the last pack is recalled, and a nurse fi
   const all = /200 mg\s*Recalled/;
   assert.match(await page.locator("ul:first-of-type > li", { hasText: all }).innerText(), /packs here: 0 · given out: 1/);
   await page.context().close();
-  const nurse = await arrive(browser, node, "nurse");
+  const nurse = await arriveForAxe(browser, node, "nurse");
   await press(nurse, "#way-recalls", "recalls");
   await nurse.locator(".found li", { hasText: all }).locator("button").click();
   await screen(nurse, "recall");
   await press(nurse, "#reached", "reached");
   assert.match(await told(nurse), /Still to be reached: 1[\s\S]+Curie\s+Not called yet/);
+  await inspect(nurse, "en", "reached");
   for (const [button, says] of [["Not reached", "Still to be reached: 1"], ["Reached", "Still to be reached: 0"]]) {
     await nurse.getByRole("button", { name: button, exact: true }).click();
     await nurse.getByText(says).waitFor();
@@ -138,6 +140,7 @@ test("every screen about recalls for everybody", { timeout: 120_000 }, () => Pro
   await press(page, "#aside", "aside");
   for (const code of [packs[0], node.demo.outcomes.recalled.scan, `]C100${checked("09504000000000001")}`]) await scan(page, code);
   await page.locator(".scanned").nth(2).waitFor();
+  await inspect(page, language, "aside");
   await press(page, "#next", "ask");
   await inspect(page, language, "ask-aside");
   await page.context().close();

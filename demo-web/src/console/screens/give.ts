@@ -31,6 +31,8 @@ export function give(app: App, about: About): Shown {
     const items = round.lines.map(itemOf);
     if (items.some((item, at) => item !== list.children[at]) || items.length !== list.childElementCount) list.replaceChildren(...items);
     if (news) told.textContent = news.is === "twice" ? filled(text.lineTwice, { name: titleOf(app, news.line) }) : `${titleOf(app, news.line)}: ${stateOf(app, round, news.line)}`;
+    // On a phone the list begins below the screen's edge, and nobody scrolls between two scans.
+    if (news?.line.progress === "refused") itemOf(news.line).scrollIntoView({ block: "center" });
   };
   round.draw = draw;
   const take = (code: string) => {

@@ -19,8 +19,9 @@ export async function health({ text, node, language }: App): Promise<Shown> {
     ...(isStopped ? { heading: text.nodeLate, severity: "bad" } : running),
     content: [
       health.late && element("p", {}, text.nodeLateNext),
-      ...findings.map(({ detail, next }) => element("p", { class: "notice warn" }, element("strong", {}, detail), element("br", {}), next)),
+      ...findings.map(({ detail, next }) => element("p", { class: "notice warn" }, element("strong", {}, detail), element("br", {}), next.replaceAll("`", ""))),
       nodes.length > 1 && peers(text, nodes),
+      nodes.length > 1 && element("h2", {}, text.nodeTitle),
       isUnsaved(health) && element("p", { class: "notice warn" }, filled(text.todoBackup, { count: health.days_without_backup })),
       pairs([text.nodeBlock, `${health.height}, ${at(health.time_ms)}`], [text.nodeWaiting, String(health.waiting)],
         [text.nodeBackup, health.backup_ms === null ? text.nodeNoBackup : at(health.backup_ms)], [text.nodeFile, size(health.ledger_bytes)],

@@ -19,7 +19,7 @@ export async function reached(app: App, { recalled }: About): Promise<Shown> {
   const lots = recalled.lot === undefined ? (await medicineOf(node, recalled.product))?.lots.map(({ lot }) => lot) ?? [] : [recalled.lot];
   const given = await givenTo(node, recalled.product, lots);
   const contacts = await Promise.all(given.map(({ patient }) => contactOf(node, patient, recalled)));
-  const missing = element("h2", { role: "status" });
+  const missing = element("h2", { "aria-live": "polite" });
   const count = () => (missing.textContent = filled(text.reachedLeft, { count: contacts.filter((contact) => !contact?.isReached).length }));
   count();
   const item = (patient: Patient, at: number) => {

@@ -185,7 +185,7 @@ export const english = {
   patientSave: "Enter the patient",
   patientTitle: "Patient",
   family: "Family name",
-  familyHint: "As it stands on the identity card",
+  familyHint: "As on the identity card",
   given: "Given names",
   givenHint: "Several with a space between them",
   number: "Patient number",
