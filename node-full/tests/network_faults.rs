@@ -130,6 +130,8 @@ fn nodes_upgrade_one_after_another_under_load() {
             approve_rules(&nodes[..3]);
             goes_on(&nodes[0]);
             nodes[0].says("status", "has not reported yet");
+            // It is stuck at the old rules. Asked to stop, it would wait ten seconds for a call that it cannot finish.
+            net.order("kill 4");
         }
         let (start, order) = (Instant::now(), format!("upgrade {}", node.number));
         net.order(&order);
