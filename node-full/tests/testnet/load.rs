@@ -3,7 +3,7 @@
 use super::{Member, Testnet, until};
 use medproof_core::{hash::Digest, header::Height, log::LeafIndex};
 use medproof_node::ledger::{folder::Folder, index::Index, node::store_key};
-use medproof_rules::body::Body;
+use medproof_rules::body::{Body, number};
 use medproof_store::{Options, Store};
 use serde_json::json;
 use std::{
@@ -41,7 +41,7 @@ impl Load {
         let ledgers: Vec<_> = net.nodes.iter().map(|node| read(node, height)).collect();
         assert!(ledgers.iter().all(|ledger| *ledger == ledgers[0]), "the ledgers differ");
         let (_, recorded) = &ledgers[0];
-        assert_eq!(recorded.iter().collect::<BTreeSet<_>>().len(), calls, "calls were lost");
+        assert_eq!(recorded.iter().collect::<BTreeSet<_>>().len(), calls, "calls were lost or made up");
         assert_eq!(recorded.len(), calls, "calls were doubled");
         (height, calls)
     }
@@ -73,6 +73,8 @@ fn read(node: &Member, height: u64) -> (Vec<Digest>, Vec<Digest>) {
     let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &Options::default()).unwrap();
     let view = store.view();
     let events = (0..view.log_size().0).map(|place| Index::new(&view).event(LeafIndex(place)).unwrap().unwrap());
+    // The test itself approves new rules, with a call that is none of the callers'.
+    let events = events.filter(|event| event.head().kind != number::RULES_VERSION);
     let calls = events.map(|event| Body::decode(event.head().kind, event.body()).unwrap().idempotency);
     let hashes = (0..=height).map(|height| view.header(Height(height)).unwrap().unwrap().hash());
     (hashes.collect(), calls.filter(|call| *call != Digest::ZERO).collect())
