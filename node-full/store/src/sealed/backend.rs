@@ -6,7 +6,7 @@ use super::{
     key::StoreKey,
     page::{Cipher, PAGE_BYTES, Place, SEALED_BYTES},
     page_zero::{PageZero, SLOTS_BYTES},
-    writer::{PageWriter, Pages},
+    writer::PageWriter,
 };
 use crate::{
     disk::Disk,
@@ -36,7 +36,7 @@ impl SealedDisk {
         header.write(&*disk)?;
         let mut page_zero = PageZero::blank();
         page_zero.put(&*disk, &cipher, SLOTS_AT_BYTES, 0, &[])?;
-        Self::start(disk, cipher, page_zero)
+        Ok(Self::start(disk, cipher, page_zero))
     }
 
     /// Opens a disk that was sealed under `key`.
@@ -47,12 +47,12 @@ impl SealedDisk {
         }
         let page_zero = PageZero::read(&*disk, &cipher, SLOTS_AT_BYTES)?;
         let page_zero = page_zero.ok_or(StoreError::damaged(Record::Engine, Fault::Page(PageIndex(0))))?;
-        Self::start(disk, cipher, page_zero)
+        Ok(Self::start(disk, cipher, page_zero))
     }
 
-    fn start(disk: Arc<dyn Disk>, cipher: Arc<Cipher>, page_zero: PageZero) -> Result<Self, StoreError> {
-        let writer = PageWriter::start(Arc::clone(&disk), Arc::clone(&cipher))?;
-        Ok(Self { disk, cipher, writer, page_zero: Mutex::new(page_zero), health: Arc::default() })
+    fn start(disk: Arc<dyn Disk>, cipher: Arc<Cipher>, page_zero: PageZero) -> Self {
+        let writer = PageWriter::new(Arc::clone(&disk), Arc::clone(&cipher), sealed_at);
+        Self { disk, cipher, writer, page_zero: Mutex::new(page_zero), health: Arc::default() }
     }
 
     /// What is known of damage.
@@ -78,7 +78,7 @@ impl redb::StorageBackend for SealedDisk {
             return inside.ok_or_else(crosses);
         };
         let mut sealed = vec![0; out.len() / PAGE_BYTES * SEALED_BYTES];
-        self.writer.drain()?;
+        self.writer.before_reading(first..first + (out.len() / PAGE_BYTES) as u64)?;
         let (pages, []) = out.as_chunks_mut::<PAGE_BYTES>() else { return Err(crosses()) };
         self.disk.read_at(sealed_at(first), &mut sealed)?;
         for ((index, sealed), page) in (first..).zip(sealed.chunks_exact(SEALED_BYTES)).zip(pages) {
@@ -112,7 +112,7 @@ impl redb::StorageBackend for SealedDisk {
         if !data.len().is_multiple_of(PAGE_BYTES) {
             return Err(crosses());
         }
-        self.writer.write(Pages { first, bytes: data.to_vec(), at_bytes: sealed_at(first) })
+        self.writer.write(first, data)
     }
 }
 

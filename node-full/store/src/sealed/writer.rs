@@ -1,7 +1,7 @@
-//! Pages are sealed and written on a thread of their own, while the engine goes on.
+//! Gathers the pages of a commit, then seals and writes them in the order of the file.
 //!
-//! Nothing is durable before [`PageWriter::drain`] and a sync, and the engine asks for no page that it
-//! has not drained: so that it cannot tell the difference, except by the time.
+//! The engine hands them over one by one and in no order. Neighbours go in one write here, and two threads share a large
+//! commit. Nothing counts as durable before [`PageWriter::drain`] and a sync.
 
 use super::{
     key::fill_random,
@@ -9,127 +9,102 @@ use super::{
 };
 use crate::disk::Disk;
 use std::{
+    collections::BTreeMap,
     io,
-    sync::{
-        Arc, Condvar, Mutex, MutexGuard, PoisonError,
-        mpsc::{Receiver, SyncSender, sync_channel},
-    },
-    thread::{self, JoinHandle},
+    ops::Range,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    thread,
 };
 
-/// Whole pages that follow each other.
-pub(super) struct Pages {
-    /// The first one's index.
-    pub(super) first: u64,
-    /// Their bytes.
-    pub(super) bytes: Vec<u8>,
-    /// Where the first lies on the disk.
-    pub(super) at_bytes: u64,
-}
-
-/// The thread, and what is still before it.
 #[derive(Debug)]
 pub(super) struct PageWriter {
-    queue: Option<SyncSender<Pages>>,
-    state: Arc<State>,
-    thread: Option<JoinHandle<()>>,
+    disk: Arc<dyn Disk>,
+    cipher: Arc<Cipher>,
+    /// Where a page lies on the disk.
+    at_bytes: fn(u64) -> u64,
+    waiting: Mutex<Waiting>,
 }
 
 #[derive(Debug, Default)]
-struct State {
-    left: Mutex<Left>,
-    done: Condvar,
-}
-
-#[derive(Debug, Default)]
-struct Left {
-    jobs: usize,
+struct Waiting {
+    pages: BTreeMap<u64, Vec<u8>>,
     /// The first refusal of the system; nothing is written after it.
     refused: Option<(io::ErrorKind, String)>,
 }
 
+/// A page's index and bytes.
+type Page = (u64, Vec<u8>);
+
 impl PageWriter {
-    pub(super) fn start(disk: Arc<dyn Disk>, cipher: Arc<Cipher>) -> io::Result<Self> {
-        let (queue, jobs) = sync_channel(QUEUE_JOBS);
-        let state = Arc::<State>::default();
-        let shared = Arc::clone(&state);
-        let run = move || shared.run(&jobs, &*disk, &cipher);
-        let thread = thread::Builder::new().name("store pages".into()).spawn(run)?;
-        Ok(Self { queue: Some(queue), state, thread: Some(thread) })
+    pub(super) fn new(disk: Arc<dyn Disk>, cipher: Arc<Cipher>, at_bytes: fn(u64) -> u64) -> Self {
+        Self { disk, cipher, at_bytes, waiting: Mutex::default() }
     }
 
-    /// Takes pages to be sealed and written.
-    pub(super) fn write(&self, pages: Pages) -> io::Result<()> {
-        let mut left = self.state.left();
-        left.refusal()?;
-        left.jobs += 1;
-        drop(left);
-        let sent = self.queue.as_ref().and_then(|queue| queue.send(pages).ok());
-        sent.ok_or_else(|| io::Error::other("the thread that writes pages has ended"))
+    /// Takes whole pages from the page `first` on.
+    pub(super) fn write(&self, first: u64, bytes: &[u8]) -> io::Result<()> {
+        let mut waiting = self.waiting()?;
+        waiting.pages.extend((first..).zip(bytes.chunks(PAGE_BYTES).map(<[u8]>::to_vec)));
+        if waiting.pages.len() < MOST_WAITING { Ok(()) } else { self.flush(&mut waiting) }
     }
 
-    /// Waits until all pages are written, and says whether they are.
+    /// Makes sure that the disk has the newest bytes of these pages.
+    pub(super) fn before_reading(&self, pages: Range<u64>) -> io::Result<()> {
+        let mut waiting = self.waiting()?;
+        if waiting.pages.range(pages).next().is_none() { Ok(()) } else { self.flush(&mut waiting) }
+    }
+
+    /// Writes all pages.
     pub(super) fn drain(&self) -> io::Result<()> {
-        let mut left = self.state.left();
-        while left.jobs > 0 {
-            left = self.state.done.wait(left).unwrap_or_else(PoisonError::into_inner);
-        }
-        left.refusal()
-    }
-}
-
-impl Drop for PageWriter {
-    fn drop(&mut self) {
-        // Without a sender the thread ends when its queue is empty.
-        self.queue = None;
-        if let Some(thread) = self.thread.take() {
-            let _ = thread.join();
-        }
-    }
-}
-
-impl State {
-    fn left(&self) -> MutexGuard<'_, Left> {
-        self.left.lock().unwrap_or_else(PoisonError::into_inner)
+        self.flush(&mut *self.waiting()?)
     }
 
-    fn run(&self, jobs: &Receiver<Pages>, disk: &dyn Disk, cipher: &Cipher) {
-        for pages in jobs {
-            let refused = self.left().refused.is_some();
-            let result = if refused { Ok(()) } else { write_pages(disk, cipher, &pages) };
-            let mut left = self.left();
-            left.jobs -= 1;
-            if let Err(error) = result {
-                left.refused = Some((error.kind(), error.to_string()));
-            }
-            if left.jobs == 0 {
-                self.done.notify_all();
-            }
-        }
-    }
-}
-
-impl Left {
-    fn refusal(&self) -> io::Result<()> {
-        match &self.refused {
+    fn waiting(&self) -> io::Result<MutexGuard<'_, Waiting>> {
+        let waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
+        match &waiting.refused {
             Some((kind, text)) => Err(io::Error::new(*kind, text.clone())),
-            None => Ok(()),
+            None => Ok(waiting),
         }
     }
-}
 
-fn write_pages(disk: &dyn Disk, cipher: &Cipher, pages: &Pages) -> io::Result<()> {
-    let (plain, _) = pages.bytes.as_chunks::<PAGE_BYTES>();
-    let mut nonces = vec![[0; NONCE_BYTES]; plain.len()];
-    fill_random(nonces.as_flattened_mut())?;
-    let mut sealed = vec![0; plain.len() * SEALED_BYTES];
-    let frames = sealed.chunks_exact_mut(SEALED_BYTES);
-    for (((index, page), nonce), frame) in (pages.first..).zip(plain).zip(&nonces).zip(frames) {
-        frame.iter_mut().zip(nonce).for_each(|(to, from)| *to = *from);
-        cipher.seal(Place::Page(index), page, frame)?;
+    fn flush(&self, waiting: &mut Waiting) -> io::Result<()> {
+        let pages = Vec::from_iter(std::mem::take(&mut waiting.pages));
+        let written = if pages.len() <= SHARE_PAGES { self.write_share(&pages) } else { self.write_shares(&pages) };
+        written.inspect_err(|error| waiting.refused = Some((error.kind(), error.to_string())))
     }
-    disk.write_at(pages.at_bytes, &sealed)
+
+    fn write_shares(&self, pages: &[Page]) -> io::Result<()> {
+        let work = |first: usize| {
+            pages.chunks(SHARE_PAGES).skip(first).step_by(2).try_for_each(|share| self.write_share(share))
+        };
+        thread::scope(|scope| {
+            let second = scope.spawn(|| work(1));
+            work(0).and(second.join().map_err(|_| io::Error::other("a thread that writes pages has ended"))?)
+        })
+    }
+
+    fn write_share(&self, pages: &[Page]) -> io::Result<()> {
+        let mut nonces = vec![[0; NONCE_BYTES]; pages.len()];
+        fill_random(nonces.as_flattened_mut())?;
+        let (mut nonces, mut sealed) = (nonces.iter(), Vec::new());
+        for run in pages.chunk_by(|one, next| one.0 + 1 == next.0).flat_map(|run| run.chunks(RUN_PAGES)) {
+            sealed.resize(run.len() * SEALED_BYTES, 0);
+            for (((index, page), frame), nonce) in
+                run.iter().zip(sealed.chunks_exact_mut(SEALED_BYTES)).zip(&mut nonces)
+            {
+                frame.iter_mut().zip(nonce).for_each(|(to, from)| *to = *from);
+                self.cipher.seal(Place::Page(*index), page, frame)?;
+            }
+            run.first().map_or(Ok(()), |(first, _)| self.disk.write_at((self.at_bytes)(*first), &sealed))?;
+        }
+        Ok(())
+    }
 }
 
-/// So many writes may wait: a megabyte of single pages.
-const QUEUE_JOBS: usize = 256;
+/// 32 MiB.
+const MOST_WAITING: usize = 8_192;
+
+/// What one thread takes at a time.
+const SHARE_PAGES: usize = 512;
+
+/// The most pages of one write: they fit into a core's cache.
+const RUN_PAGES: usize = 64;

@@ -15,8 +15,9 @@ impl Summary {
     /// Its 40 bytes.
     pub(crate) fn to_bytes(self) -> [u8; SUMMARY_BYTES] {
         let mut bytes = [0; SUMMARY_BYTES];
-        let parts = self.hash.as_bytes().iter().copied().chain(self.leaves.to_be_bytes());
-        bytes.iter_mut().zip(parts).for_each(|(to, from)| *to = from);
+        let (hash, leaves) = bytes.split_at_mut(32);
+        hash.copy_from_slice(self.hash.as_bytes());
+        leaves.copy_from_slice(&self.leaves.to_be_bytes());
         bytes
     }
 
@@ -45,7 +46,8 @@ impl Node {
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         let present = |child: &&Summary| child.leaves > 0;
         let bitmap = self.0.iter().fold(0_u16, |bitmap, child| bitmap << 1 | u16::from(child.leaves > 0));
-        let mut bytes = bitmap.to_be_bytes().to_vec();
+        let mut bytes = Vec::with_capacity(2 + 16 * SUMMARY_BYTES);
+        bytes.extend(bitmap.to_be_bytes());
         self.0.iter().filter(present).for_each(|child| bytes.extend_from_slice(&child.to_bytes()));
         bytes
     }
