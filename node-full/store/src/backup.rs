@@ -225,6 +225,9 @@ fn digest(hex: &str) -> Option<Digest> {
     Some(Digest(bytes))
 }
 
+/// The files of a backup, in the order in which they are written.
+pub const BACKUP_FILES: [&str; 2] = [STORE_FILE, MANIFEST_FILE];
+
 const STORE_FILE: &str = "store.mpstore";
 
 const MANIFEST_FILE: &str = "manifest.json";

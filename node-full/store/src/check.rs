@@ -13,8 +13,6 @@ use crate::{
     view::View,
 };
 use medproof_core::{
-    encoding::{Message, Wire},
-    event::Event,
     header::{Header, Height},
     log::LeafIndex,
 };
@@ -150,12 +148,12 @@ impl<'a> Check<'a> {
     }
 
     fn entry(&mut self, index: LeafIndex, height: Height) -> Result<Vec<u8>, StoreError> {
-        let entry = self.view.entry(index)?.ok_or(absent(Record::Entry(index)))?;
-        let placed = self.view.event(index)?.ok_or(absent(Record::Event(index)))?;
-        ensure(placed.height == height, Record::Start(index))?;
-        let event = Event::from_bytes(&placed.event);
-        let event = event.map_err(|_| StoreError::damaged(Record::Event(index), Fault::Malformed))?;
-        ensure(event.log_entry().to_wire() == entry, Record::Event(index))?;
+        let entry = match self.view.own_event(index)? {
+            Some(event) => self.view.check_event(index, &event)?,
+            None if index < self.view.moved_before() => self.view.entry(index)?.ok_or(absent(Record::Entry(index)))?,
+            None => return Err(absent(Record::Event(index))),
+        };
+        ensure(self.view.height_of(index)? == Some(height), Record::Start(index))?;
         self.step();
         Ok(entry)
     }

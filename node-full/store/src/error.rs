@@ -67,6 +67,8 @@ pub enum StoreError {
     Block(BlockFault),
     /// A backup's manifest is not one, or not that of the file beside it.
     Manifest,
+    /// The server with this section in the configuration holds what was asked for, and does not give it.
+    Away(&'static str),
     /// The system refused a read or a write.
     Io {
         /// What kind of refusal.
@@ -149,6 +151,7 @@ impl StoreError {
             Self::RolledBack { .. } => "store.rolled-back",
             Self::Block(_) => "store.block",
             Self::Manifest => "store.manifest",
+            Self::Away(_) => "store.away",
             Self::Io { .. } => "store.io",
         }
     }
@@ -169,6 +172,7 @@ impl StoreError {
                 vec![("height", newest.height.0.to_string()), ("found", found)]
             }
             Self::Block(fault) => vec![("fault", fault.word().to_owned())],
+            Self::Away(name) => vec![("name", (*name).to_owned())],
             Self::Io { text, .. } => vec![("cause", text.clone())],
             Self::Missing
             | Self::Exists
@@ -248,6 +252,7 @@ impl fmt::Display for StoreError {
             }
             Self::Block(fault) => write!(f, "the block does not follow: {fault}"),
             Self::Manifest => f.write_str("the backup's manifest does not belong to its file: use another backup"),
+            Self::Away(name) => write!(f, "the server of [{name}] does not give what was asked for: try again"),
             Self::Io { text, .. } => write!(f, "the system refused a read or a write: {text}"),
         }
     }

@@ -40,6 +40,7 @@ mod newest;
 #[cfg(any(test, feature = "older"))]
 mod older;
 mod record;
+mod remote;
 mod rows;
 mod scratch;
 mod sealed;
@@ -47,10 +48,11 @@ mod source;
 mod store;
 mod tables;
 mod tip;
+mod transfer;
 mod tree;
 mod view;
 
-pub use backup::Manifest;
+pub use backup::{BACKUP_FILES, Manifest};
 pub use block::{LoggedEvent, NewBlock, Undecided};
 pub use check::{Progress, Report, Section};
 pub use disk::{Disk, FileDisk};
@@ -62,8 +64,10 @@ pub use newest::{read_newest, write_newest};
 #[cfg(feature = "older")]
 pub use older::turn_back;
 pub use record::Record;
+pub use remote::{Remote, RemoteEvents, RemoteRows};
 pub use rows::{KeyValue, Row, RowRange};
 pub use sealed::StoreKey;
 pub use store::{LeafChanges, Options, STORE_VERSION, Store};
+pub use transfer::{field, named_table, put_field};
 pub use tree::Staged;
 pub use view::{Counts, PlacedEvent, View};

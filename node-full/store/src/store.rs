@@ -7,6 +7,7 @@ use crate::{
     disk::{Disk, FileDisk, sync_folder_of},
     error::{Fault, Mark, StoreError, StoreVersion},
     record::Record,
+    remote::Remote,
     rows::{self, Row},
     sealed::{FileHeader, Health, SealedDisk, StoreKey},
     source::{Source, Visit},
@@ -15,7 +16,7 @@ use crate::{
     tree::{self, NodeCache, Staged},
     view::View,
 };
-use medproof_core::{header::Height, state::Path as LeafPath};
+use medproof_core::{header::Height, log::LeafIndex, state::Path as LeafPath};
 use redb::{Database, WriteTransaction};
 use std::{
     collections::BTreeMap,
@@ -55,6 +56,7 @@ pub struct Store {
     health: Arc<Health>,
     cache: Arc<NodeCache>,
     disk: Arc<dyn Disk>,
+    remote: Remote,
     current: RwLock<View>,
 }
 
@@ -119,6 +121,13 @@ impl Store {
         Self::start(disk, sealed, options)?.with_current()
     }
 
+    /// The same store, which asks `remote` for what its file does not hold.
+    pub fn with_remote(mut self, remote: Remote) -> Result<Self, StoreError> {
+        self.remote = remote;
+        self.refresh()?;
+        Ok(self)
+    }
+
     /// The store as it stands now.
     pub fn view(&self) -> View {
         self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
@@ -145,6 +154,33 @@ impl Store {
     /// Writes rows outside blocks, durably.
     pub fn put_rows(&self, rows: &[Row]) -> Result<View, StoreError> {
         self.write(|txn| rows::write(txn, rows, &self.health))?;
+        self.refresh()
+    }
+
+    /// Empties named tables and then writes `rows`, durably and in one step.
+    pub fn replace_rows(&self, emptied: &[&str], rows: &[Row]) -> Result<View, StoreError> {
+        self.write(|txn| {
+            for table in emptied {
+                txn.delete_table(Bytes::new(&tables::row_table(table)))
+                    .map_err(|e| self.health.blame(e, Record::Engine))?;
+            }
+            rows::write(txn, rows, &self.health)
+        })?;
+        self.refresh()
+    }
+
+    /// Removes `events`, which another server holds, and notes that any event before `end` may be there. Log entries stay.
+    pub fn move_events(&self, events: &[LeafIndex], end: LeafIndex) -> Result<View, StoreError> {
+        let blame = |e: redb::Error| self.health.blame(e, Record::Event(end));
+        let end = end.max(self.view().moved_before());
+        self.write(|txn| {
+            let mut table = txn.open_table(tables::EVENT).map_err(|e| blame(e.into()))?;
+            for index in events.iter().filter(|index| **index < end) {
+                table.remove(&index.0.to_be_bytes()[..]).map_err(|e| blame(e.into()))?;
+            }
+            let mut meta = txn.open_table(tables::META).map_err(|e| blame(e.into()))?;
+            meta.insert(tables::META_MOVED, &end.0.to_be_bytes()[..]).map(drop).map_err(|e| blame(e.into()))
+        })?;
         self.refresh()
     }
 
@@ -184,7 +220,12 @@ impl Store {
                 put(key, value)
             })
         };
-        if table == tables::LEAF_NAME { self.fill_leaves(&mut copy) } else { self.fill(Bytes::new(table), &mut copy) }
+        self.fill_table(table, &mut copy)
+    }
+
+    /// [`Self::fill`] of any table, by the engine's name.
+    pub(crate) fn fill_table(&self, table: &str, rows: &mut Fill<'_>) -> Result<(), StoreError> {
+        if table == tables::LEAF_NAME { self.fill_leaves(rows) } else { self.fill(Bytes::new(table), rows) }
     }
 
     /// Fills a table in one transaction with what `rows` puts.
@@ -229,9 +270,9 @@ impl Store {
     }
 
     /// Takes up what was written last.
-    fn refresh(&self) -> Result<View, StoreError> {
+    pub(crate) fn refresh(&self) -> Result<View, StoreError> {
         let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
-        *current = View::open(&self.db, &self.health, &self.cache)?;
+        *current = View::open(&self.db, &self.health, &self.cache, &self.remote)?;
         Ok(current.clone())
     }
 }
@@ -255,9 +296,9 @@ impl Starting {
     }
 
     fn with_current(self) -> Result<Store, StoreError> {
-        let cache = Arc::default();
-        let current = RwLock::new(View::open(&self.db, &self.health, &cache)?);
-        Ok(Store { db: self.db, health: self.health, cache, disk: self.disk, current })
+        let (cache, remote) = (Arc::default(), Remote::default());
+        let current = RwLock::new(View::open(&self.db, &self.health, &cache, &remote)?);
+        Ok(Store { db: self.db, health: self.health, cache, disk: self.disk, remote, current })
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | `meta` | name | version, root |
+//! | `meta` | name | root, how far events were moved out |
 //! | `header`, `certificate` | height u64 | bytes |
 //! | `set` | hash | validator set |
 //! | `handover` | height u64 of a header that names another set | nothing |
@@ -49,6 +49,9 @@ pub(crate) const FIXED: [Bytes<'_>; 11] =
 
 /// The key in `meta` of the state tree's root and number of leaves.
 pub(crate) const META_ROOT: &[u8] = b"root";
+
+/// The key in `meta` of the place in the log before which events may have been moved out.
+pub(crate) const META_MOVED: &[u8] = b"moved";
 
 /// The engine's name for a named table of rows.
 pub(crate) fn row_table(name: &str) -> String {

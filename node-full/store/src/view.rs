@@ -5,6 +5,7 @@ use crate::{
     error::{Fault, Mark, StoreError},
     log::{LogTail, TILE_WIDTH, entries_of, folded, hashes_of, put_entry},
     record::Record,
+    remote::{Remote, RemoteRows},
     rows::{KeyValue, RowRange},
     sealed::Health,
     source::Source,
@@ -13,7 +14,8 @@ use crate::{
 };
 use medproof_core::{
     certificate::Certificate,
-    encoding::Wire,
+    encoding::{Message, Wire},
+    event::Event,
     handover::HandOver,
     hash::Digest,
     header::{Header, Height},
@@ -32,6 +34,8 @@ struct Snapshot {
     txn: ReadTransaction,
     health: Arc<Health>,
     cache: Arc<NodeCache>,
+    remote: Remote,
+    moved_before: LeafIndex,
     fixed: Fixed,
     leaf: ReadOnlyTable<&'static [u8; 32], &'static [u8]>,
     root: Summary,
@@ -86,7 +90,12 @@ pub struct Counts {
 }
 
 impl View {
-    pub(crate) fn open(db: &redb::Database, health: &Arc<Health>, cache: &Arc<NodeCache>) -> Result<Self, StoreError> {
+    pub(crate) fn open(
+        db: &redb::Database,
+        health: &Arc<Health>,
+        cache: &Arc<NodeCache>,
+        remote: &Remote,
+    ) -> Result<Self, StoreError> {
         let txn = db.begin_read().map_err(|e| health.blame(e, Record::Engine))?;
         let open = |table: Bytes<'_>| txn.open_table(table).map_err(|e| health.blame(e, Record::Engine));
         let meta = open(tables::META)?;
@@ -95,6 +104,8 @@ impl View {
             Some(root) => Summary::from_bytes(root.value()).ok_or(malformed(Record::Meta))?,
             None => Summary::EMPTY,
         };
+        let moved = meta.get(tables::META_MOVED).map_err(|e| health.blame(e, Record::Meta))?;
+        let moved = moved.map_or(Ok([0; 8]), |moved| moved.value().try_into()).map_err(|_| malformed(Record::Meta))?;
         let fixed = Fixed {
             header: open(tables::HEADER)?,
             certificate: open(tables::CERTIFICATE)?,
@@ -113,6 +124,8 @@ impl View {
             txn,
             health: Arc::clone(health),
             cache: Arc::clone(cache),
+            remote: remote.clone(),
+            moved_before: LeafIndex(u64::from_be_bytes(moved)),
             fixed,
             leaf,
             root,
@@ -276,12 +289,37 @@ impl View {
 
     /// An event by the place of its entry in the log.
     pub fn event(&self, index: LeafIndex) -> Result<Option<PlacedEvent>, StoreError> {
-        let Some(event) = self.get(&self.0.fixed.event, &index.0.to_be_bytes(), || Record::Event(index))? else {
+        let own = self.own_event(index)?;
+        if own.is_none() && index >= self.moved_before() {
             return Ok(None);
-        };
+        }
         let (first, height) = self.block_of(index)?;
         let place = u32::try_from(index.0 - first).map_err(|_| malformed(Record::Start(index)))?;
-        Ok(Some(PlacedEvent { height, place, event: event.value().to_vec() }))
+        let event = own.map_or_else(|| self.moved_event(index, height, place), Ok)?;
+        Ok(Some(PlacedEvent { height, place, event }))
+    }
+
+    /// An event's bytes, if the store's own file has them.
+    pub fn own_event(&self, index: LeafIndex) -> Result<Option<Vec<u8>>, StoreError> {
+        let event = self.get(&self.0.fixed.event, &index.0.to_be_bytes(), || Record::Event(index))?;
+        Ok(event.map(|event| event.value().to_vec()))
+    }
+
+    /// The store's own file has every event from this place on.
+    pub fn moved_before(&self) -> LeafIndex {
+        self.0.moved_before
+    }
+
+    fn moved_event(&self, index: LeafIndex, height: Height, place: u32) -> Result<Vec<u8>, StoreError> {
+        let event = self.0.remote.events.as_ref().ok_or(StoreError::Away("objects"))?.event(self, height, place)?;
+        self.check_event(index, &event).map(|_| event)
+    }
+
+    /// The log's entry at `index`, if it is that of `event`.
+    pub(crate) fn check_event(&self, index: LeafIndex, event: &[u8]) -> Result<Vec<u8>, StoreError> {
+        let entry = self.entry(index)?.ok_or(absent(Record::Entry(index)))?;
+        let found = Event::from_bytes(event).map_err(|_| malformed(Record::Event(index)))?.log_entry().to_wire();
+        if found == entry { Ok(entry) } else { Err(StoreError::damaged(Record::Event(index), Fault::Contradicts)) }
     }
 
     /// The height of the block that holds an entry, without reading its event.
@@ -330,12 +368,31 @@ impl View {
 
     /// A row of a named table.
     pub fn row(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        if let Some(remote) = self.holder_of(table) {
+            return Ok(remote
+                .under(self, table, key)?
+                .into_iter()
+                .find(|(found, _)| found == key)
+                .map(|(_, value)| value));
+        }
         let Some(rows) = self.row_table(table)? else { return Ok(None) };
         let value = self.get(&rows, key, || Record::Row { table: table.into(), key: key.to_vec() })?;
         Ok(value.map(|value| value.value().to_vec()))
     }
 
-    /// Rows of a named table, with their keys.
+    /// All rows of a named table whose keys begin with `prefix`, ascending.
+    pub fn rows_under(&self, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError> {
+        match self.holder_of(table) {
+            Some(remote) => remote.under(self, table, prefix),
+            None => self.rows(table, &RowRange::prefix(prefix, usize::MAX)),
+        }
+    }
+
+    fn holder_of(&self, table: &str) -> Option<&dyn RemoteRows> {
+        self.0.remote.rows.as_deref().filter(|remote| remote.holds(table))
+    }
+
+    /// Rows of a named table in the store's own file, with their keys.
     pub fn rows(&self, table: &str, range: &RowRange) -> Result<Vec<KeyValue>, StoreError> {
         let blame = |e| self.0.health.blame(e, Record::Row { table: table.into(), key: Vec::new() });
         let Some(rows) = self.row_table(table)?.filter(|_| !range.is_empty()) else { return Ok(Vec::new()) };

@@ -15,3 +15,4 @@ mod killed;
 mod oracle;
 mod support;
 mod torn;
+mod transfer;

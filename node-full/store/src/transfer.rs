@@ -1,0 +1,95 @@
+//! Tables on their way from one store into another.
+//!
+//! ```text
+//! part = for each row: key length u32 ‖ key ‖ value length u32 ‖ value
+//! ```
+
+use crate::{
+    error::{Fault, StoreError},
+    record::Record,
+    store::Store,
+    tables::{self, ROW_PREFIX},
+    view::View,
+};
+use medproof_core::{
+    encoding::{DecodeError, Reader},
+    log::LeafIndex,
+};
+use redb::TableHandle;
+
+/// The caller's name for a table that [`View::export`] names; `None` for one of the store's own.
+pub fn named_table(table: &str) -> Option<&str> {
+    table.strip_prefix(ROW_PREFIX)
+}
+
+impl View {
+    /// Hands the chain, the log, the state, the `named` tables and the wanted events to `take`, in parts of about 4 MiB.
+    pub fn export<E: From<StoreError>>(
+        &self,
+        named: &[&str],
+        wants_event: impl Fn(LeafIndex, &[u8]) -> bool,
+        mut take: impl FnMut(&str, Vec<u8>) -> Result<(), E>,
+    ) -> Result<(), E> {
+        for table in self.source().table_names()? {
+            if table == tables::UNDECIDED_NAME || named_table(&table).is_some_and(|name| !named.contains(&name)) {
+                continue;
+            }
+            let (mut part, mut refused) = (Vec::new(), None);
+            let read = self.source().each_row(&table, &mut |key, value| {
+                let event = key.try_into().ok().filter(|_| table == tables::EVENT.name());
+                if event.is_none_or(|index| wants_event(LeafIndex(u64::from_be_bytes(index)), value)) {
+                    put_field(&mut part, key);
+                    put_field(&mut part, value);
+                }
+                if part.len() >= PART_BYTES {
+                    refused = take(&table, std::mem::take(&mut part)).err();
+                }
+                if refused.is_some() { Err(StoreError::Stopped) } else { Ok(()) }
+            });
+            refused.map_or_else(|| read.map_err(E::from), Err)?;
+            if !part.is_empty() {
+                take(&table, part)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Store {
+    /// Writes a part as it is. After the last one, open the store anew and [`check`](Self::check) it.
+    pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
+        if table == tables::UNDECIDED_NAME {
+            return Err(StoreError::damaged(Record::Engine, Fault::Malformed));
+        }
+        self.fill_table(table, &mut |put| {
+            let mut reader = Reader::new(part);
+            while !reader.rest().is_empty() {
+                let mut next = || field(&mut reader).map_err(|_| StoreError::damaged(Record::Engine, Fault::Malformed));
+                put(next()?, next()?)?;
+            }
+            Ok(())
+        })
+    }
+
+    /// Adds the rows of another store's named tables, as far as they are wanted.
+    pub fn copy_rows(&self, from: &View, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
+        for table in from.source().table_names()?.iter().filter(|table| named_table(table).is_some_and(&wants)) {
+            self.copy_table(from.source(), table, &mut || {})?;
+        }
+        self.refresh().map(drop)
+    }
+}
+
+/// Appends `bytes` behind their length.
+pub fn put_field(out: &mut Vec<u8>, bytes: &[u8]) {
+    out.extend_from_slice(&(bytes.len() as u32).to_be_bytes());
+    out.extend_from_slice(bytes);
+}
+
+/// Reads what [`put_field`] wrote.
+pub fn field<'a>(reader: &mut Reader<'a>) -> Result<&'a [u8], DecodeError> {
+    let len_bytes = reader.u32()?;
+    reader.take(len_bytes as usize)
+}
+
+const PART_BYTES: usize = 4 << 20;

@@ -1,0 +1,70 @@
+//! Parts of a store that come from elsewhere are believed only as far as its headers cover them.
+
+use crate::support::{Chain, Rng, changes, key, logged};
+use medproof_core::{header::Height, log::LeafIndex};
+use medproof_store::{Fault, Options, Record, Remote, RemoteEvents, Store, StoreError, View};
+use std::{path::Path, sync::Arc};
+
+fn filled(path: &Path) -> Store {
+    let (store, mut chain, mut rng) = (Store::create(path, &key(), &Options::default()).unwrap(), Chain::new(), Rng(1));
+    for events in [0, 3, 3] {
+        chain.commit(&store, changes(&mut rng, &mut Vec::new(), 20, 0), events);
+    }
+    store
+}
+
+#[test]
+fn no_changed_or_cut_part_passes_the_check() {
+    let (place, mut rng, mut parts) = (tempfile::tempdir().unwrap(), Rng(2), Vec::new());
+    let store = filled(&place.path().join("old"));
+    let keep = |table: &str, part| {
+        parts.push((table.to_owned(), part));
+        Ok::<_, StoreError>(())
+    };
+    store.view().export(&[], |_, _| true, keep).unwrap();
+    let passes = |parts: &[(String, Vec<u8>)]| {
+        let place = tempfile::tempdir().unwrap();
+        let path = place.path().join("new");
+        let new = Store::create(&path, &key(), &Options::default()).unwrap();
+        let imported = parts.iter().try_for_each(|(table, part)| new.import(table, part));
+        drop(new);
+        let opened = imported.and_then(|()| Store::open(&path, &key(), &Options::default()));
+        opened.is_ok_and(|new| new.check(&mut |_| {}).is_clean())
+    };
+    assert!(passes(&parts));
+    for round in 0..20 * parts.len() {
+        let mut changed = parts.clone();
+        let (table, part) = &mut changed[round % parts.len()];
+        let (table, at) = (table.clone(), rng.below(part.len() as u64) as usize);
+        if rng.below(4) == 0 {
+            part.truncate(at)
+        } else {
+            part[at] ^= 1 << rng.below(8)
+        }
+        assert!(!passes(&changed), "{table} at {at}");
+    }
+}
+
+/// Answers with the first event of the block, whichever is asked for.
+struct AlwaysFirst;
+
+impl RemoteEvents for AlwaysFirst {
+    fn event(&self, _: &View, height: Height, _: u32) -> Result<Vec<u8>, StoreError> {
+        Ok(logged(height.0, 0).event)
+    }
+}
+
+#[test]
+fn a_moved_event_comes_back_as_the_log_has_it_or_not_at_all() {
+    let (place, moved) = (tempfile::tempdir().unwrap(), [LeafIndex(0), LeafIndex(1)]);
+    let store = filled(&place.path().join("store"));
+    let before = store.view();
+    assert_eq!(store.move_events(&moved, LeafIndex(3)).unwrap().event(moved[0]), Err(StoreError::Away("objects")));
+    assert!(store.check(&mut |_| {}).is_clean());
+    let store = store.with_remote(Remote { rows: None, events: Some(Arc::new(AlwaysFirst)) }).unwrap();
+    assert_eq!(store.view().event(moved[0]), before.event(moved[0]));
+    assert_eq!(
+        store.view().event(moved[1]),
+        Err(StoreError::Damaged { record: Record::Event(moved[1]), fault: Fault::Contradicts })
+    );
+}
