@@ -93,7 +93,7 @@ const GENERAL: [&str; 47] = [
 ];
 
 /// Which placeholders a client can fill, by the beginning of the key; others take none.
-const PLACEHOLDERS: [(&str, &[&str]); 42] = [
+const PLACEHOLDERS: [(&str, &[&str]); 43] = [
     ("access.limit", &["most", "seconds"]),
     ("access.login-account", &["name"]),
     ("access.login-service", &["cause"]),
@@ -146,6 +146,7 @@ const PLACEHOLDERS: [(&str, &[&str]); 42] = [
     ("node.peer.", &["count", "name", "seconds"]),
     ("node.quorum-lost", &["name"]),
     ("node.rules-newer", &["found", "known"]),
+    ("node.server-late", &["name"]),
     ("node.witness.", &["name"]),
     ("node.member.lane", &["found"]),
     ("node.", &["address", "cause", "field", "height", "member", "mode", "path"]),

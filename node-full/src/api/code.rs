@@ -29,6 +29,8 @@ macro_rules! codes {
             Trust(&'static str),
             /// The store.
             Store(&'static str),
+            /// A server that holds a part of the store.
+            Away(&'static str),
         }
 
         impl Code {
@@ -39,7 +41,7 @@ macro_rules! codes {
                     Self::Rule(rule) => rule.code(),
                     Self::List(code) => code.as_str(),
                     Self::Scan(error) => error.code(),
-                    Self::Epcis(text) | Self::Trust(text) | Self::Store(text) => text,
+                    Self::Epcis(text) | Self::Trust(text) | Self::Store(text) | Self::Away(text) => text,
                 }
             }
 
@@ -52,6 +54,7 @@ macro_rules! codes {
                     Self::List(code) => of_list(code),
                     Self::Epcis(_) | Self::Scan(_) | Self::Trust(_) => StatusCode::BAD_REQUEST,
                     Self::Store(_) => StatusCode::INTERNAL_SERVER_ERROR,
+                    Self::Away(_) => StatusCode::SERVICE_UNAVAILABLE,
                 }
             }
 
@@ -127,10 +130,12 @@ codes! {
     CliNoCodes = "cli.no-codes" => INTERNAL_SERVER_ERROR,
     CliNoNode = "cli.no-node" => INTERNAL_SERVER_ERROR,
     CliNotRunning = "cli.not-running" => INTERNAL_SERVER_ERROR,
+    CliNotSet = "cli.not-set" => INTERNAL_SERVER_ERROR,
     CliOutput = "cli.output" => INTERNAL_SERVER_ERROR,
     CliPatientNoPack = "cli.patient.no-pack" => INTERNAL_SERVER_ERROR,
     CliPatientNotEntered = "cli.patient.not-entered" => INTERNAL_SERVER_ERROR,
     CliPatientNotGiven = "cli.patient.not-given" => INTERNAL_SERVER_ERROR,
+    CliPostgresReader = "cli.postgres.reader" => INTERNAL_SERVER_ERROR,
     CliRecordAbsent = "cli.record.absent" => INTERNAL_SERVER_ERROR,
     CliRecordOther = "cli.record.other" => INTERNAL_SERVER_ERROR,
     CliRecordProof = "cli.record.proof" => INTERNAL_SERVER_ERROR,
@@ -173,8 +178,20 @@ codes! {
     NodeMemberLane = "node.member.lane" => INTERNAL_SERVER_ERROR,
     NodeMemberNoKey = "node.member.no-key" => FORBIDDEN,
     NodeNotReady = "node.not-ready" => SERVICE_UNAVAILABLE,
+    NodeObjects = "node.objects" => SERVICE_UNAVAILABLE,
+    NodeObjectsAbsent = "node.objects.absent" => SERVICE_UNAVAILABLE,
+    NodeObjectsCredentials = "node.objects.credentials" => INTERNAL_SERVER_ERROR,
+    NodeObjectsDiffers = "node.objects.differs" => SERVICE_UNAVAILABLE,
+    NodeObjectsOverwrites = "node.objects.overwrites" => SERVICE_UNAVAILABLE,
+    NodeObjectsSealed = "node.objects.sealed" => SERVICE_UNAVAILABLE,
+    NodeObjectsTaken = "node.objects.taken" => INTERNAL_SERVER_ERROR,
+    NodeObjectsUrl = "node.objects.url" => INTERNAL_SERVER_ERROR,
     NodeOutboxAside = "node.outbox.aside" => CONFLICT,
     NodeOutboxWaiting = "node.outbox.waiting" => CONFLICT,
+    NodePostgres = "node.postgres" => SERVICE_UNAVAILABLE,
+    NodePostgresBehind = "node.postgres.behind" => SERVICE_UNAVAILABLE,
+    NodePostgresDiffers = "node.postgres.differs" => SERVICE_UNAVAILABLE,
+    NodePostgresOther = "node.postgres.other" => SERVICE_UNAVAILABLE,
     NodeQuorum = "node.quorum" => SERVICE_UNAVAILABLE,
     NodeRandom = "node.random" => INTERNAL_SERVER_ERROR,
     NodeRulesNewer = "node.rules-newer" => INTERNAL_SERVER_ERROR,
@@ -330,6 +347,6 @@ impl From<LogError> for Code {
 
 impl From<&StoreError> for Code {
     fn from(error: &StoreError) -> Self {
-        Self::Store(error.code())
+        if matches!(error, StoreError::Away(_)) { Self::Away(error.code()) } else { Self::Store(error.code()) }
     }
 }

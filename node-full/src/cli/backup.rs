@@ -1,7 +1,8 @@
 //! `medproof backup`, `restore`, `migrate` and `fsck`: the ledger's file. A running node makes its backup itself.
 
 use super::{
-    Context, control,
+    Context,
+    control::{self, Request},
     output::{Answer, Result, Told},
     progress,
     run_file::RunFile,
@@ -9,44 +10,48 @@ use super::{
 use clap::Args;
 use medproof_node::{
     api::fault::Fault,
-    ledger::{clock::Clock, copies, folder::Folder, node::store_key},
+    ledger::{
+        config::{self, Config},
+        folder::{Folder, Scratch},
+        node::store_key,
+        objects::{self, Objects},
+    },
 };
-use medproof_store::{Manifest, Options, Progress, STORE_VERSION, Section, Store, read_newest};
+use medproof_store::{Manifest, Progress, STORE_VERSION, Section, Store, StoreError};
 use serde_json::{Value, json};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Copy the ledger into a new folder, while the node runs or not.
 #[derive(Debug, Args)]
 pub(crate) struct Backup {
-    /// The new folder. It gets no keys: keep those apart.
+    /// The new folder, or s3://BUCKET/NAME. It gets no keys: keep those apart.
     to: PathBuf,
 }
 
 /// Put a backup's ledger into the data folder, which has the keys and no ledger.
 #[derive(Debug, Args)]
 pub(crate) struct Restore {
-    /// The folder of the backup.
+    /// The folder of the backup, or s3://BUCKET/NAME.
     from: PathBuf,
 }
 
 impl Backup {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let data = &context.folder;
-        let bar = progress::counter();
-        let manifest = match RunFile::find(data)? {
-            Some(_) => control::backup(data, &self.to, |rows| bar.set_position(rows))?,
-            None => view(&self.copy(data, |rows| bar.set_position(rows))?),
+        let whole = |path: &Path| std::path::absolute(path).map_err(|cause| Fault::file(path, &cause));
+        let manifest = match bucket(data, &self.to)? {
+            None => control::perform(data, &Request::Backup(whole(&self.to)?))?,
+            Some(bucket) => {
+                objects::backup::require_free(&bucket)?;
+                let scratch = Scratch::new(data, "backup")?;
+                let copy = whole(&scratch.file("copy"))?;
+                let manifest = control::perform(data, &Request::Copy(copy.clone()))?;
+                objects::backup::send(&bucket, &copy)?;
+                control::perform(data, &Request::Sent)?;
+                manifest
+            }
         };
-        bar.finish_and_clear();
         Ok(Answer::told(Told::new("cli.backup").with("path", self.to.display()), manifest))
-    }
-
-    /// Copies the ledger that nobody has open.
-    fn copy(&self, data: &Folder, mut progress: impl FnMut(u64)) -> Result<Manifest> {
-        let key = store_key(data)?;
-        let options = Options { newest: read_newest(&data.newest()).map_err(Fault::from)?, ..Options::default() };
-        let store = Store::open(&data.store(), &key, &options).map_err(Fault::from)?;
-        Ok(copies::make(&store, &self.to, &key, &Clock::wall(), &mut progress)?)
     }
 }
 
@@ -54,9 +59,25 @@ impl Restore {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let data = &context.folder;
         RunFile::absent(data)?;
-        let manifest = Store::restore(&self.from, &data.store(), &store_key(data)?).map_err(Fault::from)?;
+        let key = store_key(data)?;
+        let restore = |from: &Path| Store::restore(from, &data.store(), &key).map_err(Fault::from);
+        let manifest = match bucket(data, &self.from)? {
+            None => restore(&self.from)?,
+            Some(_) if data.store().exists() => return Err(Fault::from(StoreError::Exists).into()),
+            Some(bucket) => {
+                let scratch = Scratch::new(data, "restore")?;
+                objects::backup::fetch(&bucket, &scratch.file("copy"))?;
+                restore(&scratch.file("copy"))?
+            }
+        };
         Ok(Answer::told(Told::new("cli.restore").with("path", data.path().display()), view(&manifest)))
     }
+}
+
+/// The bucket that `place` names, with the server and key of `[objects]`; `None` for a folder.
+fn bucket(data: &Folder, place: &Path) -> Result<Option<Objects>> {
+    let Some(url) = place.to_str().filter(|place| place.starts_with(objects::S3)) else { return Ok(None) };
+    Ok(Some(Objects::new(&config::Objects { url: url.into(), ..Config::load(data)?.objects.unwrap_or_default() })?))
 }
 
 /// Brings the ledger to this program's version; the old one stays beside it.

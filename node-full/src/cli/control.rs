@@ -7,22 +7,29 @@
 //! command ◄── {"rows":1000} … {"manifest":{…}} or {"cause":"…"}
 //! ```
 
-use super::{backup::view, output::Result};
+use super::{backup::view, output::Result, progress, run_file::RunFile};
 use medproof_node::{
-    api::{code::Code, fault::Fault},
+    api::{
+        code::Code,
+        fault::{self, Fault},
+    },
     ledger::{
+        clock::Clock,
+        config::Config,
         copies,
         folder::Folder,
         node::{Node, store_key},
     },
+    service::mirror,
 };
+use medproof_store::{Options, Store, read_newest};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::{
     fs,
     io::{BufRead, BufReader, Write},
     os::unix::net::UnixStream,
-    path::{Path, PathBuf},
+    path::PathBuf,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -30,9 +37,18 @@ use tokio::{net::UnixListener, task::JoinHandle};
 
 /// What is asked of the running node.
 #[derive(Debug, Deserialize, Serialize)]
-struct Request {
-    /// The new folder for a copy of the ledger.
-    backup: PathBuf,
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Request {
+    /// A copy of the ledger in this new folder.
+    Backup(PathBuf),
+    /// The same, which counts as no backup yet: it still has to be sent somewhere.
+    Copy(PathBuf),
+    /// That copy has arrived.
+    Sent,
+    /// A snapshot in object storage.
+    Snapshot,
+    /// All rows in PostgreSQL anew.
+    Rebuild,
 }
 
 /// What the node says meanwhile and in the end.
@@ -42,6 +58,8 @@ enum Reply {
     Rows(u64),
     Manifest(Value),
     Cause(String),
+    /// A failure with its code, to be told in the command's language.
+    Fault(String, Vec<(String, String)>),
 }
 
 /// The socket while the node listens at it; aborts when dropped.
@@ -79,22 +97,71 @@ impl Drop for Control {
     }
 }
 
-/// Lets the running node copy its ledger, and gives the copy's manifest.
-pub(crate) fn backup(folder: &Folder, to: &Path, mut progress: impl FnMut(u64)) -> Result<Value> {
+/// Lets the running node do what is asked, or does it here if none runs.
+pub(crate) fn perform(folder: &Folder, request: &Request) -> Result<Value> {
+    let bar = progress::counter();
+    let mut progress = |count| bar.set_position(count);
+    let done = match (RunFile::find(folder)?, request) {
+        (Some(_), _) => ask(folder, request, progress)?,
+        (None, Request::Snapshot | Request::Rebuild) => {
+            on_node(&Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?, request, &mut progress)?
+        }
+        // A backup works whatever else is wrong with the node.
+        (None, _) => {
+            let options = Options { newest: read_newest(&folder.newest()).map_err(Fault::from)?, ..Options::default() };
+            let store = Store::open(&folder.store(), &store_key(folder)?, &options).map_err(Fault::from)?;
+            on_store(folder, &store, &Clock::wall(), request, &mut progress)?
+        }
+    };
+    bar.finish_and_clear();
+    Ok(done)
+}
+
+fn on_node(node: &Node, request: &Request, progress: &mut dyn FnMut(u64)) -> fault::Result<Value> {
+    match request {
+        Request::Snapshot => Ok(json!({ "height": mirror::objects::snapshot(node, progress)?.0 })),
+        Request::Rebuild => Ok(json!({ "height": mirror::postgres::rebuild(node)?.0 })),
+        _ => on_store(node.folder(), node.ledger().store(), node.clock(), request, progress),
+    }
+}
+
+fn on_store(
+    folder: &Folder,
+    store: &Store,
+    clock: &Clock,
+    request: &Request,
+    progress: &mut dyn FnMut(u64),
+) -> fault::Result<Value> {
+    match request {
+        Request::Backup(to) => Ok(view(&copies::make(store, to, &store_key(folder)?, clock, progress)?)),
+        Request::Copy(to) => Ok(view(&store.backup_to(to, &store_key(folder)?, progress)?)),
+        _ => copies::note(store, clock.now()).map(|()| Value::Null),
+    }
+}
+
+fn ask(folder: &Folder, request: &Request, mut progress: impl FnMut(u64)) -> Result<Value> {
     let socket = path(folder);
     let lost = |cause: &std::io::Error| Fault::file(&socket, cause);
-    let to = std::path::absolute(to).map_err(|cause| Fault::file(to, &cause))?;
     let mut stream = UnixStream::connect(&socket).map_err(|cause| lost(&cause))?;
-    send(&mut stream, &Request { backup: to }).map_err(|cause| lost(&cause))?;
+    send(&mut stream, request).map_err(|cause| lost(&cause))?;
     for line in BufReader::new(stream).lines() {
         let line = line.map_err(|cause| lost(&cause))?;
         match serde_json::from_str(&line).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause))? {
             Reply::Rows(rows) => progress(rows),
             Reply::Manifest(manifest) => return Ok(manifest),
+            Reply::Fault(code, values) => {
+                // The command ends with this, so the names may live as long as it does.
+                let fault = Fault::new(Code::find(&code).unwrap_or_else(|| Code::Store(code.leak())));
+                return Err(values
+                    .into_iter()
+                    .fold(fault, |fault, (name, value)| fault.with(name.leak(), value))
+                    .into());
+            }
             Reply::Cause(cause) => return Err(Fault::new(Code::CliBackupFailed).with("cause", cause).into()),
         }
     }
-    Err(Fault::new(Code::CliBackupFailed).with("cause", "the node stopped").into())
+    let code = if matches!(request, Request::Backup(_)) { Code::CliBackupFailed } else { Code::NodeStopped };
+    Err(Fault::new(code).with("cause", "the node stopped").into())
 }
 
 fn answer(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
@@ -112,11 +179,13 @@ fn answer(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
             let _ = send(&mut writer, &Reply::Rows(rows));
         }
     };
-    let copied = store_key(node.folder())
-        .and_then(|key| copies::make(node.ledger().store(), &request.backup, &key, node.clock(), &mut progress));
-    let reply = match copied {
-        Ok(manifest) => Reply::Manifest(view(&manifest)),
-        Err(fault) => Reply::Cause(fault.to_string()),
+    let reply = match on_node(node, &request, &mut progress) {
+        Ok(done) => Reply::Manifest(done),
+        Err(fault) if matches!(request, Request::Backup(_)) => Reply::Cause(fault.to_string()),
+        Err(fault) => Reply::Fault(
+            fault.code().as_str().into(),
+            fault.values().iter().map(|(name, value)| ((*name).into(), value.clone())).collect(),
+        ),
     };
     send(&mut writer, &reply)
 }

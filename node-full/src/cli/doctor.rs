@@ -13,12 +13,14 @@ use medproof_node::{
         fault::{self, Fault},
     },
     ledger::{
+        archive::Archive,
         chain,
         clock::Clock,
-        config::Config,
+        config::{Config, ServerRole},
         folder::Folder,
         genesis_file, keyring,
         node::{store_key, validator_key},
+        postgres::Database,
         silence,
     },
 };
@@ -47,6 +49,7 @@ pub(crate) fn perform(context: &Context) -> Result<Answer> {
         checks.push(("api", is_free(config.api.listen)));
         checks.push(("consensus", is_free(config.consensus.listen)));
     }
+    checks.extend(servers(data));
     checks.extend(reach::checks(context, run.as_ref()));
     let is_well = checks.iter().all(|(_, found)| found.is_ok());
     let lines = checks.iter().map(|(name, found)| line(&context.output, name, found)).collect();
@@ -64,6 +67,20 @@ fn line(output: &Output, name: &str, found: &fault::Result) -> String {
         Ok(()) => format!("+ {name}"),
         Err(fault) => format!("- {name}: {}", output.tell(&fault.into()).replace('\n', " ")),
     }
+}
+
+/// PostgreSQL and the object storage answer, and are this chain's. Other checks name a folder or configuration that is unusable.
+fn servers(data: &Folder) -> Vec<(&'static str, fault::Result)> {
+    let (Ok(config), Ok(genesis)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
+    let postgres = config.postgres.map(|settings| match Database::new(&settings, genesis.chain_id())?.height()? {
+        None if settings.role == ServerRole::Read => Err(Fault::new(Code::NodePostgresBehind)),
+        _ => Ok(()),
+    });
+    let objects = config.objects.map(|settings| Archive::new(&settings, data, genesis.chain_id())?.id().map(drop));
+    [("postgres", postgres), ("objects", objects)]
+        .into_iter()
+        .filter_map(|(name, found)| Some((name, found?)))
+        .collect()
 }
 
 /// Every key can be read by its owner, and by nobody else.

@@ -1,7 +1,8 @@
 //! The command line.
 //!
 //! ```text
-//! arguments ─► command ─┬─ on the data folder          init, entry, join, run, token, keys, backup, restore, migrate, fsck, doctor
+//! arguments ─► command ─┬─ on the data folder          init, entry, join, run, token, keys, backup, restore, migrate, fsck, doctor,
+//!                       │                             postgres, objects
 //!                       ├─ on nodes of its own         demo, scenario, testnet
 //!                       ├─ over HTTP, with a token      medicine, lot, pack, unit, capture, import, export, patient,
 //!                       │                             member, order, delivery, recall, query, prove, validator, parameters,
@@ -41,10 +42,12 @@ mod lan;
 mod medicine;
 mod member;
 mod node_client;
+mod objects;
 mod output;
 mod pack;
 mod parameters;
 mod patient;
+mod postgres;
 mod progress;
 mod reach;
 mod recall;
@@ -159,6 +162,12 @@ enum Command {
     Backup(backup::Backup),
     /// Put a backup's ledger into the data folder.
     Restore(backup::Restore),
+    /// The ledger's tables in PostgreSQL.
+    #[command(subcommand)]
+    Postgres(postgres::Postgres),
+    /// Snapshots and blocks in object storage.
+    #[command(subcommand)]
+    Objects(objects::Objects),
     /// Bring the ledger of an older program to this one's version. The old ledger stays as a backup.
     Migrate,
     /// Compute every hash of the ledger again.
@@ -229,6 +238,8 @@ impl Command {
             Self::Audit(audit) => audit.perform(context),
             Self::Backup(backup) => backup.perform(context),
             Self::Restore(restore) => restore.perform(context),
+            Self::Postgres(postgres) => postgres.perform(context),
+            Self::Objects(objects) => objects.perform(context),
             Self::Migrate => backup::migrate(context),
             Self::Fsck => backup::fsck(context),
             Self::Doctor => doctor::perform(context),

@@ -23,7 +23,7 @@ use medproof_node::{
         node::{Node, peers, validator_key},
         silence,
     },
-    service::network,
+    service::{mirror, network},
 };
 use medproof_store::{Mark, write_newest};
 use serde_json::json;
@@ -86,6 +86,8 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
         tokio::spawn(Arc::clone(&app.gate).keep()),
         tokio::spawn(Arc::clone(&app.witnesses).keep()),
         tokio::spawn(network::watch(Arc::clone(&node), Arc::clone(&app.witnesses))),
+        tokio::spawn(mirror::postgres::keep(Arc::clone(&node))),
+        tokio::spawn(mirror::objects::keep(Arc::clone(&node), Arc::clone(&app.witnesses))),
         tokio::spawn(keep_marks(Arc::clone(&node))),
     ];
     let control = Control::listen(Arc::clone(&node));

@@ -77,12 +77,17 @@ pub(super) async fn metrics(State(app): State<Shared>) -> Result<Response, Probl
     let view = app.node.view();
     let (header, now) = (tip(&view)?.clone(), app.gate.clock.now());
     let network = network::health(&app.node, &app.witnesses, Language::English)?;
-    let gauges = [
+    let mut gauges = vec![
         Gauge { name: "quorum", about: "1 if enough validators vote.", value: network.quorum.into() },
         Gauge {
             name: "witness_faults",
             about: "Witnesses that do not cosign.",
             value: app.witnesses.faults(view.log_size()).len() as u64,
+        },
+        Gauge {
+            name: "servers_late",
+            about: "Databases and object stores that are away or behind.",
+            value: app.node.lags().filter(|lag| lag.is_late()).count() as u64,
         },
         Gauge { name: "height", about: "The newest height.", value: header.height().0 },
         Gauge { name: "header_age_ms", about: "Age of the newest header.", value: age(now, header.time()) },
@@ -96,6 +101,20 @@ pub(super) async fn metrics(State(app): State<Shared>) -> Result<Response, Probl
         Gauge { name: "clock_ms", about: "What the node takes for now.", value: now.0 },
         Gauge { name: "wall_clock_ms", about: "What the machine takes for now.", value: Clock::wall().now().0 },
     ];
+    if let Some(database) = app.node.database() {
+        gauges.push(Gauge {
+            name: "postgres_height",
+            about: "The newest block in PostgreSQL.",
+            value: database.lag.height().0,
+        });
+    }
+    if let Some(archive) = app.node.archive() {
+        gauges.push(Gauge {
+            name: "objects_height",
+            about: "The newest block in object storage.",
+            value: archive.lag.height().0,
+        });
+    }
     let text = app.gate.metrics.render(&gauges) + &metrics::peers(&network.nodes);
     Ok(answer::bytes(text.into_bytes(), "text/plain; version=0.0.4; charset=utf-8"))
 }

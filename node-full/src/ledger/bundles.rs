@@ -1,7 +1,7 @@
 //! Bundles: a proof with the names and the custody chains that its leaves bear out.
 
 use crate::{
-    api::fault::Result,
+    api::{code::Code, fault::Result},
     ledger::{
         genesis_file::Role,
         index::Index,
@@ -23,14 +23,17 @@ use medproof_store::View;
 
 /// The bundle about one scan, for a client whose newest header is at `have`.
 ///
-/// A timeline that is longer than the format allows is left out; the verdict does not need it.
+/// A timeline that is longer than the format allows, or whose database is away, is left out; the verdict does not need it.
 pub fn bundle(view: &View, scan: &str, have: Option<Height>) -> Result<Bundle> {
     let (index, keys) = (Index::new(view), questions(scan)?);
     let proof = proofs::prove(view, std::slice::from_ref(&keys), have)?.to_bytes();
     let subject = Subject::find(&index, &keys)?;
     let info = subject.product.as_ref().map(|product| index.product_info(product)).transpose()?;
     let issuer = subject.issuer.map(|issuer| index.member(issuer)).transpose()?;
-    let chains = subject.item.map(|item| chains(&index, item)).transpose()?;
+    let chains = match subject.item.map(|item| chains(&index, item)) {
+        Some(Err(fault)) if matches!(fault.code(), Code::Away(_)) => None,
+        chains => chains.transpose()?,
+    };
     Ok(Bundle { proof, product: info.flatten(), issuer: issuer.flatten(), chains: chains.unwrap_or_default() })
 }
 
@@ -113,8 +116,10 @@ impl Subject {
 }
 
 fn lot_of(index: &Index<'_>, pack: Option<Path>) -> Result<Option<Lot>> {
-    let row = pack.map(|path| index.item(&path)).transpose()?;
-    Ok(row.flatten().and_then(|row| row.lot))
+    let Some(path) = pack else { return Ok(None) };
+    let Some(Leaf::Pack(pack)) = index.leaf(&path)? else { return Ok(None) };
+    let Some(Leaf::Lot(leaf)) = index.leaf(&pack.lot.path(&path))? else { return Ok(None) };
+    Ok(Some(leaf.lot))
 }
 
 fn issuer(index: &Index<'_>, product: &ProductCode, lot: &Lot) -> Result<Option<MemberId>> {

@@ -91,6 +91,44 @@ impl Folder {
     }
 }
 
+/// An empty folder for one piece of work, on the disk of the data folder. It goes when it is dropped, or with the next try.
+pub struct Scratch {
+    path: PathBuf,
+    _lock: File,
+}
+
+impl Scratch {
+    /// Refuses while another process does the work of this name.
+    pub fn new(folder: &Folder, work: &str) -> Result<Self> {
+        let path = folder.0.join(format!("{work}.unfinished"));
+        let locked = || -> io::Result<File> {
+            let lock = File::create(path.with_extension("lock"))?;
+            lock.try_lock()?;
+            if path.exists() {
+                fs::remove_dir_all(&path)?;
+            }
+            fs::create_dir(&path).map(|()| lock)
+        };
+        Ok(Self { _lock: locked().map_err(|cause| Fault::file(&path, &cause))?, path })
+    }
+
+    /// A name in it.
+    pub fn file(&self, name: &str) -> PathBuf {
+        self.path.join(name)
+    }
+}
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.path);
+    }
+}
+
+/// Puts one file in the place of another, durably.
+pub(super) fn replace(from: &Path, to: &Path) -> Result {
+    fs::rename(from, to).and_then(|()| File::open(folder_of(to))?.sync_all()).map_err(|cause| Fault::file(to, &cause))
+}
+
 /// Writes a file that only its owner reads, in one step: whole or not at all.
 pub fn write_private(path: &Path, contents: &[u8]) -> Result {
     write_whole(path, contents, 0o600)
@@ -148,11 +186,7 @@ pub fn write_once(path: &Path, contents: &[u8]) -> Result<bool> {
 }
 
 fn write_whole(path: &Path, contents: &[u8], mode: u32) -> Result {
-    let written = || {
-        fs::rename(written_beside(path, contents, mode)?, path)?;
-        File::open(folder_of(path))?.sync_all()
-    };
-    written().map_err(|cause| Fault::file(path, &cause))
+    replace(&written_beside(path, contents, mode).map_err(|cause| Fault::file(path, &cause))?, path)
 }
 
 /// Writes a new file beside `path`, under a name that nobody else takes.

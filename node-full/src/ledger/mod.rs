@@ -4,6 +4,8 @@
 //! author ─► pool ─► chain ─► consensus ─► chain ─► store, index ─► proofs, bundles
 //! ```
 
+pub mod archive;
+pub(crate) mod aside;
 pub mod author;
 pub mod block;
 pub mod bundles;
@@ -18,12 +20,17 @@ pub mod index;
 pub mod items;
 pub mod joining;
 pub mod keyring;
+pub(crate) mod lag;
 pub mod network_file;
 pub mod node;
 pub mod notices;
+pub mod objects;
+pub(crate) mod outgoing;
 pub(crate) mod peers;
 pub mod pool;
+pub mod postgres;
 pub mod proofs;
+mod reindex;
 pub(crate) mod report;
 pub mod rows;
 pub mod silence;

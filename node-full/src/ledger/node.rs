@@ -6,18 +6,21 @@ use crate::{
         fault::{Fault, Result},
     },
     ledger::{
+        archive::Archive,
         author::{Author, Intent},
         block,
         chain::{self, Ledger},
         clock::Clock,
-        config::Config,
+        config::{Config, ServerRole},
         folder::{self, Folder},
         genesis_file::{self, FirstValidator, GenesisFile, MemberEntry, Role, first_anchor},
         index::{Index, tables},
         keyring::{self, MemberKey},
+        lag::Lag,
         network_file::NetworkFile,
         pool::{Bundle, Outcome, Receipt},
-        silence,
+        postgres::Database,
+        reindex, silence,
     },
 };
 use medproof_consensus::{
@@ -39,7 +42,7 @@ use medproof_rules::{
     Rule,
     body::{Act, Body},
 };
-use medproof_store::{Options, Row, Store, StoreKey, View, read_newest};
+use medproof_store::{Mark, Options, Remote, Row, Store, StoreKey, View, read_newest};
 use std::{
     fs,
     path::Path,
@@ -58,6 +61,8 @@ pub struct Node {
     ledger: Arc<Ledger>,
     author: Author,
     peers: Vec<Peer>,
+    database: Option<Arc<Database>>,
+    archive: Option<Arc<Archive>>,
     /// None until the node is started.
     link: Mutex<Option<Link>>,
 }
@@ -147,21 +152,52 @@ pub enum Acted {
 impl Node {
     /// Opens the node in `folder`.
     pub fn open(folder: Folder, config: Config, clock: Clock) -> Result<Self> {
-        let genesis = genesis_file::stored(&folder)?;
         let newest = read_newest(&folder.newest())?;
+        Self::open_at(folder, config, clock, newest)
+    }
+
+    /// The same with a ledger that has at least the header `newest`. Only who brings a ledger up to date may name none.
+    pub(crate) fn open_at(folder: Folder, config: Config, clock: Clock, newest: Option<Mark>) -> Result<Self> {
+        let genesis = genesis_file::stored(&folder)?;
         let options = Options { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
         let store = Store::open(&folder.store(), &store_key(&folder)?, &options)?;
+        let (role, chain_id) = (config.postgres_role(), genesis.chain_id());
+        let database =
+            config.postgres.as_ref().map(|settings| Database::new(settings, chain_id)).transpose()?.map(Arc::new);
+        let archive = config
+            .objects
+            .as_ref()
+            .map(|settings| Archive::new(settings, &folder, chain_id))
+            .transpose()?
+            .map(Arc::new);
+        let store = store.with_remote(Remote {
+            rows: database.clone().filter(|_| role == Some(ServerRole::Read)).map(|rows| rows as _),
+            events: archive.clone().map(|events| events as _),
+        })?;
+        reindex::fit(&store, role, &folder, &genesis)?;
         let mut keys = keyring::member_keys(&folder.keys())?;
         if genesis.demo && folder.demo_keys().exists() {
             keys.extend(keyring::member_keys(&folder.demo_keys())?);
         }
         let anchor = first_anchor(&genesis)?;
         let author = Author::new(genesis.chain_id(), config.member.lane, clock.clone(), keys);
-        let ledger = Arc::new(Ledger::new(store, clock.clone())?);
+        let ledger = Arc::new(Ledger::new(store, clock.clone(), role)?);
         chain::require_known_rules(chain::tip(&ledger.view())?.fields().map_or(0, |fields| fields.rules_version))?;
         let peers = peers(&folder, &config)?;
         peers.iter().filter_map(Peer::name).for_each(|name| ledger.peers().list(name));
-        Ok(Self { folder, config, genesis, anchor, clock, ledger, author, peers, link: Mutex::default() })
+        Ok(Self {
+            folder,
+            config,
+            genesis,
+            anchor,
+            clock,
+            ledger,
+            author,
+            peers,
+            database,
+            archive,
+            link: Mutex::default(),
+        })
     }
 
     /// Takes part in consensus until the handle is stopped or dropped. A validator that may not sign follows the
@@ -214,6 +250,21 @@ impl Node {
     /// Its chain.
     pub const fn ledger(&self) -> &Arc<Ledger> {
         &self.ledger
+    }
+
+    /// Its PostgreSQL database, if it has one.
+    pub const fn database(&self) -> Option<&Arc<Database>> {
+        self.database.as_ref()
+    }
+
+    /// Its object storage, if it has one.
+    pub const fn archive(&self) -> Option<&Arc<Archive>> {
+        self.archive.as_ref()
+    }
+
+    /// How far these two are.
+    pub(crate) fn lags(&self) -> impl Iterator<Item = &Lag> {
+        self.database.iter().map(|database| &database.lag).chain(self.archive.iter().map(|archive| &archive.lag))
     }
 
     /// Who signs its events.

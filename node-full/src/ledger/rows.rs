@@ -1,8 +1,6 @@
 //! Rows that the node keeps outside blocks: audit log, answers that may be asked for again, reports.
 
 use crate::api::fault::Result;
-use medproof_store::RowRange;
-use std::ops::Bound;
 
 /// A key with its value.
 pub type Pair = (Vec<u8>, Vec<u8>);
@@ -26,6 +24,11 @@ pub trait Rows: Send + Sync + 'static {
 
     /// The first rows from `key` on.
     fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>>;
+
+    /// The same, as far as their keys begin with `prefix`.
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], most: usize) -> Result<Vec<Pair>> {
+        Ok(self.from(table, key, most)?.into_iter().take_while(|(key, _)| key.starts_with(prefix)).collect())
+    }
 
     /// The last rows, or the last ones before the key `end`, the last one first.
     fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>>;
@@ -74,29 +77,6 @@ impl Rows for MemoryRows {
                 None => rows.remove(&(table, key)),
             };
         }
-        Ok(())
-    }
-}
-
-impl Rows for crate::ledger::chain::Ledger {
-    fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        Ok(self.view().row(table, key)?)
-    }
-
-    fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>> {
-        let range = RowRange { from: Bound::Included(key.to_vec()), to: Bound::Unbounded, reverse: false, limit: most };
-        Ok(self.view().rows(table, &range)?)
-    }
-
-    fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>> {
-        let to = end.map_or(Bound::Unbounded, |end| Bound::Excluded(end.to_vec()));
-        let range = RowRange { from: Bound::Unbounded, to, reverse: true, limit: most };
-        Ok(self.view().rows(table, &range)?)
-    }
-
-    fn put(&self, changes: Vec<Change>) -> Result {
-        let rows = changes.into_iter().map(|Change { table, key, value }| medproof_store::Row { table, key, value });
-        self.store().put_rows(&rows.collect::<Vec<_>>())?;
         Ok(())
     }
 }

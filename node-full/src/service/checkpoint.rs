@@ -21,6 +21,8 @@ use std::fmt;
 /// A checkpoint with its signature lines.
 #[derive(Clone, Debug)]
 pub(crate) struct Checkpoint {
+    /// The number of entries that it covers.
+    pub(crate) size: u64,
     pub(crate) text: String,
     pub(crate) signatures: String,
 }
@@ -40,7 +42,11 @@ impl Checkpoint {
         let text =
             format!("{}\n{}\n{}\n", verifier.name, view.log_size().0, STANDARD.encode(view.log_root().as_bytes()));
         let signature = [&verifier.hash()[..], &key(node)?.sign(text.as_bytes()).to_bytes()].concat();
-        Ok(Self { text, signatures: format!("{}{}\n", verifier.line_start(), STANDARD.encode(signature)) })
+        Ok(Self {
+            size: view.log_size().0,
+            text,
+            signatures: format!("{}{}\n", verifier.line_start(), STANDARD.encode(signature)),
+        })
     }
 }
 

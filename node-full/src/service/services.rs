@@ -7,6 +7,7 @@ use super::{
     capture::Captures,
     commitments,
     house::House,
+    mirror,
     outbox::Outbox,
     parties::Parties,
     records::Records,
@@ -32,6 +33,8 @@ pub struct Services {
     pub node: Arc<Node>,
     /// What is kept outside blocks.
     pub rows: Arc<dyn Rows>,
+    /// Where queries find EPCIS events.
+    pub events: Arc<dyn Rows>,
     /// People who log in.
     pub accounts: Accounts,
     /// The house's own login service.
@@ -61,6 +64,7 @@ impl Services {
     pub fn new(node: Arc<Node>) -> Result<Self> {
         let rows: Arc<dyn Rows> = Arc::<Ledger>::clone(node.ledger());
         Ok(Self {
+            events: mirror::events(&node),
             accounts: Accounts::new(Arc::clone(&rows)),
             openid: OpenId::new(node.config().login.clone()),
             audit: Arc::new(Audit::open(Arc::clone(&rows))?),

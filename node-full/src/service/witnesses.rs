@@ -2,16 +2,13 @@
 //!
 //! A witness cosigns only a log that continues the one it saw last. So of two different logs at most one gets its signature.
 
-use super::{
-    checkpoint::{Checkpoint, VerifierKey},
-    outgoing,
-};
+use super::checkpoint::{Checkpoint, VerifierKey};
 use crate::{
     api::{
         code::Code,
         fault::{Fault, Result},
     },
-    ledger::{config, node::Node},
+    ledger::{config, node::Node, outgoing},
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::log::TreeSize;

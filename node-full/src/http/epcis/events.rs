@@ -84,8 +84,8 @@ pub(in crate::http) async fn proof(
 fn named(app: &AppState, asked: &Asked, id: &str) -> Result<Vec<Kept>, Problem> {
     let member = asked.caller()?.member;
     let mut found = Vec::new();
-    for (_, key) in places(&*app.rows, member, Some((IndexField::EventId, id)), 0, MOST_DECLARED)? {
-        found.extend(kept(&*app.rows, member, &key)?);
+    for (_, key) in places(&*app.events, member, Some((IndexField::EventId, id)), 0, MOST_DECLARED)? {
+        found.extend(kept(&*app.events, member, &key)?);
     }
     if found.is_empty() {
         return Err(absent().into());
@@ -146,7 +146,7 @@ fn matching(app: &AppState, member: MemberId, query: &Query, most: usize) -> Res
     let total = query.event_count_limit.unwrap_or(usize::MAX);
     for (time, key) in candidates {
         let token = format!("{time:016x}{}", to_hex(&key));
-        let Some(kept) = kept(&*app.rows, member, &key)? else { continue };
+        let Some(kept) = kept(&*app.events, member, &key)? else { continue };
         let context = kept.context()?;
         if !kept.fits(&context, query)? {
             continue;
@@ -176,10 +176,10 @@ fn candidates(app: &AppState, member: MemberId, query: &Query) -> Result<Vec<(u6
     let from_ms = from.map_or(0, Moment::unix_millis);
     let mut all = Vec::new();
     match query.lookup() {
-        None => all = places(&*app.rows, member, None, from_ms, MOST_SCANNED + 1)?,
+        None => all = places(&*app.events, member, None, from_ms, MOST_SCANNED + 1)?,
         Some(lookup) => {
             for key in &lookup.keys {
-                all.extend(places(&*app.rows, member, Some((lookup.field, key)), from_ms, MOST_SCANNED + 1)?);
+                all.extend(places(&*app.events, member, Some((lookup.field, key)), from_ms, MOST_SCANNED + 1)?);
             }
         }
     }
@@ -188,7 +188,7 @@ fn candidates(app: &AppState, member: MemberId, query: &Query) -> Result<Vec<(u6
     }
     if query.order_by == OrderBy::RecordTime {
         for (time, key) in &mut all {
-            *time = kept(&*app.rows, member, key)?.map_or(*time, |kept| kept.record_ms);
+            *time = kept(&*app.events, member, key)?.map_or(*time, |kept| kept.record_ms);
         }
     }
     all.sort();

@@ -41,7 +41,7 @@ impl Chain for Ledger {
     }
 
     async fn first_height(&self) -> std::result::Result<Height, ChainError> {
-        Ok(Height(1))
+        Ok(first_whole(&self.view())?)
     }
 
     async fn ready(&self, height: Height) {
@@ -99,17 +99,17 @@ impl Chain for Ledger {
     }
 
     async fn decided(&self, block: Block, certificate: Certificate) -> std::result::Result<Next, ChainError> {
-        let executed = tokio::task::block_in_place(|| self.executed(&block.header, &block.body))?;
-        let Some(candidate) = executed else {
-            return Err(Box::new(Fault::new(Code::NodeBlock).with("height", block.header.height().0)));
-        };
-        let set = tokio::task::block_in_place(|| self.commit(candidate, certificate))?;
+        let set = tokio::task::block_in_place(|| self.apply(&block, certificate))?;
         Ok(Next { height: Height(block.header.height().0 + 1), set })
     }
 
     async fn decided_range(&self, from: Height, to: Height) -> std::result::Result<Vec<Decided>, ChainError> {
         let view = self.view();
         let mut blocks = Vec::new();
+        // Consensus never waits for object storage.
+        if from < first_whole(&view)? {
+            return Ok(blocks);
+        }
         for height in from.0..=to.0 {
             match decided(&view, Height(height))? {
                 Some(block) => blocks.push(block),
@@ -192,7 +192,14 @@ fn block_of(candidate: &Candidate) -> Block {
     Block { header: candidate.header.clone(), body: candidate.body.clone().into() }
 }
 
-fn decided(view: &View, height: Height) -> Result<Option<Decided>> {
+/// From this block on the node's own file has every event.
+pub(crate) fn first_whole(view: &View) -> Result<Height> {
+    let Some(last) = view.moved_before().0.checked_sub(1) else { return Ok(Height(1)) };
+    Ok(Height(view.height_of(LeafIndex(last))?.map_or(1, |height| height.0 + 1)))
+}
+
+/// A block as it was decided.
+pub(crate) fn decided(view: &View, height: Height) -> Result<Option<Decided>> {
     let (Some(header), Some(certificate)) = (view.header(height)?, view.certificate(height)?) else { return Ok(None) };
     let Some(set) = view.set(header.set_hash())? else { return Ok(None) };
     let mut events = Vec::new();

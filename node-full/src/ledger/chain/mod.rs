@@ -6,10 +6,12 @@
 
 mod application;
 mod candidate;
+mod own_rows;
 mod repeats;
 
 pub(crate) use crate::ledger::state::ViewState;
 pub use crate::ledger::state::{chain_id, tip};
+pub(crate) use application::{decided, first_whole};
 pub(crate) use candidate::{Candidate, LEAVES, is_alone};
 
 use crate::{
@@ -20,12 +22,14 @@ use crate::{
     ledger::{
         block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
         clock::Clock,
+        config::ServerRole,
         index::project::Projection,
         peers::Peers,
         pool::{Bundle, Pool, Receipt},
+        postgres::feed,
     },
 };
-use medproof_consensus::{Next, Round, Standing};
+use medproof_consensus::{Block, Next, Round, Standing};
 use medproof_core::{
     certificate::Certificate,
     encoding::{Message, Wire},
@@ -49,6 +53,7 @@ pub struct Ledger {
     store: Store,
     chain_id: Digest,
     clock: Clock,
+    postgres: Option<ServerRole>,
     pool: Pool,
     peers: Mutex<Peers>,
     /// Executed blocks of the height to decide next, by header hash.
@@ -58,14 +63,15 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// The chain in `store`.
-    pub fn new(store: Store, clock: Clock) -> Result<Self> {
+    /// The chain in `store`. Its role at PostgreSQL says what it keeps beside each block.
+    pub fn new(store: Store, clock: Clock, postgres: Option<ServerRole>) -> Result<Self> {
         let header = tip(&store.view())?.clone();
         let (chain_id, tip) = (*header.chain_id(), watch::Sender::new(header));
         Ok(Self {
             store,
             chain_id,
             clock,
+            postgres,
             pool: Pool::default(),
             peers: Mutex::default(),
             candidates: Mutex::default(),
@@ -186,7 +192,8 @@ impl Ledger {
     fn commit(&self, candidate: Candidate, certificate: Certificate) -> Result<ValidatorSet> {
         let view = self.view();
         let first = view.log_size().0;
-        let mut projection = Projection::new(&view);
+        let is_reader = self.postgres == Some(ServerRole::Read);
+        let mut projection = if is_reader { Projection::without_items(&view) } else { Projection::new(&view) };
         let mut next_set = None;
         for ((place, event), applied) in (first..).zip(&candidate.events).zip(&candidate.applied) {
             projection.add(LeafIndex(place), event, applied)?;
@@ -196,7 +203,10 @@ impl Ledger {
                 }
             }
         }
-        let rows = projection.into_rows();
+        let mut rows = projection.into_rows();
+        if self.postgres == Some(ServerRole::Write) && !rows.is_empty() {
+            rows.push(feed::row(&view, candidate.header.height(), &candidate.staged, &rows)?);
+        }
         let logged = candidate.events.iter().zip(&candidate.applied);
         let view = self.store.commit(&NewBlock {
             header: candidate.header.clone(),
@@ -219,6 +229,15 @@ impl Ledger {
             self.pool.refuse(&name, place, refusal);
         }
         signing_set(&view)
+    }
+
+    /// Executes and writes the next block, if its header and its certificate hold.
+    pub fn apply(&self, block: &Block, certificate: Certificate) -> Result<ValidatorSet> {
+        let Some(candidate) = self.executed(&block.header, &block.body)? else {
+            Candidate::approved_rules(&self.view(), &block.header, &block.body)?.map_or(Ok(()), require_known_rules)?;
+            return Err(Fault::new(Code::NodeBlock).with("height", block.header.height().0));
+        };
+        self.commit(candidate, certificate)
     }
 
     /// The block with this header and body, executed now or before; `None` if it is not what its header says.

@@ -13,7 +13,7 @@ use crate::{
         pool::{Bundle, Pool},
     },
 };
-use medproof_core::{hash::Digest, identity::MemberId};
+use medproof_core::{encoding::Message, event::Event, hash::Digest, identity::MemberId};
 use medproof_rules::body::{Body, number};
 use medproof_store::View;
 use std::collections::HashSet;
@@ -36,7 +36,9 @@ pub(super) fn refusal(view: &View, bundle: &Bundle) -> Result<Option<Fault>> {
     let (Some((member, call)), [event], index) = (call(bundle), bundle.events(), Index::new(view)) else {
         return Ok(None);
     };
-    let first = index.of_call(member, &call)?.map(|place| index.event(place)).transpose()?.flatten();
+    // Steps of trades never leave the node's own file.
+    let first = index.of_call(member, &call)?.map(|place| view.own_event(place)).transpose()?.flatten();
+    let first = first.and_then(|bytes| Event::from_bytes(&bytes).ok());
     let is_repeat = first.is_some_and(|first| first.head().kind == event.head().kind && first != *event);
     Ok(is_repeat.then(|| Fault::new(Code::RequestKeyReused)))
 }

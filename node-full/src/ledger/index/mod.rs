@@ -1,13 +1,13 @@
 //! What the node knows besides the ledger's leaves: names, holders, custody steps, stock.
 //!
 //! Everything here follows from the events in the log and is written in the same transaction as
-//! their block; `medproof fsck` can make it anew.
+//! their block. A node that reads from PostgreSQL finds the tables of items there.
 
 pub(crate) mod project;
 mod read;
 pub(crate) mod tables;
 
-pub(crate) use read::Above;
+pub(crate) use read::{Above, stock_row};
 pub use read::{Index, Stock, Whereabouts};
 pub use tables::{ItemRow, Opening, Standing};
 

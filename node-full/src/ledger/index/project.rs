@@ -19,7 +19,7 @@ use medproof_core::{
 };
 use medproof_rules::{
     Applied, Effect, ItemName, PackEffect, UnitEffect,
-    body::{Act, TradeId},
+    body::{Act, TradeId, TradeStep},
 };
 use medproof_store::{Row, View};
 use std::collections::BTreeMap;
@@ -31,6 +31,7 @@ pub(crate) struct Projection<'a> {
     rows: BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>,
     /// Unit leaves as they stand after the events so far.
     units: BTreeMap<Path, leaf::Unit>,
+    has_items: bool,
 }
 
 /// Who holds something, and where that leaves it.
@@ -53,7 +54,12 @@ impl Seat {
 impl<'a> Projection<'a> {
     pub(crate) fn new(view: &'a View) -> Self {
         let paths = Paths::new(chain_id(view));
-        Self { view, paths, rows: BTreeMap::new(), units: BTreeMap::new() }
+        Self { view, paths, rows: BTreeMap::new(), units: BTreeMap::new(), has_items: true }
+    }
+
+    /// One that neither reads nor writes [`tables::OF_ITEMS`].
+    pub(crate) fn without_items(view: &'a View) -> Self {
+        Self { has_items: false, ..Self::new(view) }
     }
 
     /// Adds what `event`, at `index` of the log, changed.
@@ -84,6 +90,10 @@ impl<'a> Projection<'a> {
     /// First who held what, then the rows of items, then what follows from both: who holds an item may
     /// follow from a unit that the same event changed.
     fn effects(&mut self, index: LeafIndex, sender: MemberId, effects: &[Effect]) -> Result {
+        if !self.has_items {
+            let mut others = effects.iter().filter(|effect| !matches!(effect, Effect::Pack(_) | Effect::Unit(_)));
+            return others.try_for_each(|effect| self.effect(index, sender, effect));
+        }
         let before = effects.iter().map(|effect| self.before(effect)).collect::<Result<Vec<_>>>()?;
         effects.iter().try_for_each(|effect| self.effect(index, sender, effect))?;
         let is_unit = |effect: &Effect| matches!(effect, Effect::Unit(_));
@@ -120,6 +130,11 @@ impl<'a> Projection<'a> {
             }
             Effect::Product { product, info: Some(info), .. } => {
                 self.put(tables::PRODUCT, &product.to_wire(), info.to_wire());
+            }
+            Effect::Product { product, info: None, .. } => {
+                // The same row again: its copy in PostgreSQL carries the state.
+                let key = product.to_wire();
+                self.rows.insert((tables::PRODUCT, key.clone()), self.get(tables::PRODUCT, &key)?);
             }
             Effect::ProductAlias { alias, canonical } => {
                 self.put(tables::ALIAS, &tables::pair_key(&canonical.to_wire(), &alias.to_wire()), Vec::new());
@@ -333,19 +348,26 @@ impl<'a> Projection<'a> {
     }
 }
 
-/// The step of a trade that an event is, or that it belongs to.
-const fn trade_of(act: &Act) -> Option<TradeId> {
+/// The step of a trade that an event is.
+pub(crate) const fn trade_step(act: &Act) -> Option<&TradeStep> {
     match act {
         Act::Order(step)
         | Act::Confirmation(step)
         | Act::Sale(step)
         | Act::DespatchAdvice(step)
         | Act::Delivery(step)
-        | Act::Discrepancy(step) => Some(step.trade),
+        | Act::Discrepancy(step) => Some(step),
+        _ => None,
+    }
+}
+
+/// The step of a trade that an event is, or that it belongs to.
+fn trade_of(act: &Act) -> Option<TradeId> {
+    match act {
         Act::Ship(fields) => fields.trade,
         Act::Return(fields) => fields.trade,
         Act::Receive(fields) => fields.trade,
-        _ => None,
+        _ => trade_step(act).map(|step| step.trade),
     }
 }
 
@@ -371,14 +393,14 @@ const fn held_under(prior: Option<Prior>) -> Option<leaf::StateCode> {
     }
 }
 
-const fn pack_parent(pack: &leaf::Pack) -> Option<Parent> {
+pub(crate) const fn pack_parent(pack: &leaf::Pack) -> Option<Parent> {
     match pack.place {
         Place::Inside(parent) => Some(parent),
         Place::Holder(_) => None,
     }
 }
 
-const fn unit_parent(unit: &leaf::Unit) -> Option<Parent> {
+pub(crate) const fn unit_parent(unit: &leaf::Unit) -> Option<Parent> {
     match unit.place {
         UnitPlace::Inside(parent) => Some(parent),
         UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => None,

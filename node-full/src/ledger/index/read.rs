@@ -341,7 +341,7 @@ impl<'a> Index<'a> {
     }
 
     fn rows(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<KeyValue>> {
-        Ok(self.view.rows(table, &RowRange::prefix(prefix, usize::MAX))?)
+        Ok(self.view.rows_under(table, prefix)?)
     }
 
     fn above(&self, parent: Parent) -> Result<Whereabouts> {
@@ -372,7 +372,7 @@ fn placed(table: &'static str, prefix: &[u8], rows: &[KeyValue]) -> Result<Vec<L
     rows.iter().map(|(key, _)| super::decoded(table, place(key)).map(LeafIndex)).collect()
 }
 
-fn stock_row(key: &[u8], value: &[u8]) -> Result<Stock> {
+pub(crate) fn stock_row(key: &[u8], value: &[u8]) -> Result<Stock> {
     let mut reader = Reader::new(key);
     let mut read = || {
         let (product, lot) = (ProductCode::get(&mut reader)?, Lot::get(&mut reader)?);

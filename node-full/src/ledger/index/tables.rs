@@ -44,6 +44,15 @@ pub(crate) const KIND: &str = "kind";
 pub(crate) const IDEMPOTENCY: &str = "idempotency";
 pub(crate) const TRADE: &str = "trade";
 
+/// The tables that grow with the packs. Consensus and proofs need none of them.
+pub(crate) const OF_ITEMS: [&str; 5] = [ITEM, STEP, INSIDE, CONTENTS, STOCK];
+
+/// The tables that every node keeps itself.
+pub(crate) const OF_EVENTS: [&str; 9] = [SALT, PRODUCT, LOT, ALIAS, MEMBER, EVENT, KIND, IDEMPOTENCY, TRADE];
+
+/// Has a row while the file lacks [`OF_ITEMS`].
+pub(crate) const WITHOUT_ITEMS: &str = "without-items";
+
 /// What the node knows of a pack or unit besides its leaf.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ItemRow {

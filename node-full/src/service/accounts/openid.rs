@@ -10,8 +10,13 @@ use crate::{
         code::Code,
         fault::{Fault, Result},
     },
-    ledger::{clock::Clock, config::Login, folder, keyring::random},
-    service::outgoing::{self, is_safe},
+    ledger::{
+        clock::Clock,
+        config::Login,
+        folder,
+        keyring::random,
+        outgoing::{self, is_safe},
+    },
 };
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine};
 use serde::{Deserialize, de::DeserializeOwned};

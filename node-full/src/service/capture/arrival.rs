@@ -15,7 +15,7 @@ use crate::{
 use medproof_core::identity::MemberId;
 
 /// The row of the event `event` that came as the one with this number.
-pub(super) fn row(member: MemberId, number: u64, event: &[u8]) -> Change {
+pub(crate) fn row(member: MemberId, number: u64, event: &[u8]) -> Change {
     Change { table: ARRIVAL, key: key(member, number), value: Some(event.to_vec()) }
 }
 

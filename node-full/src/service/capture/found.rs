@@ -1,14 +1,17 @@
 //! Whether an event that is kept answers a question.
 
-use super::{limits, storage::Kept};
+use super::{
+    limits,
+    storage::{self, Kept},
+};
 use crate::{
     api::{
         code::Code,
         fault::{Fault, Result},
     },
-    ledger::clock,
+    ledger::{clock, rows::Change},
 };
-use medproof_core::header::UnixMillis;
+use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_epcis::{
     context::Context,
     document::Document,
@@ -29,6 +32,13 @@ impl Kept {
         let micros = i64::try_from(self.record_ms).unwrap_or(i64::MAX).saturating_mul(1_000);
         let record_time = Moment::from_unix_micros(micros);
         Ok(query.matches(&Recorded { event: &event, event_id: &self.id, record_time }))
+    }
+
+    /// The rows that keep it under `key`, and by which it is found.
+    pub(crate) fn rows(&self, member: MemberId, key: &[u8]) -> Result<Vec<Change>> {
+        let context = self.context()?;
+        let event = Document::read_event(&self.bytes, &context, &limits()).map_err(|_| broken())?;
+        storage::rows(member, key.try_into().map_err(|_| broken())?, &event, &self.id, self)
     }
 
     /// When the node recorded it, as answers have it.

@@ -25,10 +25,11 @@ mod right;
 mod storage;
 
 pub use anchored::{Anchored, Shown};
-pub(crate) use arrival::{arrived, count_earlier, next_arrival};
+pub(crate) use arrival::{arrived, count_earlier, next_arrival, row as arrival_row};
 pub(crate) use found::broken;
 pub use job::{Done, Job};
 pub use request::CaptureRequest;
+pub(crate) use storage::owners;
 pub use storage::{Kept, event_key, job as find_job, kept, places};
 
 use crate::{

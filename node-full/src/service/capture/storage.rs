@@ -116,12 +116,25 @@ pub fn places(
         None => (TIME, owner.to_vec()),
         Some((field, text)) => (KEY, [&owner[..], &field_hash(field, text)].concat()),
     };
-    let found = rows.from(table, &[&prefix[..], &from_ms.to_be_bytes()].concat(), most)?;
+    let found = rows.under(table, &prefix, &[&prefix[..], &from_ms.to_be_bytes()].concat(), most)?;
     let place = |(key, _): (Vec<u8>, Vec<u8>)| {
         let (time, event) = key.strip_prefix(prefix.as_slice())?.split_first_chunk::<8>()?;
         Some((u64::from_be_bytes(*time), event.to_vec()))
     };
     Ok(found.into_iter().map_while(place).collect())
+}
+
+/// The members that have events here.
+pub(crate) fn owners(rows: &dyn Rows) -> Result<Vec<MemberId>> {
+    let (mut owners, mut next) = (Vec::new(), Some(0_u32));
+    while let Some(from) = next
+        && let Some((key, _)) = rows.from(TIME, &from.to_be_bytes(), 1)?.pop()
+    {
+        let owner = u32::from_be_bytes(*key.first_chunk().ok_or_else(|| broken(TIME))?);
+        owners.push(MemberId(owner));
+        next = owner.checked_add(1);
+    }
+    Ok(owners)
 }
 
 /// A job as it was kept last.

@@ -86,15 +86,7 @@ impl House {
         }
         places.sort_by_key(|place| place.0);
         for some in places.chunks(AT_ONCE) {
-            let mut changes = BTreeMap::new();
-            for place in some {
-                if let Some(event) = index.event(*place)? {
-                    known.add(index, &event, &mut changes)?;
-                }
-                known.next = place.0 + 1;
-            }
-            changes.insert((CURSOR, Vec::new()), Some(known.next.to_be_bytes().to_vec()));
-            if let Err(fault) = self.write(changes) {
+            if let Err(fault) = known.add_all(index, some).and_then(|changes| self.write(changes)) {
                 // The rows are behind now: begin with them again.
                 *held = None;
                 return Err(fault);
@@ -132,6 +124,18 @@ impl Known {
             known.months.insert((member, month), Flow { received: number_in(received)?, given: number_in(given)? });
         }
         Ok(known)
+    }
+
+    fn add_all(&mut self, index: &Index<'_>, places: &[LeafIndex]) -> Result<Changes> {
+        let mut changes = BTreeMap::new();
+        for place in places {
+            if let Some(event) = index.event(*place)? {
+                self.add(index, &event, &mut changes)?;
+            }
+            self.next = place.0 + 1;
+        }
+        changes.insert((CURSOR, Vec::new()), Some(self.next.to_be_bytes().to_vec()));
+        Ok(changes)
     }
 
     fn add(&mut self, index: &Index<'_>, event: &Event, changes: &mut Changes) -> Result {

@@ -41,6 +41,10 @@ pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> 
     findings.extend(
         witnesses.faults(view.log_size()).iter().map(|fault| finding(fault.code().as_str(), fault.values(), language)),
     );
+    // Anybody may read this: the cause, with its hosts and users, is in the log.
+    for lag in node.lags().filter(|lag| lag.is_late()) {
+        findings.push(finding("node.server-late", &[("name", lag.name.to_owned())], language));
+    }
     for one in nodes.iter().filter(|one| !one.condition.is_well()) {
         let seconds = (one.clock_ms.unwrap_or(0).unsigned_abs() + 500) / 1_000;
         let values =

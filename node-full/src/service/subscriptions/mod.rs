@@ -12,10 +12,7 @@ mod schedule;
 pub use news::{Followed, Place, When};
 pub use schedule::Schedule;
 
-use super::{
-    named_queries::{self, NamedQuery},
-    outgoing,
-};
+use super::named_queries::{self, NamedQuery};
 use crate::{
     api::{
         code::Code,
@@ -25,6 +22,7 @@ use crate::{
         clock,
         keyring::{random, to_hex},
         node::Node,
+        outgoing,
         rows::{Change, Rows},
     },
 };

@@ -1,6 +1,9 @@
 //! Calls to other servers: over TLS, or on this machine, and no further than to the server that was named.
 
-use crate::{api::fault::Result, ledger::folder};
+use crate::{
+    api::fault::{Fault, Result},
+    ledger::folder,
+};
 use std::{
     path::{Path, PathBuf},
     sync::Arc,
@@ -13,7 +16,7 @@ use ureq::{
 
 /// Who calls, and waits so long for an answer. `authorities` is a PEM file with those who vouch for the server; without it
 /// whoever the machine trusts does.
-pub(super) fn agent(authorities: Option<&Path>, patience: Duration) -> Result<Agent> {
+pub(crate) fn agent(authorities: Option<&Path>, patience: Duration) -> Result<Agent> {
     let tls = TlsConfig::builder()
         .root_certs(RootCerts::Specific(Arc::new(certificates(authorities)?)))
         .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()));
@@ -21,7 +24,7 @@ pub(super) fn agent(authorities: Option<&Path>, patience: Duration) -> Result<Ag
     Ok(agent.build().into())
 }
 
-fn certificates(authorities: Option<&Path>) -> Result<Vec<Certificate<'static>>> {
+pub(super) fn certificates(authorities: Option<&Path>) -> Result<Vec<Certificate<'static>>> {
     let known = || MACHINES.iter().map(PathBuf::from).find(|path| path.exists());
     let Some(path) = authorities.map(Path::to_owned).or_else(known) else { return Ok(Vec::new()) };
     let file = folder::read(&path)?;
@@ -32,8 +35,14 @@ fn certificates(authorities: Option<&Path>) -> Result<Vec<Certificate<'static>>>
     Ok(certificates.collect())
 }
 
+/// The password or secret key in a file that only its owner may read.
+pub(super) fn secret(path: &Path) -> Result<String> {
+    let text = String::from_utf8(folder::read_private(path)?).map_err(|cause| Fault::contents(path, cause))?;
+    Ok(text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())
+}
+
 /// Whether nobody on the way reads what is sent there.
-pub(super) fn is_safe(address: &str) -> bool {
+pub(crate) fn is_safe(address: &str) -> bool {
     let is_here =
         ["http://127.0.0.1:", "http://localhost:", "http://[::1]:"].iter().any(|here| address.starts_with(here));
     address.starts_with("https://") || is_here

@@ -1,5 +1,9 @@
 //! `config.toml`: what an operator may set. Every field has a default.
 
+mod servers;
+
+pub use servers::{Objects, Postgres, ServerRole};
+
 use crate::{
     api::{
         code::Code,
@@ -34,6 +38,10 @@ pub struct Config {
     /// Who cosigns the log's checkpoints.
     #[serde(rename = "witness", skip_serializing_if = "Vec::is_empty")]
     pub witnesses: Vec<Witness>,
+    /// The database for reports and questions.
+    pub postgres: Option<Postgres>,
+    /// The object storage for blocks, tiles, snapshots and EPCIS events.
+    pub objects: Option<Objects>,
 }
 
 /// A witness that speaks C2SP tlog-witness.
@@ -162,6 +170,11 @@ impl Member {
 }
 
 impl Config {
+    /// What the node does with PostgreSQL, if anything.
+    pub fn postgres_role(&self) -> Option<ServerRole> {
+        self.postgres.as_ref().map(|postgres| postgres.role)
+    }
+
     /// The configuration in the data folder; the defaults if there is none.
     pub fn load(folder: &Folder) -> Result<Self> {
         let path = folder.config();

@@ -1,0 +1,122 @@
+//! The chain in object storage.
+//!
+//! | name | holds | sealed with |
+//! |---|---|---|
+//! | `archive` | a random id of this archive | `keys/objects.key` |
+//! | `blocks/HEIGHT` | the blocks from that height on; the next object begins where it ends | the same |
+//! | `snapshots/HEIGHT`, `parts/HEIGHT-ID/N` | a snapshot's list of parts, and the parts | the same |
+//! | `epcis/NODE/EVENT` | one EPCIS event | that node's `keys/store.key` |
+//! | `log/tile/…`, `log/checkpoint` | the public log (C2SP tlog-tiles) | nothing |
+//!
+//! Only `log/checkpoint` is ever written over.
+
+mod blocks;
+mod moving;
+mod segment;
+mod snapshot;
+mod tiles;
+
+use crate::{
+    api::{code::Code, fault::Result},
+    ledger::{
+        config::{self, ServerRole},
+        folder::Folder,
+        keyring,
+        lag::Lag,
+        objects::{Objects, Seal},
+    },
+};
+use medproof_core::hash::Digest;
+use medproof_store::{Row, Store};
+use std::sync::{Arc, Mutex};
+
+/// The archive of one chain.
+pub struct Archive {
+    /// Where it is.
+    pub objects: Objects,
+    pub(crate) settings: config::Objects,
+    pub(crate) lag: Lag,
+    folder: Folder,
+    chain_id: Digest,
+    /// The events that were fetched last: most readers go through them in order.
+    fetched: Mutex<Option<Arc<moving::Fetched>>>,
+}
+
+impl Archive {
+    /// Checks the settings. It calls no server yet.
+    pub fn new(settings: &config::Objects, folder: &Folder, chain_id: Digest) -> Result<Self> {
+        let (objects, lag) = (Objects::new(settings)?, Lag::new(NAME, settings.pause()));
+        Ok(Self {
+            objects,
+            settings: settings.clone(),
+            lag,
+            folder: folder.clone(),
+            chain_id,
+            fetched: Mutex::default(),
+        })
+    }
+
+    /// The archive's id, if this node can open it. A writer begins one where there is none.
+    pub fn id(&self) -> Result<Vec<u8>> {
+        if self.writes() && self.objects.get(ID)?.is_none() {
+            keyring::secret_or_new(&self.folder, KEY)?;
+            self.create(ID, &keyring::random()?)?;
+        }
+        let id = self.require(ID)?;
+        if self.writes() && self.create(ID, &id)? {
+            return Err(self.objects.fault(Code::NodeObjectsOverwrites, ID));
+        }
+        Ok(id)
+    }
+
+    /// Refuses a place without an archive, such as a mistyped one.
+    pub(crate) fn require_begun(&self) -> Result {
+        self.require(ID).map(drop)
+    }
+
+    /// Makes sure that what `store` remembers of the archive still holds. Call it first, and after each fault.
+    pub fn connect(&self, store: &Store) -> Result {
+        let (id, view) = (self.id()?, store.view());
+        if view.row(ID_TABLE, ID.as_bytes())?.as_ref() != Some(&id) {
+            // The moved events are in the former archive alone.
+            if view.moved_before().0 > 0 {
+                return Err(self.objects.fault(Code::NodeObjectsDiffers, ID));
+            }
+            store.replace_rows(
+                &[segment::TABLE, SENT_TABLE],
+                &[Row { table: ID_TABLE, key: ID.into(), value: Some(id) }],
+            )?;
+        }
+        self.forget_lost(store)
+    }
+
+    pub(crate) fn writes(&self) -> bool {
+        self.settings.role == ServerRole::Write
+    }
+
+    fn get(&self, name: &str) -> Result<Option<Vec<u8>>> {
+        let Some(object) = self.objects.get(name)? else { return Ok(None) };
+        let opened = if self.folder.keys().join(KEY).exists() { self.seal()?.open(name, &object) } else { None };
+        opened.map(Some).ok_or_else(|| self.objects.fault(Code::NodeObjectsSealed, name))
+    }
+
+    fn require(&self, name: &str) -> Result<Vec<u8>> {
+        self.get(name)?.ok_or_else(|| self.objects.fault(Code::NodeObjectsAbsent, name))
+    }
+
+    fn create(&self, name: &str, bytes: &[u8]) -> Result<bool> {
+        self.objects.create(name, self.seal()?.close(name, bytes)?)
+    }
+
+    fn seal(&self) -> Result<Seal> {
+        Ok(Seal::new(&keyring::read_secret(&self.folder.keys().join(KEY))?, &self.chain_id))
+    }
+}
+
+/// For each member, the number of the last EPCIS event that the node has stored in this archive.
+pub(crate) const SENT_TABLE: &str = "archive-epcis";
+
+const ID_TABLE: &str = "archive-id";
+const ID: &str = "archive";
+const KEY: &str = "objects.key";
+const NAME: &str = "objects";

@@ -1,0 +1,111 @@
+//! The ledger after one block, for a new node that does not want to execute all before it.
+//!
+//! The validators' certificates cover its headers, log and state, and the new node checks them from its own genesis on. No
+//! certificate covers the index: for that the new node trusts whoever holds `keys/objects.key`. A node's own rows, such as
+//! patients and accounts, are never in a snapshot.
+
+use super::{Archive, ID_TABLE, moving::may_leave, segment};
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{
+        chain::tip,
+        folder::{self, Scratch},
+        index::tables,
+        keyring, reindex,
+    },
+};
+use medproof_core::{header::Height, log::LeafIndex};
+use medproof_store::{Options, STORE_VERSION, Store, StoreError, StoreKey, StoreVersion, named_table};
+use serde::{Deserialize, Serialize};
+
+/// Stored last: without it there is no snapshot.
+#[derive(Deserialize, Serialize)]
+struct Manifest {
+    /// The version of the store whose tables the parts hold.
+    version: u16,
+    /// Events about packs before this place are in the archive's blocks alone.
+    moved_before: u64,
+    /// The table and the object of each part.
+    parts: Vec<(String, String)>,
+}
+
+impl Archive {
+    /// Stores a snapshot of the newest block, unless there is one, and gives its height.
+    pub fn snapshot(&self, store: &Store, progress: &mut dyn FnMut(u64)) -> Result<Height> {
+        self.connect(store)?;
+        self.catch_up(store)?;
+        let view = store.view();
+        let height = tip(&view)?.height();
+        let name = format!("{FOLDER}/{:020}", height.0);
+        if self.get(&name)?.is_some() {
+            return Ok(height);
+        }
+        // Two tries at one height differ in their certificates and lists of segments.
+        let place = format!("parts/{:020}-{}", height.0, keyring::readable(10)?);
+        let (moved_before, mut parts) = (segment::log_size(&view, segment::stored(&view)?)?, Vec::new());
+        let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !may_leave(event);
+        view.export(&shared_tables(), stays, |table, part| {
+            let name = format!("{place}/{:08}", parts.len());
+            self.create(&name, &part)?;
+            parts.push((table.to_owned(), name));
+            progress(parts.len() as u64);
+            Ok::<_, Fault>(())
+        })?;
+        self.create(
+            &name,
+            serde_json::json!(Manifest { version: STORE_VERSION.0, moved_before, parts }).to_string().as_bytes(),
+        )?;
+        Ok(height)
+    }
+
+    /// Brings a closed ledger without blocks to the newest snapshot, and gives its height. Leaves any other ledger alone.
+    pub fn begin_from_snapshot(&self, key: &StoreKey, wants_items: bool) -> Result<Option<Height>> {
+        // Open until the end, so that no node starts on it meanwhile.
+        let old = Store::open(&self.folder.store(), key, &Options::default())?;
+        let genesis = tip(&old.view())?.clone();
+        let newest = self.objects.list(FOLDER, "")?.pop();
+        let Some(name) = newest.filter(|_| genesis.height() == Height(0)) else { return Ok(None) };
+        let scratch = Scratch::new(&self.folder, "snapshot")?;
+        let path = scratch.file("ledger");
+        self.import(&name, &Store::create(&path, key, &Options::default())?, wants_items)?;
+        let new = Store::open(&path, key, &Options::default()).map_err(|cause| match cause {
+            StoreError::Damaged { .. } => self.objects.fault(Code::NodeObjectsDiffers, &name),
+            cause => cause.into(),
+        })?;
+        if new.view().header(Height(0))? != Some(genesis) || !new.check(&mut |_| {}).is_clean() {
+            return Err(self.objects.fault(Code::NodeObjectsDiffers, &name));
+        }
+        new.copy_rows(&old.view(), |table| !shared_tables().contains(&table))?;
+        folder::replace(&path, &self.folder.store())?;
+        Ok(Some(tip(&new.view())?.height()))
+    }
+
+    fn import(&self, name: &str, store: &Store, wants_items: bool) -> Result {
+        let manifest: Manifest = serde_json::from_slice(&self.require(name)?)
+            .map_err(|_| self.objects.fault(Code::NodeObjectsSealed, name))?;
+        if manifest.version > STORE_VERSION.0 {
+            return Err(StoreError::NewerVersion { found: StoreVersion(manifest.version), known: STORE_VERSION }.into());
+        }
+        for (table, part) in &manifest.parts {
+            match named_table(table) {
+                // Whoever made it must not give this node accounts of their own.
+                Some(named) if !shared_tables().contains(&named) => {
+                    return Err(self.objects.fault(Code::NodeObjectsDiffers, name));
+                }
+                Some(named) if !wants_items && tables::OF_ITEMS.contains(&named) => {}
+                _ => store.import(table, &self.require(part)?)?,
+            }
+        }
+        store.move_events(&[], LeafIndex(manifest.moved_before))?;
+        if wants_items { Ok(()) } else { reindex::drop_items(store) }
+    }
+}
+
+fn shared_tables() -> Vec<&'static str> {
+    [&tables::OF_ITEMS[..], &tables::OF_EVENTS, &[tables::WITHOUT_ITEMS, segment::TABLE, ID_TABLE]].concat()
+}
+
+const FOLDER: &str = "snapshots";

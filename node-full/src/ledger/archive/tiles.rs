@@ -1,0 +1,67 @@
+//! The public log as objects (C2SP tlog-tiles), so that the storage or a cache can serve it.
+
+use super::Archive;
+use crate::api::{
+    code::Code,
+    fault::{Fault, Result},
+};
+use medproof_store::View;
+use std::ops::Range;
+
+impl Archive {
+    /// Stores the partial tiles of a log of `size` entries, and then its checkpoint. Waits while full tiles are missing.
+    pub(crate) fn publish(&self, view: &View, size: u64, checkpoint: String) -> Result<bool> {
+        if size > super::segment::log_size(view, super::segment::stored(view)?)? {
+            return Ok(false);
+        }
+        let edge = LEVELS.map(|level| (level, hashes(size, level) / WIDTH, (hashes(size, level) % WIDTH) as u16));
+        self.store_tiles(view, edge.filter(|(.., width)| *width > 0))?;
+        self.objects.replace("log/checkpoint", checkpoint.into_bytes()).map(|()| true)
+    }
+
+    /// Stores the tiles that became full with these entries.
+    pub(super) fn store_full_tiles(&self, view: &View, entries: Range<u64>) -> Result {
+        let full = |level| hashes(entries.start, level) / WIDTH..hashes(entries.end, level) / WIDTH;
+        self.store_tiles(view, LEVELS.flat_map(|level| full(level).map(move |index| (level, index, WIDTH as u16))))
+    }
+
+    fn store_tiles(&self, view: &View, tiles: impl Iterator<Item = (u8, u64, u16)>) -> Result {
+        let (mut objects, absent) = (Vec::new(), || Fault::new(Code::NodeIndex).with("table", "tile"));
+        for (level, index, width) in tiles {
+            let place = place(index, width);
+            objects.push((format!("log/tile/{level}/{place}"), view.tile(level, index, width)?.ok_or_else(absent)?));
+            if level == 0 {
+                objects
+                    .push((format!("log/tile/entries/{place}"), view.entry_bundle(index, width)?.ok_or_else(absent)?));
+            }
+        }
+        self.objects.create_all(&objects)
+    }
+}
+
+/// How many hashes a level has in a log of `size` entries.
+const fn hashes(size: u64, level: u8) -> u64 {
+    size >> (8 * level)
+}
+
+fn place(mut index: u64, width: u16) -> String {
+    let mut place = format!("{:03}", index % 1_000);
+    while index >= 1_000 {
+        index /= 1_000;
+        place = format!("x{:03}/{place}", index % 1_000);
+    }
+    if u64::from(width) == WIDTH { place } else { format!("{place}.p/{width}") }
+}
+
+const LEVELS: Range<u8> = 0..8;
+const WIDTH: u64 = 256;
+
+#[cfg(test)]
+mod tests {
+    use super::place;
+
+    #[test]
+    fn tiles_are_named_as_in_the_specification() {
+        assert_eq!([place(0, 256), place(1_234_067, 256), place(1_000, 7)], ["000", "x001/x234/067", "x001/000.p/7"]);
+    }
+}

@@ -1,0 +1,38 @@
+//! The ledger's file keeps the node's own rows too.
+
+use super::Ledger;
+use crate::{
+    api::fault::Result,
+    ledger::rows::{Change, Pair, Rows},
+};
+use medproof_store::RowRange;
+use std::ops::Bound;
+
+impl Rows for Ledger {
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], most: usize) -> Result<Vec<Pair>> {
+        Ok(self
+            .view()
+            .rows(table, &RowRange { from: Bound::Included(key.to_vec()), ..RowRange::prefix(prefix, most) })?)
+    }
+
+    fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(self.view().row(table, key)?)
+    }
+
+    fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>> {
+        let range = RowRange { from: Bound::Included(key.to_vec()), to: Bound::Unbounded, reverse: false, limit: most };
+        Ok(self.view().rows(table, &range)?)
+    }
+
+    fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>> {
+        let to = end.map_or(Bound::Unbounded, |end| Bound::Excluded(end.to_vec()));
+        let range = RowRange { from: Bound::Unbounded, to, reverse: true, limit: most };
+        Ok(self.view().rows(table, &range)?)
+    }
+
+    fn put(&self, changes: Vec<Change>) -> Result {
+        let rows = changes.into_iter().map(|Change { table, key, value }| medproof_store::Row { table, key, value });
+        self.store().put_rows(&rows.collect::<Vec<_>>())?;
+        Ok(())
+    }
+}

@@ -1,0 +1,62 @@
+//! A backup's folder as objects. Its file is sealed already.
+//!
+//! ```text
+//! SHA-256 of the file/00000000 …   the file, in parts of 8 MiB
+//! manifest.json                    written last: without it there is no backup
+//! ```
+
+use super::Objects;
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{folder, keyring::to_hex},
+};
+use medproof_store::{BACKUP_FILES, Manifest};
+use std::{
+    fs::{self, File},
+    io::{Read, Write},
+    path::Path,
+};
+
+/// Refuses a place that holds a backup, or cannot be reached.
+pub fn require_free(objects: &Objects) -> Result {
+    objects.get(MANIFEST)?.map_or(Ok(()), |_| Err(objects.fault(Code::NodeObjectsTaken, MANIFEST)))
+}
+
+/// Stores the backup in the folder `from`.
+pub fn send(objects: &Objects, from: &Path) -> Result {
+    let path = from.join(FILE);
+    let lost = |cause| Fault::file(&path, &cause);
+    let file = File::open(&path).map_err(lost)?;
+    for name in parts(&Manifest::read(from)?) {
+        let mut part = Vec::new();
+        (&file).take(PART_BYTES).read_to_end(&mut part).map_err(lost)?;
+        objects.create(&name, part)?;
+    }
+    let manifest = folder::read(&from.join(MANIFEST))?;
+    // A repeated call finds what its first try has stored.
+    let is_stored =
+        objects.create(MANIFEST, manifest.clone())? || objects.get(MANIFEST)?.is_some_and(|found| found == manifest);
+    if is_stored { Ok(()) } else { Err(objects.fault(Code::NodeObjectsTaken, MANIFEST)) }
+}
+
+/// Fetches a backup into the new folder `to`. Restoring checks it.
+pub fn fetch(objects: &Objects, to: &Path) -> Result {
+    let get = |name: &str| objects.get(name)?.ok_or_else(|| objects.fault(Code::NodeObjectsAbsent, name));
+    let lost = |cause| Fault::file(to, &cause);
+    fs::create_dir(to).map_err(lost)?;
+    folder::write_private(&to.join(MANIFEST), &get(MANIFEST)?)?;
+    folder::write_private(&to.join(FILE), &[])?;
+    let mut file = File::create(to.join(FILE)).map_err(lost)?;
+    parts(&Manifest::read(to)?).try_for_each(|name| file.write_all(&get(&name)?).map_err(lost))
+}
+
+fn parts(manifest: &Manifest) -> impl Iterator<Item = String> {
+    (0..manifest.file_bytes.div_ceil(PART_BYTES)).map(|number| format!("{}/{number:08}", to_hex(&manifest.file_hash.0)))
+}
+
+const FILE: &str = BACKUP_FILES[0];
+const MANIFEST: &str = BACKUP_FILES[1];
+const PART_BYTES: u64 = 8 << 20;

@@ -1,0 +1,126 @@
+//! Object storage: a prefix in an S3 bucket, or a folder.
+
+pub mod backup;
+mod s3;
+mod seal;
+
+pub(crate) use seal::Seal;
+
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{aside, config},
+};
+use bytes::Bytes;
+use futures_util::TryStreamExt;
+use object_store::{Error, ObjectStore, ObjectStoreExt, PutMode, local::LocalFileSystem, path::Path};
+use std::{
+    fmt::Display,
+    sync::atomic::{AtomicU64, Ordering},
+    thread,
+};
+
+/// Objects by their names.
+pub struct Objects {
+    store: Box<dyn ObjectStore>,
+    url: String,
+    fetched_bytes: AtomicU64,
+}
+
+impl Objects {
+    /// Checks the settings. It calls no server yet.
+    pub fn new(settings: &config::Objects) -> Result<Self> {
+        let url = &settings.url;
+        let folder = url.strip_prefix("file://").unwrap_or(url);
+        let store: Box<dyn ObjectStore> = match url.strip_prefix(S3) {
+            Some(place) => s3::open(place, settings)?,
+            None if folder.starts_with('/') => {
+                Box::new(LocalFileSystem::new_with_prefix(folder).map_err(|cause| failed(url, cause))?.with_fsync(true))
+            }
+            None => return Err(Fault::new(Code::NodeObjectsUrl).with("address", url)),
+        };
+        Ok(Self { store, url: url.trim_end_matches('/').to_owned(), fetched_bytes: AtomicU64::new(0) })
+    }
+
+    /// An object's bytes, if there is one of this name.
+    pub fn get(&self, name: &str) -> Result<Option<Bytes>> {
+        let found = self.call(async {
+            match self.store.get(&name.into()).await {
+                Err(Error::NotFound { .. }) => Ok(None),
+                Ok(found) if found.meta.size > MOST_BYTES => Err(Error::Generic { store: "size", source: name.into() }),
+                found => found?.bytes().await.map(Some),
+            }
+        })?;
+        self.fetched_bytes.fetch_add(found.as_ref().map_or(0, Bytes::len) as u64, Ordering::Relaxed);
+        Ok(found)
+    }
+
+    /// Stores an object unless the name is taken; says whether it did.
+    pub(crate) fn create(&self, name: &str, bytes: Vec<u8>) -> Result<bool> {
+        let is_new = self.call(async {
+            match self.store.put_opts(&name.into(), bytes.into(), PutMode::Create.into()).await {
+                Err(Error::AlreadyExists { .. }) => Ok(false),
+                stored => stored.map(|_| true),
+            }
+        })?;
+        // S3 gives the same refusal while somebody else writes, who may yet fail.
+        if !is_new {
+            self.call(self.store.head(&name.into()))?;
+        }
+        Ok(is_new)
+    }
+
+    /// [`Self::create`] of many, several at a time.
+    pub(crate) fn create_all(&self, objects: &[(String, Vec<u8>)]) -> Result {
+        let each = |some: &[(String, Vec<u8>)]| {
+            some.iter().try_for_each(|(name, bytes)| self.create(name, bytes.clone()).map(drop))
+        };
+        thread::scope(|scope| {
+            let shares = objects.chunks(objects.len().div_ceil(AT_ONCE).max(1));
+            let workers: Vec<_> = shares.map(|some| scope.spawn(move || each(some))).collect();
+            workers.into_iter().try_for_each(|worker| worker.join().map_err(|_| Fault::new(Code::NodeStopped))?)
+        })
+    }
+
+    /// Stores an object in the place of the one before.
+    pub(crate) fn replace(&self, name: &str, bytes: Vec<u8>) -> Result {
+        self.call(self.store.put(&name.into(), bytes.into())).map(drop)
+    }
+
+    /// The names of the objects in a folder that sort behind `after`, ascending.
+    pub fn list(&self, folder: &str, after: &str) -> Result<Vec<String>> {
+        let names = self.store.list_with_offset(Some(&Path::from(folder)), &after.max(folder).into());
+        let names = names.map_ok(|object| object.location.to_string());
+        let mut names: Vec<String> = self.call(names.try_collect())?;
+        names.sort();
+        Ok(names)
+    }
+
+    /// How many bytes [`Self::get`] has brought.
+    pub fn fetched_bytes(&self) -> u64 {
+        self.fetched_bytes.load(Ordering::Relaxed)
+    }
+
+    /// A fault about the object `name`.
+    pub(crate) fn fault(&self, code: Code, name: &str) -> Fault {
+        Fault::new(code).with("address", format!("{}/{name}", self.url))
+    }
+
+    fn call<T>(&self, call: impl Future<Output = object_store::Result<T>>) -> Result<T> {
+        aside::wait(call)?.map_err(|cause| failed(&self.url, cause))
+    }
+}
+
+fn failed(url: &str, cause: impl Display) -> Fault {
+    Fault::new(Code::NodeObjects).with("address", url).with("cause", cause)
+}
+
+/// How the address of a bucket begins.
+pub const S3: &str = "s3://";
+
+/// The node stores no larger object, and reads none.
+const MOST_BYTES: u64 = 256 << 20;
+
+const AT_ONCE: usize = 8;

@@ -1,0 +1,95 @@
+//! A bucket of an S3 server, called by the node's own HTTP client.
+
+use super::{MOST_BYTES, failed};
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{config, outgoing},
+};
+use async_trait::async_trait;
+use http_body_util::BodyExt;
+use object_store::{
+    ClientOptions, ObjectStore, RetryConfig,
+    aws::AmazonS3Builder,
+    client::{HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService},
+    path::Path,
+    prefix::PrefixStore,
+};
+use std::{env, time::Duration};
+use ureq::{
+    Agent, AsSendBody,
+    http::{Method, Request},
+};
+
+/// `place` is `bucket/prefix`.
+pub(super) fn open(place: &str, settings: &config::Objects) -> Result<Box<dyn ObjectStore>> {
+    let (bucket, prefix) = place.split_once('/').unwrap_or((place, ""));
+    let wrong = |address: &str| Fault::new(Code::NodeObjectsUrl).with("address", address);
+    let prefix = Path::parse(prefix).ok().filter(|_| is_name(bucket)).ok_or_else(|| wrong(&settings.url))?;
+    let or_env = |setting: &Option<String>, name: &str| setting.clone().or_else(|| env::var(name).ok());
+    let secret = settings.secret_file.as_deref().map(outgoing::secret).transpose()?;
+    // Without both, the library would ask a cloud's metadata service.
+    let id = or_env(&settings.key_id, "AWS_ACCESS_KEY_ID").filter(|id| id.bytes().all(|byte| byte.is_ascii_graphic()));
+    let (id, secret) =
+        id.zip(or_env(&secret, "AWS_SECRET_ACCESS_KEY")).ok_or_else(|| Fault::new(Code::NodeObjectsCredentials))?;
+    let mut builder =
+        AmazonS3Builder::new().with_bucket_name(bucket).with_access_key_id(id).with_secret_access_key(secret);
+    if let (None, Ok(token)) = (&settings.key_id, env::var("AWS_SESSION_TOKEN")) {
+        builder = builder.with_token(token);
+    }
+    if let Some(region) = or_env(&settings.region, "AWS_REGION") {
+        builder = builder.with_region(Some(&region).filter(|region| is_name(region)).ok_or_else(|| wrong(&region))?);
+    }
+    if let Some(endpoint) = or_env(&settings.endpoint, "AWS_ENDPOINT_URL") {
+        let host = endpoint.parse::<ureq::http::Uri>().ok().and_then(|uri| Some(uri.host()?.to_owned()));
+        let host = host.filter(|_| outgoing::is_safe(&endpoint)).ok_or_else(|| wrong(&endpoint))?;
+        builder =
+            builder.with_virtual_hosted_style_request(host.starts_with(&format!("{bucket}."))).with_endpoint(endpoint);
+    }
+    let client = Client(outgoing::agent(settings.authorities.as_deref(), PATIENCE)?);
+    let retry = RetryConfig { max_retries: 3, retry_timeout: PATIENCE, ..RetryConfig::default() };
+    let store =
+        builder.with_http_connector(client).with_retry(retry).build().map_err(|cause| failed(&settings.url, cause))?;
+    Ok(Box::new(PrefixStore::new(store, prefix)))
+}
+
+fn is_name(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte))
+}
+
+/// It blocks: [`Objects`](super::Objects) runs each call on the caller's own thread.
+#[derive(Clone, Debug)]
+struct Client(Agent);
+
+impl Client {
+    fn send(&self, request: Request<impl AsSendBody>) -> std::result::Result<HttpResponse, ureq::Error> {
+        let request = self.0.configure_request(request).http_status_as_error(false).timeout_connect(Some(CONNECT_TIME));
+        let (head, body) = self.0.run(request.build())?.into_parts();
+        Ok(HttpResponse::from_parts(head, body.into_with_config().limit(MOST_BYTES).read_to_vec()?.into()))
+    }
+}
+
+impl HttpConnector for Client {
+    fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
+        Ok(HttpClient::new(self.clone()))
+    }
+}
+
+#[async_trait]
+impl HttpService for Client {
+    async fn call(&self, request: HttpRequest) -> std::result::Result<HttpResponse, HttpError> {
+        let (head, body) = request.into_parts();
+        let body = body.collect().await?.to_bytes();
+        let answer = match head.method {
+            Method::GET | Method::HEAD => self.send(Request::from_parts(head, ())),
+            _ => self.send(Request::from_parts(head, &body[..])),
+        };
+        // The library repeats calls after this kind of error. Each of the node's calls may be repeated.
+        answer.map_err(|cause| HttpError::new(HttpErrorKind::Request, cause))
+    }
+}
+
+const PATIENCE: Duration = Duration::from_secs(60);
+const CONNECT_TIME: Duration = Duration::from_secs(5);

@@ -1,0 +1,81 @@
+//! Objects that only the holders of a key can read or make.
+//!
+//! ```text
+//! object = version u8 (1) ‖ nonce 24 ‖ XChaCha20-Poly1305(bytes), bound to the object's name
+//! ```
+
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::keyring,
+};
+use chacha20poly1305::{
+    KeyInit, XChaCha20Poly1305,
+    aead::{Aead, Payload},
+};
+use medproof_core::hash::Digest;
+use ring::hmac;
+
+/// Seals and opens the objects of one chain.
+pub(crate) struct Seal {
+    cipher: XChaCha20Poly1305,
+    names: hmac::Key,
+}
+
+impl Seal {
+    pub(crate) fn new(secret: &[u8; 32], chain_id: &Digest) -> Self {
+        let derived = |purpose: &[u8]| {
+            let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret), &[purpose, &chain_id.0].concat());
+            let mut key = zeroize::Zeroizing::new([0; 32]);
+            key.copy_from_slice(tag.as_ref());
+            key
+        };
+        Self {
+            cipher: XChaCha20Poly1305::new((&*derived(b"medproof objects: seal")).into()),
+            names: hmac::Key::new(hmac::HMAC_SHA256, &*derived(b"medproof objects: name")),
+        }
+    }
+
+    /// A name for `bytes` that tells nothing about them.
+    pub(crate) fn name(&self, bytes: &[u8]) -> String {
+        keyring::to_hex(hmac::sign(&self.names, bytes).as_ref())
+    }
+
+    pub(crate) fn close(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
+        let [nonce @ .., _, _, _, _, _, _, _, _] = keyring::random()?;
+        let sealed = self.cipher.encrypt(&nonce.into(), Payload { msg: bytes, aad: name.as_bytes() });
+        Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| Fault::new(Code::NodeStore).with("cause", cause))?]
+            .concat())
+    }
+
+    /// `None` unless it was sealed with this key, for this chain and under this name.
+    pub(crate) fn open(&self, name: &str, object: &[u8]) -> Option<Vec<u8>> {
+        let (nonce, sealed) = object.strip_prefix(&[VERSION])?.split_first_chunk::<24>()?;
+        self.cipher.decrypt(nonce.into(), Payload { msg: sealed, aad: name.as_bytes() }).ok()
+    }
+}
+
+const VERSION: u8 = 1;
+
+#[cfg(test)]
+#[expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_other_key_chain_name_bit_or_length_passes() {
+        let seal = Seal::new(&[1; 32], &Digest::ZERO);
+        let object = seal.close("a", b"bytes").unwrap();
+        assert_eq!(seal.open("a", &object).unwrap(), b"bytes");
+        assert_eq!(seal.open("b", &object), None);
+        assert_eq!(Seal::new(&[2; 32], &Digest::ZERO).open("a", &object), None);
+        assert_eq!(Seal::new(&[1; 32], &Digest([1; 32])).open("a", &object), None);
+        for bit in 0..8 * object.len() {
+            let mut changed = object.clone();
+            changed[bit / 8] ^= 1 << (bit % 8);
+            assert_eq!((seal.open("a", &changed), seal.open("a", &object[..bit / 8])), (None, None));
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Connections to PostgreSQL: verified TLS, unless the server is on this machine or the URL says `sslmode=disable`.
+
+use super::{PATIENCE, failed};
+use crate::{
+    api::fault::Result,
+    ledger::{config::Postgres, outgoing},
+};
+use deadpool_postgres::{Manager, Pool, Runtime};
+use rustls::{ClientConfig, RootCertStore};
+use std::{net::IpAddr, sync::Arc, time::Duration};
+use tokio_postgres::{
+    Config,
+    config::{Host, SslMode},
+};
+use tokio_postgres_rustls::MakeRustlsConnect;
+
+/// At most `size` connections. The server ends a statement after `limit`, unless that is zero.
+pub(super) fn pool(settings: &Postgres, size: usize, limit: Duration) -> Result<Pool> {
+    let mut config = parsed(&settings.url)?;
+    if let Some(path) = &settings.password_file {
+        config.password(outgoing::secret(path)?);
+    }
+    let options =
+        format!("{} -c jit=off -c statement_timeout={}", config.get_options().unwrap_or_default(), limit.as_millis());
+    config.options(options).application_name("medproof").keepalives_idle(SILENCE).tcp_user_timeout(2 * SILENCE);
+    let mut roots = RootCertStore::empty();
+    let authorities = outgoing::certificates(settings.authorities.as_deref())?;
+    roots.add_parsable_certificates(authorities.iter().map(|certificate| certificate.der().into()));
+    let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let tls =
+        tls.with_safe_default_protocol_versions().map_err(failed)?.with_root_certificates(roots).with_no_client_auth();
+    let pool = Pool::builder(Manager::new(config, MakeRustlsConnect::new(tls)));
+    pool.max_size(size).runtime(Runtime::Tokio1).create_timeout(Some(PATIENCE)).build().map_err(failed)
+}
+
+fn parsed(url: &str) -> Result<Config> {
+    // The client does not know these two, and always verifies in full.
+    let url = url.replace("sslmode=verify-full", "sslmode=require").replace("sslmode=verify-ca", "sslmode=require");
+    let mut config: Config = url.parse()?;
+    let is_here = |host: &Host| match host {
+        Host::Tcp(name) => name == "localhost" || name.parse().is_ok_and(|address: IpAddr| address.is_loopback()),
+        Host::Unix(_) => true,
+    };
+    if config.get_ssl_mode() == SslMode::Prefer {
+        let is_here = config.get_hosts().iter().all(is_here) && config.get_hostaddrs().iter().all(IpAddr::is_loopback);
+        config.ssl_mode(if is_here { SslMode::Disable } else { SslMode::Require });
+    }
+    Ok(config)
+}
+
+/// After this long the system asks whether the server is still there.
+const SILENCE: Duration = Duration::from_secs(15);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nothing_leaves_the_machine_in_the_clear_unless_the_url_says_so() {
+        for (url, mode) in [
+            ("postgresql://u@db.example/d", SslMode::Require),
+            ("postgresql://u@localhost,db.example/d?sslmode=prefer", SslMode::Require),
+            ("host=localhost hostaddr=192.0.2.1", SslMode::Require),
+            ("postgres://u@localhost/d?sslmode=verify-full", SslMode::Require),
+            ("postgresql://u@db.example/d?sslmode=disable", SslMode::Disable),
+            ("postgresql://u@[::1]/d", SslMode::Disable),
+            ("host=/run/postgresql", SslMode::Disable),
+        ] {
+            assert_eq!(parsed(url).map(|config| config.get_ssl_mode()), Ok(mode), "{url}");
+        }
+    }
+}

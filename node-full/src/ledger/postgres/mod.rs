@@ -1,0 +1,73 @@
+//! The index in PostgreSQL: for reports, and for nodes that keep no index of packs themselves.
+//!
+//! ```text
+//! block ─► feed, in the ledger's file ─► writer ─► medproof_rows.* ─┬─► readers, each at its own height
+//!                                                                   └─► views medproof.* for reports
+//! ```
+//!
+//! Consensus and proofs never wait for the database.
+
+mod columns;
+mod connect;
+mod epcis;
+pub(crate) mod feed;
+mod head;
+mod read;
+mod write;
+
+pub(crate) use epcis::{Sent, SharedEvent};
+pub use write::Writer;
+
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{aside, config, lag::Lag},
+};
+use deadpool_postgres::{Object, Pool};
+use medproof_core::hash::Digest;
+use std::{error::Error, time::Duration};
+use tokio::sync::Semaphore;
+
+/// The database of one chain.
+pub struct Database {
+    chain_id: Digest,
+    /// For questions, on the runtime of [`aside`].
+    asking: Pool,
+    /// For work that may take long, on the caller's runtime.
+    writing: Pool,
+    /// The few questions that may still try a database in trouble.
+    trying: Semaphore,
+    pub(crate) lag: Lag,
+}
+
+impl Database {
+    /// Checks the settings. It connects when it is first used.
+    pub fn new(settings: &config::Postgres, chain_id: Digest) -> Result<Self> {
+        let (asking, writing) = (connect::pool(settings, 16, PATIENCE)?, connect::pool(settings, 2, Duration::ZERO)?);
+        Ok(Self { chain_id, asking, writing, trying: Semaphore::new(4), lag: Lag::new(NAME, Duration::ZERO) })
+    }
+
+    fn ask<T>(&self, question: impl AsyncFnOnce(&Object) -> Result<T>) -> Result<T> {
+        let asked = async { question(&self.asking.get().await.map_err(failed)?).await };
+        aside::wait(async { tokio::time::timeout(PATIENCE, asked).await.map_err(failed)? })?
+    }
+}
+
+impl From<tokio_postgres::Error> for Fault {
+    fn from(error: tokio_postgres::Error) -> Self {
+        failed(error)
+    }
+}
+
+/// The outer errors say no more than "db error".
+fn failed(error: impl Error + 'static) -> Fault {
+    let causes = std::iter::successors(Some(&error as &dyn Error), |error| (*error).source());
+    Fault::new(Code::NodePostgres).with("cause", causes.last().unwrap_or(&error))
+}
+
+const NAME: &str = "postgres";
+
+/// How long a question may take.
+const PATIENCE: Duration = Duration::from_secs(5);

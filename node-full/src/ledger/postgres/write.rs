@@ -1,0 +1,222 @@
+//! Copies blocks into the database. Their rows and their height go in one transaction, under a lock on the head.
+
+use super::{
+    Database,
+    columns::{self, Cell, TABLES},
+    failed,
+    feed::{self, Change},
+    head::{self, Head},
+};
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::state::tip,
+};
+use deadpool_postgres::{Object, Transaction};
+use medproof_core::{hash::Digest, header::Height};
+use medproof_store::{RowRange, Store, View};
+use std::{
+    collections::BTreeMap,
+    ops::Bound,
+    pin::pin,
+    time::{Duration, Instant},
+};
+use tokio::task::block_in_place;
+use tokio_postgres::binary_copy::BinaryCopyInWriter;
+
+/// A connection that writes. After a fault, take a new one.
+pub struct Writer {
+    client: Object,
+    chain_id: Digest,
+    /// When old versions of rows were last removed, and the height then.
+    pruned: (Instant, Height),
+    /// When the feed was last removed.
+    forgotten: Instant,
+}
+
+impl Database {
+    /// Connects, makes the tables if there are none, and removes what a crash has left on other servers.
+    pub async fn writer(&self) -> Result<Writer> {
+        let mut client = self.writing.get().await.map_err(failed)?;
+        let work = client.transaction().await?;
+        work.batch_execute("SELECT pg_advisory_xact_lock(hashtext('medproof'))").await?;
+        if work.query_one("SELECT to_regclass('medproof_rows.head') IS NULL", &[]).await?.try_get(0)? {
+            work.batch_execute(include_str!("schema.sql")).await?;
+            work.execute("INSERT INTO medproof_rows.head VALUES ($1, $2)", &[&head::VERSION, &&self.chain_id.0[..]])
+                .await?;
+        }
+        if let Some(head) = locked(&work, &self.chain_id).await? {
+            // An `until` above the head may stay: the same block will set the same one.
+            remove(&work, "since >", head.height).await?;
+        }
+        work.commit().await?;
+        Ok(Writer { client, chain_id: self.chain_id, pruned: (Instant::now(), Height(0)), forgotten: Instant::now() })
+    }
+}
+
+impl Writer {
+    /// Brings the database to the store's newest block, and gives its height.
+    pub async fn catch_up(&mut self, store: &Store) -> Result<Height> {
+        let newest = tip(&store.view())?.height();
+        let row = self.client.query_one(&self.client.prepare_cached(head::SELECT).await?, &[]).await?;
+        let head = Head::of(&row, &self.chain_id)?;
+        head.iter().try_for_each(|head| head.require_same(&store.view()))?;
+        let mut reached = head.map(|head| head.height);
+        if let Some(copied) = reached
+            && self.forgotten.elapsed() > FEED_TIME
+        {
+            block_in_place(|| feed::forget(store, copied.min(newest)))?;
+            self.forgotten = Instant::now();
+        }
+        while reached < Some(newest) {
+            reached = self.step(&store.view()).await?;
+        }
+        if self.pruned.0.elapsed() > VERSIONS_TIME {
+            self.prune(self.pruned.1).await?;
+            self.pruned = (Instant::now(), newest);
+        }
+        Ok(reached.unwrap_or(newest))
+    }
+
+    /// Has the next [`Self::catch_up`] of any node make all rows anew. Tables, rights and partitions stay.
+    pub async fn reset(&mut self) -> Result {
+        Ok(self.client.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?)
+    }
+
+    /// Refuses readers below `oldest` from now on. Removes the versions that only those refused before could have asked for.
+    pub async fn prune(&mut self, oldest: Height) -> Result {
+        let work = self.client.transaction().await?;
+        let Some(head) = locked(&work, &self.chain_id).await? else { return Ok(()) };
+        remove(&work, "until <=", head.oldest).await?;
+        let oldest = oldest.min(head.height).max(head.oldest).0.cast_signed();
+        work.execute("UPDATE medproof_rows.head SET oldest = $1", &[&oldest]).await?;
+        Ok(work.commit().await?)
+    }
+
+    /// One transaction.
+    async fn step(&mut self, view: &View) -> Result<Option<Height>> {
+        let work = self.client.transaction().await?;
+        let reached = match locked(&work, &self.chain_id).await? {
+            // Another writer was quicker.
+            Some(head) if head.height >= tip(view)?.height() => return Ok(Some(head.height)),
+            Some(head) => follow(&work, view, &head).await?,
+            None => Some(load(&work, view).await?),
+        };
+        match reached {
+            Some(height) => set_head(&work, view, height).await?,
+            None => work.batch_execute(RESET).await?,
+        }
+        work.commit().await?;
+        Ok(reached)
+    }
+}
+
+async fn locked(work: &Transaction<'_>, chain_id: &Digest) -> Result<Option<Head>> {
+    let statement = work.prepare_cached(&format!("{} FOR UPDATE", head::SELECT)).await?;
+    Head::of(&work.query_one(&statement, &[]).await?, chain_id)
+}
+
+async fn remove(work: &Transaction<'_>, comparison: &str, height: Height) -> Result {
+    let each = TABLES.map(|table| format!("DELETE FROM medproof_rows.{table} WHERE {comparison} {}", height.0));
+    Ok(work.batch_execute(&each.join(";")).await?)
+}
+
+async fn set_head(work: &Transaction<'_>, view: &View, height: Height) -> Result {
+    let header = view.header(height)?.ok_or_else(|| Fault::new(Code::NodeBlock).with("height", height.0))?;
+    let [height, events, time] =
+        [height.0, header.log().map_or(0, |(size, _)| size.0), header.time().0].map(u64::cast_signed);
+    let sql = "UPDATE medproof_rows.head SET hash = $1, height = $2, oldest = coalesce(oldest, $2), events = $3, time_ms = $4";
+    work.execute(&work.prepare_cached(sql).await?, &[&&header.hash().0[..], &height, &events, &time]).await?;
+    Ok(())
+}
+
+/// Writes some of the blocks after `head`; `None` if the node no longer knows what one of them changed.
+async fn follow(work: &Transaction<'_>, view: &View, head: &Head) -> Result<Option<Height>> {
+    head.require_same(view)?;
+    let (mut height, start) = (head.height, Instant::now());
+    while height < tip(view)?.height() && start.elapsed() < TRANSACTION_TIME {
+        height.0 += 1;
+        let Some(feed) = feed::of(view, height)? else { return Ok(None) };
+        let changes = feed::changes(&feed)?;
+        for table in TABLES {
+            let own: Vec<&Change<'_>> = changes.iter().filter(|change| change.table == table.as_bytes()).collect();
+            end_versions(work, table, height, &own).await?;
+            let new = own.iter().filter_map(|change| Some([change.key, change.value?, change.leaf]));
+            let rows = new.map(|row| columns::cells(view, table, height, row)).collect::<Result<Vec<_>>>()?;
+            copy(work, table, &rows).await?;
+        }
+    }
+    Ok(Some(height))
+}
+
+/// One statement for each partition, which then looks for its own keys alone.
+async fn end_versions(work: &Transaction<'_>, table: &str, height: Height, changes: &[&Change<'_>]) -> Result {
+    let mut parts = BTreeMap::<i64, Vec<&[u8]>>::new();
+    for change in changes.iter().filter(|change| change.replaces) {
+        parts.entry(columns::shard(table, change.key) / PARTITION_SHARDS).or_default().push(change.key);
+    }
+    for (part, keys) in parts {
+        let (first, end) = (part * PARTITION_SHARDS, (part + 1) * PARTITION_SHARDS);
+        let sql = format!(
+            "UPDATE medproof_rows.{table} SET until = $1 WHERE shard >= {first} AND shard < {end} AND key = ANY($2) AND until IS NULL"
+        );
+        work.execute(&work.prepare_cached(&sql).await?, &[&height.0.cast_signed(), &keys]).await?;
+    }
+    Ok(())
+}
+
+/// Replaces all rows by those of `view`.
+async fn load(work: &Transaction<'_>, view: &View) -> Result<Height> {
+    let height = tip(view)?.height();
+    tracing::info!(height = height.0, "the node copies its whole index to PostgreSQL");
+    for table in TABLES {
+        work.batch_execute(&format!("TRUNCATE medproof_rows.{table}")).await?;
+        let mut range = RowRange::prefix(&[], LOADED_AT_ONCE);
+        while let rows @ [_, ..] = &block_in_place(|| next_rows(view, table, &mut range))?[..] {
+            copy(work, table, rows).await?;
+        }
+    }
+    Ok(height)
+}
+
+fn next_rows(view: &View, table: &'static str, range: &mut RowRange) -> Result<Vec<Vec<Cell>>> {
+    let mut rows = Vec::new();
+    for (key, value) in view.rows(table, range)? {
+        let leaf = columns::leaf_path(view, table, &key)?.map(|path| view.leaf(&path)).transpose()?.flatten();
+        rows.push(columns::cells(view, table, Height(0), [&key, &value, &leaf.unwrap_or_default()])?);
+        range.from = Bound::Excluded(key);
+    }
+    Ok(rows)
+}
+
+async fn copy(work: &Transaction<'_>, table: &str, rows: &[Vec<Cell>]) -> Result {
+    let Some(first) = rows.first() else { return Ok(()) };
+    let types: Vec<_> = first.iter().map(|cell| cell.typed().0).collect();
+    let statement = work.prepare_cached(&format!("COPY medproof_rows.{table} FROM STDIN BINARY")).await?;
+    let mut writer = pin!(BinaryCopyInWriter::new(work.copy_in(&statement).await?, &types));
+    for row in rows {
+        let values: Vec<_> = row.iter().map(|cell| cell.typed().1).collect();
+        writer.as_mut().write(&values).await?;
+    }
+    writer.finish().await?;
+    Ok(())
+}
+
+const RESET: &str =
+    "UPDATE medproof_rows.head SET hash = NULL, height = NULL, oldest = NULL, events = NULL, time_ms = NULL";
+
+/// As in `schema.sql`.
+const PARTITION_SHARDS: i64 = 32;
+
+const LOADED_AT_ONCE: usize = 20_000;
+
+/// No further block joins a transaction after this long.
+const TRANSACTION_TIME: Duration = Duration::from_millis(500);
+
+/// Removing the feed is a commit of its own, so it does not follow each block.
+const FEED_TIME: Duration = Duration::from_secs(5);
+
+/// A reader may be at least this far behind the writer.
+const VERSIONS_TIME: Duration = Duration::from_secs(60);

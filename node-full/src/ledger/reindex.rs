@@ -1,0 +1,57 @@
+//! Fits the index in the ledger's file to the node's role at PostgreSQL, which an operator may change.
+
+use super::{
+    chain::{self, Ledger},
+    clock::Clock,
+    config::ServerRole,
+    folder::{Folder, Scratch},
+    index::tables,
+    postgres::feed,
+};
+use crate::api::{
+    code::Code,
+    fault::{Fault, Result},
+};
+use medproof_core::{genesis::Genesis, header::Height};
+use medproof_store::{Options, Row, RowRange, Store, StoreKey};
+
+/// A reader drops its index of items. Any other node that lacks one executes all blocks again.
+pub(super) fn fit(store: &Store, role: Option<ServerRole>, folder: &Folder, genesis: &Genesis) -> Result {
+    let has_rows = |table| store.view().rows(table, &RowRange::prefix(&[], 1)).map(|rows| !rows.is_empty());
+    if role != Some(ServerRole::Write) && has_rows(feed::TABLE)? {
+        store.replace_rows(&[feed::TABLE], &[])?;
+    }
+    match (role == Some(ServerRole::Read), has_rows(tables::WITHOUT_ITEMS)?) {
+        (true, false) => drop_items(store),
+        (false, true) => replay(store, folder, genesis),
+        _ => Ok(()),
+    }
+}
+
+/// Empties the tables of items, and notes that.
+pub(super) fn drop_items(store: &Store) -> Result {
+    store.replace_rows(
+        &tables::OF_ITEMS,
+        &[Row { table: tables::WITHOUT_ITEMS, key: vec![0], value: Some(Vec::new()) }],
+    )?;
+    Ok(())
+}
+
+fn replay(store: &Store, folder: &Folder, genesis: &Genesis) -> Result {
+    let (view, scratch) = (store.view(), Scratch::new(folder, "reindex")?);
+    let blocks = chain::tip(&view)?.height().0;
+    tracing::warn!(blocks, "the node executes all blocks again, to make its own index of packs");
+    let second = Store::create(&scratch.file("ledger"), &StoreKey::generate()?, &Options::default())?;
+    chain::begin(&second, genesis, Vec::new())?;
+    let second = Ledger::new(second, Clock::wall(), None)?;
+    for height in 1..=blocks {
+        let decided =
+            chain::decided(&view, Height(height))?.ok_or_else(|| Fault::new(Code::NodeBlock).with("height", height))?;
+        second.apply(&decided.block, decided.certificate)?;
+    }
+    // An earlier try may have left rows.
+    drop_items(store)?;
+    store.copy_rows(&second.view(), |table| tables::OF_ITEMS.contains(&table))?;
+    store.replace_rows(&[tables::WITHOUT_ITEMS], &[])?;
+    Ok(())
+}

@@ -1,0 +1,94 @@
+//! What a node stores in its archive by itself, and how a stopped node fetches it again.
+
+use super::sealed_events::Events;
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{
+        archive::Archive,
+        aside,
+        chain::tip,
+        clock::Clock,
+        config::{Config, ServerRole},
+        folder::Folder,
+        genesis_file,
+        node::{Node, store_key},
+    },
+    service::witnesses::Witnesses,
+};
+use medproof_core::header::Height;
+use serde::Serialize;
+use std::sync::Arc;
+
+/// What [`fetch`] has brought.
+#[derive(Debug, Serialize)]
+pub struct Fetched {
+    /// The height of the snapshot from which the ledger began, if it did.
+    pub snapshot: Option<u64>,
+    /// The ledger's newest block now.
+    pub height: u64,
+    /// The node's own EPCIS events that the ledger lacked.
+    pub epcis_events: usize,
+    /// The size of all objects that were read.
+    pub bytes: u64,
+}
+
+/// Works for as long as the node runs.
+pub async fn keep(node: Arc<Node>, witnesses: Arc<Witnesses>) {
+    let Some(archive) = node.archive() else { return };
+    let mut published = None;
+    loop {
+        let (node, witnesses, before) = (Arc::clone(&node), Arc::clone(&witnesses), published.take());
+        let end = aside::detached(move || round(&node, &witnesses, before)).await;
+        archive.lag.note(&end.map(|(height, checkpoint)| {
+            published = Some(checkpoint);
+            height
+        }));
+        tokio::time::sleep(archive.settings.pause()).await;
+    }
+}
+
+/// Stores a snapshot of the node's newest block.
+pub fn snapshot(node: &Node, progress: &mut dyn FnMut(u64)) -> Result<Height> {
+    archive_of(node)?.snapshot(node.ledger().store(), progress)
+}
+
+/// Brings a stopped node's ledger to the end of its archive. One without blocks begins from a snapshot, if `may_skip`.
+pub fn fetch(folder: &Folder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> Result<Fetched> {
+    let config = Config::load(folder)?;
+    let archive =
+        Archive::new(config.objects.as_ref().ok_or_else(not_set)?, folder, genesis_file::stored(folder)?.chain_id())?;
+    archive.require_begun()?;
+    let wants_items = config.postgres_role() != Some(ServerRole::Read);
+    let snapshot = if may_skip { archive.begin_from_snapshot(&store_key(folder)?, wants_items)? } else { None };
+    // A restored ledger lacks the newest header that the node has seen. That is what it is here for.
+    let node = Node::open_at(folder.clone(), config, Clock::wall(), None)?;
+    archive.connect(node.ledger().store())?;
+    archive.replay(node.ledger(), progress)?;
+    let epcis_events = Events::new(&node, &archive)?.fetch()?;
+    let (height, bytes) = (tip(&node.view())?.height().0, archive.objects.fetched_bytes());
+    Ok(Fetched { snapshot: snapshot.map(|height| height.0), height, epcis_events, bytes })
+}
+
+/// `published` is the checkpoint after the round before, unless that failed. Gives the last stored block, and the checkpoint now.
+fn round(node: &Node, witnesses: &Witnesses, published: Option<String>) -> Result<(Height, String)> {
+    let (archive, store, checkpoint) = (archive_of(node)?, node.ledger().store(), witnesses.checkpoint()?);
+    let mut published = published.map_or_else(|| archive.connect(store).map(|()| String::new()), Ok)?;
+    let (height, text) = (archive.catch_up(store)?, checkpoint.to_string());
+    if archive.writes() && text != published && archive.publish(&store.view(), checkpoint.size, text.clone())? {
+        published = text;
+    }
+    Events::new(node, archive)?.store()?;
+    archive.move_out(store, node.clock().now())?;
+    Ok((height, published))
+}
+
+fn archive_of(node: &Node) -> Result<&Arc<Archive>> {
+    node.archive().ok_or_else(not_set)
+}
+
+fn not_set() -> Fault {
+    Fault::new(Code::CliNotSet).with("key", "objects")
+}

@@ -1,0 +1,106 @@
+//! What a node does with PostgreSQL by itself: a writer copies blocks, a reader watches, and both add their EPCIS events.
+
+use super::arrived_after;
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{
+        aside,
+        config::ServerRole,
+        node::{Node, peer_name},
+        postgres::{Database, SharedEvent},
+    },
+    service::capture,
+};
+use medproof_core::{header::Height, identity::MemberId};
+use std::{convert::Infallible, sync::Arc, time::Duration};
+use tokio::{
+    task::block_in_place,
+    time::{sleep, timeout},
+};
+
+/// Works for as long as the node runs.
+pub async fn keep(node: Arc<Node>) {
+    let Some(database) = node.database() else { return };
+    loop {
+        let Err(fault) = session(&node, database).await;
+        database.lag.note(&Err(fault));
+        sleep(PAUSE).await;
+    }
+}
+
+/// Makes all rows anew from the node's ledger, and gives their height.
+pub fn rebuild(node: &Node) -> Result<Height> {
+    let settings =
+        node.config().postgres.as_ref().ok_or_else(|| Fault::new(Code::CliNotSet).with("key", "postgres"))?;
+    if settings.role == ServerRole::Read {
+        return Err(Fault::new(Code::CliPostgresReader));
+    }
+    // Connections of its own: a running node's are at work.
+    let database = Database::new(settings, *node.ledger().chain_id())?;
+    aside::wait(async {
+        let mut writer = database.writer().await?;
+        writer.reset().await?;
+        let height = writer.catch_up(node.ledger().store()).await?;
+        while send_events(node, &database).await? {}
+        Ok(height)
+    })?
+}
+
+/// Adds some of the node's EPCIS events that the database lacks; says whether there were any.
+async fn send_events(node: &Node, database: &Database) -> Result<bool> {
+    let (rows, mut has_sent) = (&**node.ledger(), false);
+    for member in capture::owners(rows)? {
+        let name = peer_name(node.folder())?;
+        let last = match database.last_sent(name, member).await? {
+            // A restored ledger gives the same numbers to other events.
+            Some(last) if capture::arrived(rows, member, last.0, 1)?.first() == Some(&last) => last.0,
+            _ => 0,
+        };
+        let events = block_in_place(|| shared(node, member, last))?;
+        database.send(name, member, &events).await?;
+        has_sent |= !events.is_empty();
+    }
+    Ok(has_sent)
+}
+
+async fn session(node: &Node, database: &Arc<Database>) -> Result<Infallible> {
+    let writes = node.config().postgres_role() == Some(ServerRole::Write);
+    let (mut writer, mut tip) = (if writes { Some(database.writer().await?) } else { None }, node.ledger().tip());
+    loop {
+        let height = match &mut writer {
+            Some(writer) => writer.catch_up(node.ledger().store()).await?,
+            None => {
+                let (database, view) = (Arc::clone(database), node.view());
+                aside::detached(move || database.height_for(&view)).await?
+            }
+        };
+        let has_sent = send_events(node, database).await?;
+        database.lag.note(&Ok(height));
+        match (has_sent, writes) {
+            (true, _) => {}
+            (false, true) => drop(timeout(PAUSE, tip.changed()).await),
+            (false, false) => sleep(PAUSE).await,
+        }
+    }
+}
+
+fn shared(node: &Node, member: MemberId, last: u64) -> Result<Vec<SharedEvent>> {
+    let mut events = Vec::new();
+    for (place, kept) in arrived_after(&**node.ledger(), member, last)? {
+        let rows = kept.rows(member, &place.1)?;
+        events.push(SharedEvent {
+            place,
+            id: kept.id,
+            event_ms: kept.event_ms,
+            record_ms: kept.record_ms,
+            text: kept.bytes,
+            rows,
+        });
+    }
+    Ok(events)
+}
+
+const PAUSE: Duration = Duration::from_millis(500);

@@ -1,0 +1,51 @@
+//! A reader answers EPCIS queries with its own events and those that other nodes have put into PostgreSQL.
+
+use crate::{
+    api::fault::Result,
+    ledger::{
+        config::ServerRole,
+        node::Node,
+        postgres::Database,
+        rows::{Change, Pair, Rows},
+    },
+};
+use std::{collections::BTreeMap, sync::Arc};
+
+/// Where `node` finds EPCIS events.
+pub(crate) fn events(node: &Node) -> Arc<dyn Rows> {
+    let own: Arc<dyn Rows> = node.ledger().clone();
+    match node.database().filter(|_| node.config().postgres_role() == Some(ServerRole::Read)) {
+        Some(database) => Arc::new(Shared { own, database: Arc::clone(database) }),
+        None => own,
+    }
+}
+
+/// Queries read forwards. What else is asked concerns the node's own rows.
+struct Shared {
+    own: Arc<dyn Rows>,
+    database: Arc<Database>,
+}
+
+impl Rows for Shared {
+    fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(self.under(table, key, key, 1)?.pop().filter(|(found, _)| found == key).map(|(_, value)| value))
+    }
+
+    fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>> {
+        self.under(table, &[], key, most)
+    }
+
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], most: usize) -> Result<Vec<Pair>> {
+        let mut rows = BTreeMap::from_iter(self.database.shared_rows(table, prefix, key, most)?);
+        rows.extend(self.own.under(table, prefix, key, most)?);
+        Ok(rows.into_iter().take(most).collect())
+    }
+
+    fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>> {
+        self.own.last(table, end, most)
+    }
+
+    fn put(&self, changes: Vec<Change>) -> Result {
+        self.own.put(changes)
+    }
+}
