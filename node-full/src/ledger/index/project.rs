@@ -157,10 +157,11 @@ impl<'a> Projection<'a> {
             held,
             undo: effect.undo.map(|_| Opening { member: sender, index }),
         };
-        self.item(&effect.path, row, has_undo(effect.after.prior))?;
+        let old = self.item(&effect.path, row, has_undo(effect.after.prior))?;
         self.steps(&effect.path, index, effect.after.events, &effect.steps);
-        if effect.before.is_none() {
-            // It may have been taken back: the second step of its first chain.
+        if let (None, Some(ItemRow { lot: Some(lot), held: Some(held), .. })) = (&effect.before, old) {
+            // It was taken back: its first registration counts no more, nor the second step of that chain.
+            self.change_stock(&effect.pack.product, &lot, (held.member, Standing::Out), 1, false)?;
             self.rows.insert((tables::STEP, tables::step_key(&effect.path, 1)), None);
         }
         Ok(())
@@ -197,14 +198,15 @@ impl<'a> Projection<'a> {
         self.restock(Some(before), after, &contents)
     }
 
-    /// Writes an item's row; who held it stays where the event did not change that.
-    fn item(&mut self, path: &Path, mut row: ItemRow, has_undo: bool) -> Result {
-        if let Some(before) = self.item_row(path)? {
+    /// Writes an item's row; who held it stays where the event did not change that. Gives the row before.
+    fn item(&mut self, path: &Path, mut row: ItemRow, has_undo: bool) -> Result<Option<ItemRow>> {
+        let old = self.item_row(path)?;
+        if let Some(before) = &old {
             row.held = row.held.or(before.held);
             row.undo = row.undo.or(before.undo).filter(|_| has_undo);
         }
         self.put(tables::ITEM, path.as_bytes(), row.to_wire());
-        Ok(())
+        Ok(old)
     }
 
     fn steps(&mut self, path: &Path, index: LeafIndex, events_after: u32, steps: &[medproof_core::custody::Step]) {
