@@ -1,7 +1,8 @@
 //! `cargo xtask bench`: times and sizes natively, then times in Node beside other libraries, then through the
 //! bindings. `cargo xtask bench bindings` measures those alone, `cargo xtask bench browser` the npm package in Chromium,
 //! `cargo xtask bench page` the patient page and the console there, `cargo xtask bench photographs` what scanners read,
-//! `cargo xtask bench node` the node, `cargo xtask bench network` four validators.
+//! `cargo xtask bench node` the node, `cargo xtask bench network` four validators, `growth` and `join` nodes with
+//! PostgreSQL and object storage.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, app, bindings, command, machine, npm, place, setup, size, web};
@@ -20,10 +21,11 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["bindings"] => languages(),
         ["photographs"] => app::photographs(),
         ["node", flags @ ..] => node("node", flags),
+[part @ ("growth" | "join"), flags @ ..] => { setup::provide(&[&setup::SERVERS])?; node("node", &[&["--part", part], flags].concat()) }
         ["network"] => node("network", &[]),
         ["engines", flags @ ..] => engines(flags),
         _ => Err(
-            "usage: cargo xtask bench [bindings | browser | page | photographs | network | node [FLAG]... | engines [FLAG]...]"
+            "usage: cargo xtask bench [bindings | browser | page | photographs | network | growth | join | node [FLAG]... | engines [FLAG]...]"
                 .into(),
         ),
     }

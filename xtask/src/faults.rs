@@ -2,7 +2,7 @@
 //!
 //! The tests of the node do the same a few times with each run of `cargo xtask test`.
 
-use crate::{Result, command, machine, place, programs, table};
+use crate::{Result, command, machine, place, programs, setup, table};
 use std::{ffi::OsString, path::PathBuf, time::Instant};
 
 /// How often each harm is done.
@@ -19,6 +19,10 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     let harms: Vec<(&str, &str, OsString)> = match arguments {
         ["network"] => vec![("network_faults::no_event", TIMED, "1".into())],
         ["upgrade"] => vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", released()?.into())],
+        ["servers"] => {
+            setup::provide(&[&setup::SERVERS])?;
+            vec![("scale::kills::", "MEDPROOF_SERVER_KILLS", "100".into())]
+        }
         ["simulation"] => vec![(SIMULATION, "MEDPROOF_SEEDS", "0..1000".into())],
         _ => {
             let Counts { kills, flips } = Counts::read(arguments)?;
@@ -74,7 +78,7 @@ fn row(line: &str) -> Option<Vec<String>> {
     Some(figure.split('\t').map(String::from).collect())
 }
 
-const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N] | network | upgrade | simulation";
+const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N] | network | upgrade | simulation | servers";
 
 const RELEASED: &str = "1e0e874";
 const SIMULATION: &str = "simulation::no_height";

@@ -75,9 +75,9 @@ const TASKS: &[Task] = &[
     },
     Task {
         name: "bench",
-        arguments: "[bindings | browser | page | photographs | node | network | engines]",
+        arguments: "[bindings | browser | page | photographs | node | network | growth | join | engines]",
         about: "measure times natively, in Node, in Chromium and through the bindings \
-            (or one of these words alone: also the node, four validators, or other state trees)",
+            (or one of these words alone: also the node, four validators, 10 million packs, a snapshot, or other state trees)",
         run: bench::task,
     },
     Task {
@@ -107,9 +107,9 @@ const TASKS: &[Task] = &[
     },
     Task {
         name: "faults",
-        arguments: "[--kills N] [--flips N] | network | upgrade | simulation",
+        arguments: "[--kills N] [--flips N] | network | upgrade | simulation | servers",
         about: "kill a node under load and flip bits in its file, 200 times each unless told otherwise \
-            (or harm four validators, upgrade them under load, or simulate 1,000 seeds)",
+            (or harm four validators, upgrade them under load, simulate 1,000 seeds, or kill PostgreSQL and S3)",
         run: faults::task,
     },
     Task {

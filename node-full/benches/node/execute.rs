@@ -156,14 +156,19 @@ impl Chain {
         *tail = tail.append(events.iter().map(|event| &event.entry[..])).unwrap();
         let view = self.store.view();
         let header = next_header(view.tip().unwrap(), tail, staged.state_root(), time);
-        let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
-        let signature = Signature(ed25519_dalek::Signer::sign(&self.signer, &message).to_bytes());
-        let signers = Signers::new(1, &[(0, signature)]).unwrap();
-        let certificate = Certificate::new(header.height(), 0, header.hash(), signers);
+        let certificate = certified(&header, &self.signer);
         let block =
             NewBlock { header, certificate: Some(certificate), next_set: None, events, staged, rows: Vec::new() };
         self.store.commit(&block).unwrap()
     }
+}
+
+/// The certificate of a lone validator.
+pub(crate) fn certified(header: &Header, signer: &ed25519_dalek::SigningKey) -> Certificate {
+    let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
+    let signature = Signature(ed25519_dalek::Signer::sign(signer, &message).to_bytes());
+    let signers = Signers::new(1, &[(0, signature)]).unwrap();
+    Certificate::new(header.height(), 0, header.hash(), signers)
 }
 
 fn next_header(parent: &Header, tail: &LogTail, state_root: NodeHash, time: UnixMillis) -> Header {

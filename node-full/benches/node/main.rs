@@ -3,6 +3,8 @@
 //! ```text
 //! execute   rules, state tree and store alone, over a million packs
 //! fill      a data folder with as many packs and events, through consensus
+//! growth    a writer and a reader with PostgreSQL and S3, up to 10 million packs; only when named
+//! join      a snapshot beside replaying 100,000 blocks; only when named
 //! patients  a hospital's records in the node's own store
 //! running   the program `medproof` on that folder, called over HTTP: proofs, timelines, impact, submission, capture
 //! ```
@@ -25,11 +27,16 @@ mod capture;
 mod execute;
 mod figure;
 mod fill;
+mod growth;
+mod join;
 mod lookups;
+mod maker;
 mod meter;
 mod patients;
 mod running;
 mod scale;
+#[path = "../../tests/servers/mod.rs"]
+mod servers;
 mod submit;
 mod world;
 
@@ -50,6 +57,12 @@ fn main() -> ExitCode {
     }
     if arguments.does(Part::Patients) {
         patients::measure(&scale, &mut figures);
+    }
+    if arguments.does(Part::Growth) {
+        growth::measure(&scale, &mut figures);
+    }
+    if arguments.does(Part::Join) {
+        join::measure(&scale, &mut figures);
     }
     figures.print();
     if figures.hold() { ExitCode::SUCCESS } else { ExitCode::FAILURE }

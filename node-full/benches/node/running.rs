@@ -118,7 +118,7 @@ fn address(folder: &Folder) -> SocketAddr {
     run["api"].as_str().unwrap().trim_start_matches("http://").parse().unwrap()
 }
 
-fn tokens(folder: &Folder, world: &World) -> Vec<String> {
+pub(crate) fn tokens(folder: &Folder, world: &World) -> Vec<String> {
     let genesis = Genesis::from_bytes(&fs::read(folder.genesis()).unwrap()).unwrap();
     let issuer = issuer_in(folder, &genesis).unwrap();
     let token = |member| {

@@ -12,7 +12,7 @@ pub(crate) struct Arguments {
     /// Packs.
     #[arg(long)]
     packs: Option<u64>,
-    /// Events of one pack each.
+    /// Events of one pack each. In `growth`, further updates of packs; in `join`, blocks.
     #[arg(long)]
     events: Option<u64>,
     /// Seconds of each load.
@@ -47,11 +47,15 @@ pub(crate) enum Part {
     Serve,
     /// Patients' records.
     Patients,
+    /// How costs grow, with PostgreSQL and object storage.
+    Growth,
+    /// A new node from a snapshot, and by replaying.
+    Join,
 }
 
 impl Arguments {
     pub(crate) fn does(&self, part: Part) -> bool {
-        self.part.is_none_or(|only| only == part)
+        self.part.map_or(self.short || !matches!(part, Part::Growth | Part::Join), |only| only == part)
     }
 }
 
@@ -87,6 +91,11 @@ pub(crate) struct Scale {
 impl Scale {
     pub(crate) fn of(arguments: &Arguments) -> Self {
         let mut scale = if arguments.short { Self::short() } else { Self::full() };
+        match arguments.part.filter(|_| !arguments.short) {
+            Some(Part::Growth) => (scale.packs, scale.events) = (10_000_000, 0),
+            Some(Part::Join) => (scale.packs, scale.events) = (100_000, 100_000),
+            _ => {}
+        }
         scale.packs = arguments.packs.unwrap_or(scale.packs);
         scale.events = arguments.events.unwrap_or(scale.events);
         scale.captured = arguments.captured.unwrap_or(scale.captured);

@@ -5,7 +5,7 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// Numbers that look random. The seed is printed, and `MEDPROOF_FAULT_SEED` gives the same ones again.
-pub(crate) struct Chance(u64);
+pub(crate) struct Chance(pub(crate) u64);
 
 impl Chance {
     pub(crate) fn new(name: &str) -> Self {

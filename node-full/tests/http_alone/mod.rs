@@ -112,10 +112,16 @@ impl Alone {
     }
 
     async fn started(place: tempfile::TempDir, node: Arc<Node>) -> Self {
-        let consensus = Some(node.start().await.expect("started"));
+        let mut me = Self::resting(place, node);
+        me.start_consensus().await;
+        me
+    }
+
+    /// A node that answers, and makes no blocks.
+    pub(crate) fn resting(place: tempfile::TempDir, node: Arc<Node>) -> Self {
         let app = AppState::new(Arc::clone(&node)).expect("a state");
         let issuer = issuer(&node).expect("a key");
-        Self { node, router: app.router(), app, issuer, consensus, place }
+        Self { node, router: app.router(), app, issuer, consensus: None, place }
     }
 
     /// From here on there are no more blocks.

@@ -12,6 +12,7 @@ mod node;
 mod python;
 mod rust_target;
 mod rustup;
+mod servers;
 mod swift;
 mod wheels;
 
@@ -24,6 +25,7 @@ pub(crate) use node::{CONSUMER_PACKAGES, NODE_PACKAGES, WEB_PACKAGES};
 pub(crate) use python::{PYTHON, PYTHON_PACKAGING, package_python, python};
 pub(crate) use rust_target::{BARE, BARE_TARGET, WASM, WASM_TARGET, cargo_for, has_library};
 pub(crate) use rustup::{LINTERS, LLVM_TOOLS, MIRI, NIGHTLY, RUST_SRC};
+pub(crate) use servers::SERVERS;
 pub(crate) use swift::{SWIFT, swift};
 
 use crate::{Result, table};
@@ -60,6 +62,7 @@ const PARTS: &[&Part] = &[
     &CARGO_DENY,
     &CARGO_CYCLONEDX,
     &BROWSER,
+    &SERVERS,
     &NIGHTLY,
     &RUST_SRC,
     &MIRI,

@@ -1,0 +1,173 @@
+//! Fills a writer, a reader, PostgreSQL and S3 with ever more packs, and measures updates and questions on the way.
+
+use crate::{
+    call::{Caller, escaped},
+    figure::{Bound, Figures, share},
+    maker::Maker,
+    running::tokens,
+    scale::Scale,
+    servers::{PASSWORD, postgres::Postgres, s3::S3},
+    world::{Rng, World},
+};
+use medproof_node::{
+    http::{AppState, server::serve},
+    ledger::{
+        clock::Clock,
+        config::{Config, Objects, Quotas, ServerRole},
+        node::Node,
+        postgres::Writer,
+    },
+};
+use medproof_rules::body::Act;
+use std::{net::SocketAddr, os::unix::fs::MetadataExt, sync::Arc, time::Instant};
+use tokio_postgres::{Client, NoTls};
+
+struct Growing {
+    world: World,
+    maker: Maker,
+    reader: Arc<Node>,
+    copying: Writer,
+    reports: Client,
+    /// How many are registered.
+    packs: u64,
+}
+
+#[tokio::main]
+pub(crate) async fn measure(scale: &Scale, figures: &mut Figures) {
+    let (Some(postgres), Some(s3)) = (Postgres::start(&["--shared_buffers=2GB", "--max_wal_size=8GB"]), S3::start())
+    else {
+        return;
+    };
+    let (lot, place) = (scale.packs_an_event, tempfile::tempdir().unwrap());
+    // Two lots of each product.
+    let world = || World::new(&Scale { products: scale.packs.div_ceil(2 * lot), ..scale.clone() }, 1);
+    let config = |role| {
+        let objects = Some(Objects { keep_days: Some(0), ..s3.settings(role) });
+        let mut config = Config { postgres: Some(postgres.settings(role)), objects, ..Config::default() };
+        config.api.listen.set_port(0);
+        (config.store.cache_mib, config.api.limits) = (512, Quotas { query: u32::MAX, ..Quotas::default() });
+        config
+    };
+    let (maker, reading) =
+        (Maker::new(&world(), &place.path().join("writer"), config(ServerRole::Write)), config(ServerRole::Read));
+    let reader =
+        Arc::new(Node::open(maker.twin(&place.path().join("reader"), &reading), reading, Clock::wall()).unwrap());
+    let serving = serve(AppState::new(Arc::clone(&reader)).unwrap().router(), &reader.config().api).await.unwrap();
+    let (reports, connection) =
+        postgres.url().parse::<tokio_postgres::Config>().unwrap().password(PASSWORD).connect(NoTls).await.unwrap();
+    tokio::spawn(connection);
+    let copying = maker.node.database().unwrap().writer().await.unwrap();
+    let (mut growing, world) = (Growing { world: world(), maker, reader, copying, reports, packs: 0 }, world());
+    let ([products, lots], mut registrations) = (world.catalogue(), world.registrations());
+    let mut sizes = Vec::from([100, 10, 1].map(|part| products.len().div_ceil(part)));
+    sizes.dedup();
+    for (number, (product, lots)) in products.into_iter().zip(lots.chunks(2)).enumerate() {
+        let acts = [product].into_iter().chain(lots.iter().cloned()).chain(registrations.by_ref().take(2));
+        growing.fill(acts.map(|(_, act)| act)).await;
+        growing.packs = world.packs_of(number as u64).end;
+        if sizes.contains(&(number + 1)) {
+            for _ in 0..scale.events / lot / sizes.len() as u64 {
+                let act = growing.maker.update(&world, lot, growing.packs);
+                growing.fill([act]).await;
+            }
+            growing.updates(lot, figures).await;
+            growing.questions(serving.address(), scale.submissions, figures).await;
+            growing.disks(figures).await;
+        }
+    }
+    serving.stop().await;
+}
+
+impl Growing {
+    /// The reader and the database take a block at the same time.
+    async fn fill(&mut self, acts: impl IntoIterator<Item = Act>) {
+        let ((block, certificate), reader) = (self.maker.block(acts).await, Arc::clone(&self.reader));
+        let applying = tokio::task::spawn_blocking(move || reader.ledger().apply(&block, certificate).unwrap());
+        self.copying.catch_up(self.maker.node.ledger().store()).await.unwrap();
+        applying.await.unwrap();
+        for node in [&self.maker.node, &self.reader] {
+            node.archive().unwrap().catch_up(node.ledger().store()).unwrap();
+        }
+        self.reader.archive().unwrap().move_out(self.reader.ledger().store(), Clock::wall().now()).unwrap();
+    }
+
+    /// The median of some blocks, each taken by one after another.
+    async fn updates(&mut self, lot: u64, figures: &mut Figures) {
+        // What PostgreSQL does by itself when packs come at a real pace.
+        self.reports.batch_execute("VACUUM ANALYZE").await.unwrap();
+        for (count, blocks) in [(1, 51), (lot, 5)] {
+            let mut times = [(); 3].map(|()| Vec::new());
+            for _ in 0..blocks {
+                let (act, mut start) = (self.maker.update(&self.world, count, self.packs), Instant::now());
+                let mut lap = |who: usize| {
+                    times[who].push(
+                        std::mem::replace(&mut start, Instant::now()).elapsed().as_secs_f64() * 1e6 / count as f64,
+                    )
+                };
+                let (block, certificate) = self.maker.block([act]).await;
+                lap(0);
+                self.reader.ledger().apply(&block, certificate).unwrap();
+                lap(1);
+                self.copying.catch_up(self.maker.node.ledger().store()).await.unwrap();
+                lap(2);
+            }
+            for (who, mut times) in ["writer", "reader", "PostgreSQL"].into_iter().zip(times) {
+                times.sort_by(f64::total_cmp);
+                self.add(figures, &format!("update, {count} a block, {who}"), (share(&times, 0.5), "µs"), Bound::None);
+            }
+        }
+    }
+
+    async fn questions(&self, address: SocketAddr, count: u64, figures: &mut Figures) {
+        let (world, token, mut rng) = (&self.world, tokens(self.reader.folder(), &self.world).remove(0), Rng(2));
+        for (name, bound_ms, question, expected) in QUESTIONS {
+            let (mut caller, mut times) = (Caller::new(address), Vec::new());
+            for _ in 0..if bound_ms < 1_000.0 { count } else { count.min(20) } {
+                let pack = rng.below(self.packs);
+                let question = question
+                    .replace("SCAN", &escaped(&world.scan(pack)))
+                    .replace("SERIAL", world.pack(pack).serial.as_str());
+                let (question, start) = (question.replace("GTIN", &world.gtin(world.product_of(pack))), Instant::now());
+                let answer: String = if question.starts_with('/') {
+                    String::from_utf8_lossy(caller.get(&question, &token).expect(200)).into()
+                } else {
+                    self.reports.query_one(&question, &[]).await.unwrap().get("standing")
+                };
+                times.push(start.elapsed().as_secs_f64() * 1e3);
+                assert!(answer.contains(expected), "{question}: {answer}");
+            }
+            times.sort_by(f64::total_cmp);
+            self.add(figures, &format!("{name}, p95"), (share(&times, 0.95), "ms"), Bound::AtMost(bound_ms));
+        }
+    }
+
+    /// The blocks that the files take: the ledger's file is longer, with a hole at its end.
+    async fn disks(&self, figures: &mut Figures) {
+        let [reader, writer] =
+            [&self.reader, &self.maker.node].map(|node| 512 * node.folder().store().metadata().unwrap().blocks());
+        let database: i64 = self.reports.query_one("SELECT pg_database_size('medproof')", &[]).await.unwrap().get(0);
+        for (who, bytes) in [("reader", reader), ("writer", writer), ("PostgreSQL", database as u64)] {
+            let bound = if who == "reader" && self.packs >= 10_000_000 { Bound::AtMost(300.0) } else { Bound::None };
+            self.add(figures, &format!("disk a pack, {who}"), (bytes as f64 / self.packs as f64, "bytes"), bound);
+        }
+    }
+
+    fn add(&self, figures: &mut Figures, name: &str, value: (f64, &'static str), bound: Bound) {
+        figures.add(&format!("{} packs: {name}", self.packs), value, bound, None);
+    }
+}
+
+/// Name, bound in ms, a path of the reader or SQL, and a word of the answer.
+const QUESTIONS: [(&str, f64, &str, &str); 6] = [
+    ("proof", 20.0, "/v1/proofs?code=SCAN", "L00"),
+    ("a pack's timeline", 50.0, "/v1/timeline?code=SCAN", "pack-register"),
+    ("search for a medicine", 50.0, "/v1/medicines?q=GTIN", "L001"),
+    ("search by serial alone, SQL", 50.0, "SELECT * FROM medproof.packs WHERE serial = 'SERIAL'", "held"),
+    ("recall impact", 1_000.0, "/v1/recalls/impact?product=GTIN", "held"),
+    (
+        "holder of each pack of a lot, SQL",
+        1_000.0,
+        "SELECT member, standing, count(*) FROM medproof.packs WHERE product = '1:GTIN' AND lot = 'L001' GROUP BY 1, 2",
+        "held",
+    ),
+];

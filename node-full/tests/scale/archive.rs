@@ -1,0 +1,133 @@
+//! An archive in a folder: what is damaged, missing or forged there is refused, and costs no ledger anything.
+
+use super::cluster::found;
+use crate::testnet::Member;
+use medproof_core::{log::LeafIndex, state::Path};
+use medproof_node::{
+    ledger::{
+        config::{Objects, Postgres, ServerRole},
+        index::Index,
+    },
+    service::mirror,
+};
+use medproof_store::{StoreError, put_field};
+use std::{fs, path::PathBuf};
+
+/// Two stopped nodes. The first has stored a snapshot and later blocks; the second has no block yet.
+struct Pair {
+    old: Member,
+    new: Member,
+    archive: PathBuf,
+    _place: tempfile::TempDir,
+}
+
+impl Pair {
+    fn new() -> Self {
+        let place = tempfile::tempdir().unwrap();
+        let ([old, new], archive) = (found(place.path()), place.path().join("档案 1"));
+        fs::create_dir(&archive).unwrap();
+        for (node, role) in [(&old, ServerRole::Write), (&new, ServerRole::Read)] {
+            node.configure(|config| {
+                config.objects = Some(Objects { url: archive.display().to_string(), role, ..Objects::default() })
+            });
+        }
+        let running = old.serve();
+        old.stock();
+        old.work(0);
+        old.json("objects snapshot");
+        old.work(1);
+        drop(running);
+        let node = old.open();
+        node.archive().unwrap().catch_up(node.ledger().store()).unwrap();
+        assert_eq!(new.refusal("objects fetch --network network.toml"), "node.objects.sealed");
+        new.copy_key(&old, "objects.key");
+        Self { old, new, archive, _place: place }
+    }
+
+    /// Runs `look` while the first file in `folder` is changed, or gone.
+    fn with_harm<T>(&self, folder: &str, harm: impl Fn(&[u8]) -> Option<Vec<u8>>, look: impl FnOnce() -> T) -> T {
+        let mut path = self.archive.join(folder);
+        while path.is_dir() {
+            path = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()).min().unwrap();
+        }
+        let whole = fs::read(&path).unwrap();
+        harm(&whole).map_or_else(|| fs::remove_file(&path), |bytes| fs::write(&path, bytes)).unwrap();
+        let seen = look();
+        fs::write(path, whole).unwrap();
+        seen
+    }
+}
+
+#[test]
+fn a_new_node_takes_nothing_damaged_and_keeps_its_own_rows() {
+    let pair = Pair::new();
+    let Pair { old, new, .. } = &pair;
+    let own = medproof_store::Row { table: "own", key: vec![1], value: Some(vec![2]) };
+    new.open().ledger().store().put_rows(&[own]).unwrap();
+    for (folder, line) in [("parts", "objects fetch"), ("blocks", "objects fetch --replay")] {
+        assert_eq!(
+            pair.with_harm(folder, |bytes| Some(bytes[..bytes.len() - 1].to_vec()), || new.refusal(line)),
+            "node.objects.sealed"
+        );
+        assert_eq!(pair.with_harm(folder, |_| None, || new.refusal(line)), "node.objects.absent");
+    }
+    let fetched = new.json("objects fetch");
+    assert!(fetched["snapshot"].as_u64().unwrap() < fetched["height"].as_u64().unwrap());
+    assert_eq!(new.json("objects fetch")["snapshot"], serde_json::Value::Null);
+    new.json("fsck");
+    let (old, new) = (old.open(), new.open());
+    assert_eq!((new.view().mark(), new.view().row("own", &[1])), (old.view().mark(), Ok(Some(vec![2]))));
+    assert_eq!(Index::new(&new.view()).stock(None, None), Index::new(&old.view()).stock(None, None));
+    assert_eq!(new.view().rows_under("epcis-event", &[]), Ok(Vec::new()));
+}
+
+#[test]
+fn who_holds_the_key_cannot_forge_the_state() {
+    let pair = Pair::new();
+    let node = pair.old.open();
+    let (mut part, (path, mut value)) =
+        (Vec::new(), node.view().leaves_from(&Path::new([9; 32]), 1).unwrap().remove(0));
+    *value.last_mut().unwrap() ^= 1;
+    [&path.as_bytes()[..], &value].iter().for_each(|field| put_field(&mut part, field));
+    node.ledger().store().import("leaf", &part).unwrap();
+    node.ledger().store().put_rows(&[]).unwrap();
+    mirror::objects::snapshot(&node, &mut |_| {}).unwrap();
+    assert_eq!(pair.new.refusal("objects fetch"), "node.objects.differs");
+    assert_eq!(pair.new.open().view().log_size().0, 0);
+}
+
+#[test]
+fn events_leave_only_for_an_archive_that_has_them_and_the_index_comes_back() {
+    let pair = Pair::new();
+    pair.old.configure(|config| config.objects.as_mut().unwrap().keep_days = Some(1));
+    let node = pair.old.open();
+    let (before, archive, store, mut now) =
+        (node.view(), node.archive().unwrap(), node.ledger().store(), node.clock().now());
+    archive.move_out(store, now).unwrap();
+    now.0 += 86_400_000;
+    fs::rename(pair.archive.join("blocks"), pair.archive.join("aside")).unwrap();
+    assert!(archive.move_out(store, now).is_err());
+    assert_eq!(node.view().moved_before().0, 0);
+    // The writer stores what was lost again.
+    archive.connect(store).and_then(|()| archive.catch_up(store)).and_then(|_| archive.move_out(store, now)).unwrap();
+    let gone: Vec<_> =
+        (0..before.log_size().0).map(LeafIndex).filter(|place| node.view().own_event(*place) == Ok(None)).collect();
+    assert_eq!(gone.len(), 4, "two registrations and two dispenses");
+    assert_eq!(pair.with_harm("blocks", |_| None, || node.view().event(gone[0])), Err(StoreError::Away("objects")));
+    assert!(gone.iter().all(|place| node.view().event(*place) == before.event(*place)));
+    let steps = before.rows_under("step", &[]).unwrap();
+    drop((before, node));
+
+    // Opening a node calls no server.
+    let reader =
+        Postgres { url: format!("host='{}'", pair.archive.display()), role: ServerRole::Read, ..Postgres::default() };
+    pair.old.configure(|config| config.postgres = Some(reader));
+    assert_eq!(pair.old.open().view().rows("step", &medproof_store::RowRange::prefix(&[], 1)), Ok(Vec::new()));
+    pair.old.configure(|config| config.postgres = None);
+    assert_eq!(pair.old.open().view().rows_under("step", &[]), Ok(steps));
+
+    pair.old.configure(|config| config.objects.as_mut().unwrap().url += "/aside");
+    assert_eq!(pair.old.refusal("objects snapshot"), "node.objects.differs", "another archive lacks the moved events");
+    pair.old.configure(|config| config.objects.as_mut().unwrap().url = "bucket/prefix".into());
+    assert_eq!(pair.old.refusal("run"), "node.objects.url");
+}

@@ -1,0 +1,77 @@
+//! One validator and its followers, each a process.
+
+use crate::{
+    capture::object,
+    servers::{Server, free_port},
+    testnet::{Member, until},
+};
+use medproof_node::ledger::{clock::Clock, config::Config, folder::Folder, node::Node};
+use serde_json::json;
+use std::path::Path;
+
+/// The folders of a validator and of its followers, after `join`.
+pub(super) fn found<const N: usize>(place: &Path) -> [Member; N] {
+    std::array::from_fn(|at| {
+        let node = Member::new(place, at + 1);
+        let more = if at == 0 {
+            " --chain Region --founders 1 --role regulator --role manufacturer --role hospital --name-zh 医院 --name-en Hospital"
+        } else {
+            ""
+        };
+        node.json(&format!("join network.toml --api 127.0.0.1:0 --address 127.0.0.1:{}{more}", free_port()));
+        node
+    })
+}
+
+impl Member {
+    pub(super) fn configure(&self, change: impl FnOnce(&mut Config)) {
+        let folder = Folder::new(&self.data);
+        let mut config = Config::load(&folder).unwrap();
+        change(&mut config);
+        config.save(&folder).unwrap();
+    }
+
+    pub(super) fn serve(&self) -> Server {
+        let mut server = Server::spawn(self.command("run --network ../network.toml"), &self.data);
+        server.run_until(|| self.running().is_some());
+        server
+    }
+
+    /// A stopped node.
+    pub(super) fn open(&self) -> Node {
+        let folder = Folder::new(&self.data);
+        Node::open(folder.clone(), Config::load(&folder).unwrap(), Clock::wall()).unwrap()
+    }
+
+    pub(super) fn copy_key(&self, from: &Self, name: &str) {
+        until("the key is made", || {
+            std::fs::copy(from.data.join("keys").join(name), self.data.join("keys").join(name)).is_ok()
+        });
+    }
+
+    /// Waits until one of its gauges has reached `height`.
+    pub(super) fn reaches(&self, gauge: &str, height: u64) {
+        until(&format!("{gauge} of node {} is {height}", self.number), || {
+            let metrics = String::from_utf8(self.get("/metrics").unwrap().1).unwrap();
+            metrics.lines().find_map(|line| line.strip_prefix(&format!("medproof_{gauge} "))?.parse().ok())
+                >= Some(height)
+        });
+    }
+
+    /// Registers 20 packs, captures an EPCIS event, and dispenses 3 of the packs.
+    pub(super) fn work(&self, round: usize) {
+        let serials: Vec<String> = (0..20).map(|pack| format!("S{round}X{pack}")).collect();
+        self.record("/v1/packs/register", &format!("r{round}"), &self.packs(&serials));
+        let mut event = object("OBSERVE", "inspecting", "in_progress", &[format!("urn:example:secret{round}")]);
+        event["@context"] = json!("https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld");
+        self.record("/epcis/events", &format!("e{round}"), &event);
+        let scans: Vec<String> = serials[..3].iter().map(|serial| self.scan(serial)).collect();
+        self.record("/v1/packs/dispense", &format!("d{round}"), &json!(scans));
+    }
+
+    /// The code with which a command fails.
+    pub(super) fn refusal(&self, line: &str) -> String {
+        let said = self.said(&format!("{line} --json"));
+        serde_json::from_str::<serde_json::Value>(&said).expect(&said)["type"].as_str().expect(&said).to_owned()
+    }
+}

@@ -1,0 +1,124 @@
+//! What PostgreSQL and the bucket must hold for a ledger.
+
+use crate::servers::postgres::Postgres;
+use medproof_core::{
+    identity::ProductCode,
+    leaf::{Leaf, StateCode},
+    log::LeafIndex,
+    state::Path,
+};
+use medproof_node::ledger::{clock::written_day, index::Index, keyring::to_hex};
+use medproof_rules::{ItemName, kind};
+use medproof_store::View;
+use std::fs;
+
+/// Every row is there once, and the views say what the ledger says. Returns the number of rows.
+pub(super) fn rows(postgres: &Postgres, view: &View) -> usize {
+    let mut count = 0;
+    for table in ["item", "step", "inside", "contents", "stock", "product", "lot", "member", "kind", "trade"] {
+        let rows = view.rows_under(table, &[]).unwrap();
+        count += rows.len();
+        let sql = format!("encode(key, 'hex'), encode(value, 'hex') FROM medproof_rows.{table}_now");
+        same(postgres, &sql, rows.iter().map(|(key, value)| format!("{}|{}", to_hex(key), to_hex(value))));
+    }
+    packs(postgres, view);
+    catalogue(postgres, &Index::new(view));
+    let event = |place| {
+        let (event, height) = (
+            Index::new(view).event(LeafIndex(place)).unwrap().unwrap(),
+            view.height_of(LeafIndex(place)).unwrap().unwrap(),
+        );
+        let (head, time) = (event.head(), view.header(height).unwrap().unwrap().time());
+        format!("{place}|{}|{}|{}|{}", height.0, time.0, kind::find(head.kind).unwrap().name, head.member.0)
+    };
+    same(
+        postgres,
+        "event, height, round(extract(epoch FROM time) * 1000), kind, member FROM medproof.events",
+        (0..view.log_size().0).map(event),
+    );
+    count
+}
+
+fn packs(postgres: &Postgres, view: &View) {
+    let (index, mut packs, mut steps) = (Index::new(view), Vec::new(), Vec::new());
+    for (path, value) in view.leaves_from(&Path::new([0; 32]), usize::MAX).unwrap() {
+        let Ok(Leaf::Pack(leaf)) = Leaf::from_value(&value) else { continue };
+        let (row, holder) = (index.item(&path).unwrap().unwrap(), index.pack_whereabouts(&path, &leaf).unwrap().member);
+        let ItemName::Pack(pack) = row.name else { panic!() };
+        let name = format!("{}|{}", code(&pack.product), pack.serial.as_str());
+        packs.push(format!(
+            "{name}|{}|{}|{}|{}",
+            row.lot.unwrap().as_str(),
+            state(leaf.state),
+            leaf.quantity_left,
+            holder.0
+        ));
+        steps.extend(
+            index
+                .custody(&path)
+                .unwrap()
+                .iter()
+                .enumerate()
+                .map(|(step, (event, _))| format!("{name}|{step}|{}", event.0)),
+        );
+    }
+    same(postgres, "product, serial, lot, state, quantity_left, member FROM medproof.packs", packs);
+    same(postgres, "* FROM medproof.steps WHERE product IS NOT NULL", steps);
+    let stock = index.stock(None, None).unwrap().into_iter();
+    let stock = stock.map(|row| {
+        format!("{}|{}|{}|{}|{}", code(&row.product), row.lot.as_str(), row.member.0, row.standing.name(), row.packs)
+    });
+    same(postgres, "* FROM medproof.stock", stock.clone());
+    same(postgres, "product, lot, member, standing, count(*) FROM medproof.packs GROUP BY 1, 2, 3, 4", stock);
+}
+
+fn catalogue(postgres: &Postgres, index: &Index<'_>) {
+    let (mut products, mut lots) = (Vec::new(), Vec::new());
+    for (product, info) in index.products().unwrap() {
+        let (leaf, name) = (index.product(&product).unwrap().unwrap().1, code(&product));
+        products.push(format!("{name}|{}|{}|{}|{}", info.name_zh, info.name_en, state(leaf.state), leaf.issuer.0));
+        for lot in index.lots(&product).unwrap() {
+            lots.push(format!(
+                "{name}|{}|{}|{}|{}",
+                lot.lot.as_str(),
+                state(lot.state),
+                written_day(lot.expiry),
+                written_day(lot.released)
+            ));
+        }
+    }
+    same(postgres, "product, name_zh, name_en, state, issuer FROM medproof.products", products);
+    same(postgres, "* FROM medproof.lots", lots);
+}
+
+/// The published log is that of `view`, which has fewer than 65,536 entries.
+pub(super) fn tiles(archive: &std::path::Path, view: &View) {
+    let (size, file) = (view.log_size().0, |name: String| fs::read(archive.join("log").join(&name)).expect(&name));
+    assert_eq!(String::from_utf8(file("checkpoint".into())).unwrap().lines().nth(1), Some(&*size.to_string()));
+    for (level, hashes) in [(0, size), (1, size / 256)] {
+        for index in 0..hashes.div_ceil(256) {
+            let width = (hashes - 256 * index).min(256) as u16;
+            let place = if width == 256 { format!("{index:03}") } else { format!("{index:03}.p/{width}") };
+            assert_eq!(Some(file(format!("tile/{level}/{place}"))), view.tile(level, index, width).unwrap());
+            assert!(
+                level > 0 || Some(file(format!("tile/entries/{place}"))) == view.entry_bundle(index, width).unwrap()
+            );
+        }
+    }
+}
+
+fn same(postgres: &Postgres, sql: &str, expected: impl IntoIterator<Item = String>) {
+    let (mut found, mut expected) = (postgres.rows(&format!("SELECT {sql}")), Vec::from_iter(expected));
+    found.sort();
+    expected.sort();
+    let first = found.iter().zip(&expected).find(|(found, expected)| found != expected);
+    assert_eq!((first, found.len()), (None, expected.len()), "{sql}");
+}
+
+fn code(product: &ProductCode) -> String {
+    format!("{}:{}", product.scheme() as u8, product.code())
+}
+
+fn state(code: StateCode) -> &'static str {
+    code.known().unwrap().name()
+}

@@ -1,0 +1,159 @@
+//! The page's commands and its proxy, as they are written.
+
+use super::{block, cluster::found, expected};
+use crate::{
+    servers::{self, PASSWORD, Server, free_port, postgres::Postgres, printed, program, s3::S3},
+    testnet::{Member, PROGRAM, until},
+};
+use medproof_node::ledger::config::{
+    Config,
+    ServerRole::{Read, Write},
+};
+use std::{fs, net::TcpStream, path::Path, process::Command};
+
+fn typed(place: &Path, commands: &str, words: &[(&str, &Member)]) {
+    let commands = words
+        .iter()
+        .fold(commands.to_owned(), |text, (word, node)| text.replace(word, &format!("node-{}", node.number)));
+    printed(
+        Command::new("bash")
+            .args(["-ec", &commands.replace("medproof --", &format!("'{PROGRAM}' --"))])
+            .current_dir(place),
+    );
+}
+
+#[test]
+fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
+    let (Some(mut postgres), Some(s3), Some(nginx)) = (Postgres::start(&["--jit=off"]), S3::start(), program("nginx"))
+    else {
+        return;
+    };
+    let example: Config = toml::from_str(&[block("[postgres]"), block("[objects]")].concat()).unwrap();
+    assert_eq!(example.objects.unwrap().url, s3.settings(Write).url);
+    let folder = servers::place();
+    let (place, [writer, followers @ ..]) = (folder.path(), found::<4>(folder.path()));
+    writer.configure(|config| {
+        (config.postgres, config.objects) = (Some(postgres.settings(Write)), Some(s3.settings(Write)))
+    });
+    let _writing = writer.serve();
+    writer.stock();
+    writer.json("patient add --family Examplepatient --given Mei");
+    let (mut nodes, port) = (Vec::new(), free_port());
+    let mut proxy = block("upstream").replace("443", &format!("127.0.0.1:{port}")).replace("/etc/medproof/", "");
+    for (follower, number) in followers.iter().zip(1..) {
+        writer.work(number);
+        follower.configure(|config| {
+            (config.postgres, config.objects, config.api.behind_proxy) =
+                (Some(postgres.settings(Read)), Some(s3.settings(Read)), true);
+        });
+        follower.copy_key(&writer, "token.key");
+        typed(place, block("objects snapshot"), &[("WRITER", &writer), ("NEW", follower)]);
+        assert!(follower.open().view().rows_under("record", &[]).unwrap().is_empty());
+        nodes.push(follower.serve());
+        proxy = proxy
+            .replace(&format!("f{number}.example:7410"), &follower.running().unwrap()["api"].as_str().unwrap()[7..]);
+    }
+    typed(place, block("postgres rebuild"), &[("WRITER", &writer)]);
+    assert_eq!(followers[0].refusal("postgres rebuild"), "cli.postgres.reader");
+    let dump = printed(Command::new("pg_dump").arg(postgres.url()).env("PGPASSWORD", PASSWORD));
+    assert!(dump.contains("S3X19") && !dump.contains("Examplepatient"));
+    followers.iter().for_each(|follower| follower.reaches("height", writer.height()));
+
+    let paths =
+        ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|kind| format!("{kind}_temp_path {kind};")).concat();
+    fs::write(
+        place.join("nginx.conf"),
+        format!("daemon off; master_process off; pid pid; events {{}} http {{ {paths} {proxy} }}"),
+    )
+    .unwrap();
+    let mut command = Command::new(nginx);
+    command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(place);
+    let mut proxy = Server::spawn(command, place);
+    proxy.run_until(|| TcpStream::connect(("127.0.0.1", port)).is_ok());
+    let token = format!("authorization: Bearer {}", writer.said("token --subject his --staff machine").trim());
+    let asked = |path: &str| {
+        printed(
+            Command::new("curl")
+                .args([
+                    "-sS",
+                    "--cacert",
+                    "certificate.pem",
+                    "-H",
+                    &token,
+                    "-H",
+                    "accept: application/json",
+                    &format!("https://127.0.0.1:{port}{path}"),
+                ])
+                .current_dir(place),
+        )
+    };
+    assert!(asked("/metrics").contains("access.loopback"));
+    for node in &mut nodes {
+        for path in ["/v1/stock", "/v1/medicines?q=amox"] {
+            assert_eq!(asked(path), String::from_utf8(writer.get(path).unwrap().1).unwrap());
+        }
+        assert!(asked(&format!("/v1/bundles?code={}", writer.scan("S3X1"))).contains("dispense"));
+        node.kill();
+    }
+
+    postgres.server.stop();
+    writer.work(4);
+    writer.says("status", "The server in [postgres] does not keep up");
+    writer.says("doctor --language zh", "节点无法使用 PostgreSQL");
+    assert_eq!(writer.get("/health/ready").unwrap().0, 200);
+    postgres.run();
+    writer.reaches("postgres_height", writer.height());
+}
+
+#[test]
+fn a_backup_and_the_archive_bring_a_lost_ledger_back() {
+    let (Some(postgres), Some(s3)) = (Postgres::start(&["--jit=off"]), S3::start()) else { return };
+    let place = tempfile::tempdir().unwrap();
+    let [node] = found(place.path());
+    node.configure(|config| {
+        (config.postgres, config.objects) = (Some(postgres.settings(Write)), Some(s3.settings(Write)))
+    });
+    let running = node.serve();
+    node.stock();
+    node.work(0);
+    let (backup, restore) = block("backup s3").split_once('\n').unwrap();
+    typed(place.path(), backup, &[("WRITER", &node)]);
+    assert_eq!(node.refusal("backup s3://medproof/backups/2026-12-25"), "node.objects.taken");
+    assert_eq!(node.refusal("backup s3://no-such-bucket/a"), "node.objects");
+    node.work(1);
+    ["postgres_height", "objects_height"].iter().for_each(|gauge| node.reaches(gauge, node.height()));
+    until("both EPCIS events are stored", || {
+        printed(Command::new("find").arg(s3.files()).args(["-type", "f", "-path", "*/epcis/*"])).lines().count() == 2
+    });
+    drop(running);
+    node.json("objects snapshot");
+    let plain =
+        Command::new("grep").args(["-rlE", "S0X19|example:secret"]).arg(s3.files().join("..")).output().unwrap();
+    assert_eq!(plain.status.code(), Some(1), "{plain:?}");
+
+    fs::remove_file(node.data.join("ledger.redb")).unwrap();
+    assert_eq!(node.refusal("restore s3://medproof/backups/other"), "node.objects.absent");
+    typed(place.path(), restore, &[("RESTORED", &node)]);
+    // Blocks that the database misses, since the node has no such setting meanwhile.
+    node.configure(|config| config.postgres = None);
+    let running = node.serve();
+    node.work(2);
+    assert_eq!(String::from_utf8(node.get("/epcis/events").unwrap().1).unwrap().matches("example:secret").count(), 3);
+    drop(running);
+    node.configure(|config| config.postgres = Some(postgres.settings(Write)));
+    let running = node.serve();
+    node.reaches("postgres_height", node.height());
+    drop(running);
+    expected::rows(&postgres, &node.open().view());
+
+    let stranger = Member::new(place.path(), 2);
+    stranger.json("init");
+    assert_eq!(stranger.refusal("postgres rebuild"), "cli.not-set");
+    stranger.configure(|config| {
+        (config.postgres, config.objects) = (Some(postgres.settings(Write)), Some(s3.settings(Write)))
+    });
+    assert_eq!(stranger.refusal("postgres rebuild"), "node.postgres.other");
+    assert_eq!(stranger.refusal("objects snapshot"), "node.objects.sealed");
+    stranger.configure(|config| config.postgres.as_mut().unwrap().authorities = None);
+    assert!(stranger.said("doctor").contains("invalid peer certificate"));
+}

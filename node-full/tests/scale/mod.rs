@@ -1,0 +1,29 @@
+//! Nodes with real PostgreSQL and S3 servers, as `docs/scale.en.md` describes them.
+
+mod answers;
+mod archive;
+mod cluster;
+mod expected;
+mod kills;
+mod manual;
+mod random;
+
+use crate::servers::{PASSWORD, postgres::Postgres, printed};
+use std::process::Command;
+
+const PAGE: &str = include_str!("../../../docs/scale.en.md");
+
+/// The page's block of code that contains `text`.
+fn block(text: &str) -> &'static str {
+    let block = PAGE.split("```").skip(1).step_by(2).find(|block| block.contains(text)).expect(text);
+    assert!(include_str!("../../../docs/scale.zh.md").contains(&block.replace("name_en", "name_zh")), "{block}");
+    block.split_once('\n').unwrap().1
+}
+
+/// Moves a partition to `second`, as the page says.
+fn split(first: &Postgres, second: &Postgres) {
+    let variables = [("FIRST", first.url()), ("SECOND", second.url()), ("PGPASSWORD", PASSWORD.into())];
+    printed(Command::new("bash").args(["-eo", "pipefail", "-c", block("pg_dump")]).envs(variables));
+    let sql = block("postgres_fdw").replace("db2.example", "127.0.0.1").replace("5432", &second.port.to_string());
+    first.rows(&sql.replace("PASSWORD", PASSWORD));
+}

@@ -1,0 +1,98 @@
+//! Random calls about a few packs and units of the demonstration's region. The rules refuse many, and accept the rest.
+
+use crate::{chance::Chance, http_alone::Alone};
+use medproof_core::identity::{MemberId, ProductCode, Sscc};
+use medproof_node::{
+    demo::HOSPITAL,
+    ledger::genesis_file::Role,
+    service::access::{Purpose, Staff},
+};
+use medproof_rules::body::{Act, ProductRegister};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+pub(super) const GTIN: &str = "09504000059149";
+const PACKS: u64 = 40;
+
+pub(super) struct Random {
+    chance: Chance,
+    /// The paths of the calls that were accepted.
+    pub(super) accepted: BTreeSet<String>,
+}
+
+impl Random {
+    pub(super) async fn begin(node: &Alone, seed: u64) -> Self {
+        let (mut random, mut info) =
+            (Self { chance: Chance(seed), accepted: BTreeSet::new() }, crate::goods::amoxicillin());
+        info.name_en = r#"O'Brien's "best"; \N -- 100%"#.into();
+        let product = ProductCode::from_gtin14(GTIN).unwrap();
+        let act = ProductRegister { product, info, random_serials: true };
+        node.node.deed(HOSPITAL, Role::Hospital, Act::ProductRegister(act)).await.unwrap();
+        for lot in 0..2 {
+            random
+                .post(
+                    node,
+                    HOSPITAL,
+                    "/v1/lots",
+                    &json!({ "product": GTIN, "lot": format!("R{lot}"), "expiry": "2099-01-31" }),
+                )
+                .await;
+        }
+        random
+    }
+
+    pub(super) async fn calls(&mut self, node: &Alone, count: usize) {
+        for _ in 0..count {
+            let (pack, unit) = (self.chance.below(PACKS), self.chance.below(4));
+            let item =
+                scans()[if self.chance.below(4) == 0 { PACKS + self.chance.below(4) } else { pack } as usize].clone();
+            let (path, body) = match self.chance.below(16) {
+                0..=2 => (
+                    "packs/register".into(),
+                    json!({ "product": GTIN, "lot": format!("R{}", unit % 2), "serials": [format!("S{pack}")] }),
+                ),
+                3..=5 => ("units/pack".into(), json!({ "sscc": sscc(unit), "items": [item] })),
+                6 => ("units/unpack".into(), json!({ "sscc": sscc(unit) })),
+                _ => (format!("packs/{}", DEEDS[self.chance.below(DEEDS.len() as u64) as usize]), json!([item])),
+            };
+            // One of the two holds it.
+            for (member, other) in [(HOSPITAL, "14"), (MemberId(14), "13")] {
+                self.post(node, member, &format!("/v1/{}", path.replace("OTHER", other)), &body).await;
+            }
+        }
+    }
+
+    pub(super) async fn post(&mut self, node: &Alone, member: MemberId, path: &str, body: &Value) {
+        let (token, before) =
+            (node.token_of(member, &[Staff::Machine, Staff::Qa], Purpose::Treat), node.node.view().log_size());
+        let answer = node.call("POST", path, Some(&token), &body.to_string()).await;
+        assert!(answer.status.as_u16() < 500, "{path}: {}", answer.text());
+        self.accepted.extend((node.node.view().log_size() > before).then(|| path.to_owned()));
+    }
+}
+
+/// The packs, then the units.
+pub(super) fn scans() -> Vec<String> {
+    (0..PACKS)
+        .map(|pack| format!("(01){GTIN}(21)S{pack}"))
+        .chain((0..4).map(|unit| format!("(00){}", sscc(unit))))
+        .collect()
+}
+
+fn sscc(unit: u64) -> String {
+    (0..10).map(|check| format!("0950400099999999{unit}{check}")).find(|digits| Sscc::new(digits).is_ok()).unwrap()
+}
+
+const DEEDS: [&str; 11] = [
+    "ship?consignee=OTHER",
+    "ship?consignee=OTHER",
+    "receive",
+    "receive",
+    "put-away",
+    "dispense",
+    "undo",
+    "quarantine",
+    "release",
+    "take-back",
+    "stolen",
+];

@@ -1,0 +1,130 @@
+//! Other people's servers, on loopback, until they are dropped. `cargo xtask setup servers` installs them.
+#![allow(dead_code, reason = "tests and the benchmark each use a part of it")]
+
+pub(crate) mod postgres;
+pub(crate) mod s3;
+
+use std::{
+    env, fs,
+    net::TcpListener,
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+    process::{Child, Command, Stdio},
+    time::{Duration, Instant},
+};
+
+pub(crate) const PASSWORD: &str = "pass/word+1";
+
+/// A process that may be killed and started again.
+pub(crate) struct Server {
+    child: Child,
+    command: Command,
+    log: PathBuf,
+}
+
+impl Server {
+    pub(crate) fn spawn(mut command: Command, place: &Path) -> Self {
+        let log = place.join("server.log");
+        let file = fs::File::create(&log).unwrap();
+        command.stdin(Stdio::null()).stdout(file.try_clone().unwrap()).stderr(file).current_dir(place);
+        Self { child: command.spawn().unwrap(), command, log }
+    }
+
+    /// Starts it again as often as it ends: what a killed one held may not be free yet.
+    pub(crate) fn run_until(&mut self, is_ready: impl Fn() -> bool) {
+        let start = Instant::now();
+        loop {
+            if self.child.try_wait().unwrap().is_some() {
+                self.child = self.command.spawn().unwrap();
+            } else if is_ready() {
+                return;
+            }
+            assert!(start.elapsed().as_secs() < 120, "{:?}: {}", self.command, self.log());
+            std::thread::sleep(Duration::from_millis(50));
+        }
+    }
+
+    /// Kills it with its children.
+    pub(crate) fn kill(&mut self) {
+        let id = self.child.id().to_string();
+        // Stopped, it neither makes a child nor gives the number of one free.
+        self.signal("-STOP");
+        let children = Command::new("pgrep").args(["-P", &id]).output().unwrap().stdout;
+        Command::new("kill")
+            .arg("-KILL")
+            .args(String::from_utf8(children).unwrap().split_whitespace())
+            .arg(id)
+            .status()
+            .unwrap();
+        self.child.wait().unwrap();
+    }
+
+    pub(crate) fn stop(&mut self) {
+        if self.child.try_wait().unwrap().is_none() {
+            self.signal("-INT");
+            self.child.wait().unwrap();
+        }
+    }
+
+    pub(crate) fn log(&self) -> String {
+        fs::read_to_string(&self.log).unwrap()
+    }
+
+    fn signal(&self, signal: &str) {
+        Command::new("kill").args([signal, &self.child.id().to_string()]).status().unwrap();
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        self.stop();
+        if std::thread::panicking() {
+            let log = self.log();
+            let last: Vec<&str> = log.lines().filter(|line| !line.contains("medproof::http")).rev().take(8).collect();
+            println!("-- {}, last line first\n{}", self.log.display(), last.join("\n"));
+        }
+    }
+}
+
+/// A program on the PATH or where Debian puts it. Reports one that is absent.
+pub(crate) fn program(name: &str) -> Option<PathBuf> {
+    let debian = fs::read_dir("/usr/lib/postgresql")
+        .into_iter()
+        .flatten()
+        .map(|version| version.unwrap().path().join("bin"))
+        .max();
+    let path = env::var_os("PATH").unwrap_or_default();
+    let folders = debian.into_iter().chain(env::split_paths(&path)).chain(["/usr/sbin".into()]);
+    let found = folders.map(|folder| folder.join(name)).find(|program| program.exists());
+    if found.is_none() {
+        medproof_tests::report::absent(name);
+    }
+    found
+}
+
+/// A port that the system chose. These servers come back on theirs, so they cannot take port 0 themselves.
+pub(crate) fn free_port() -> u16 {
+    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
+}
+
+/// A folder with `secret`, and `certificate.pem` and `key.pem` for 127.0.0.1.
+pub(crate) fn place() -> tempfile::TempDir {
+    let place = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o755)).tempdir().unwrap();
+    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+    // The secret as an editor on Windows saves it.
+    for (name, text) in [
+        ("secret", format!("\u{feff}{PASSWORD}\r\n")),
+        ("certificate.pem", made.cert.pem()),
+        ("key.pem", made.key_pair.serialize_pem()),
+    ] {
+        medproof_node::ledger::folder::write_private(&place.path().join(name), text.as_bytes()).unwrap();
+    }
+    place
+}
+
+/// What a command that succeeds prints.
+pub(crate) fn printed(command: &mut Command) -> String {
+    let output = command.stdin(Stdio::null()).output().unwrap();
+    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}

@@ -1,0 +1,91 @@
+//! A PostgreSQL server with the database `medproof`. Its owner has a password and is no superuser.
+
+use super::{PASSWORD, Server, free_port, place, printed, program};
+use medproof_node::ledger::config::{self, ServerRole};
+use std::{
+    fs,
+    os::unix::{fs::chown, process::CommandExt},
+    process::Command,
+};
+
+pub(crate) struct Postgres {
+    pub(crate) server: Server,
+    pub(crate) port: u16,
+    place: tempfile::TempDir,
+}
+
+impl Postgres {
+    /// `settings` are like `--shared_buffers=1GB`.
+    pub(crate) fn start(settings: &[&str]) -> Option<Self> {
+        let (mut init, mut run) = (Command::new(program("initdb")?), Command::new(program("postgres")?));
+        let (place, port) = (place(), free_port());
+        // PostgreSQL refuses to run as root.
+        if rustix::process::geteuid().is_root() {
+            ["", "certificate.pem", "key.pem"]
+                .iter()
+                .for_each(|name| chown(place.path().join(name), Some(NOBODY), None).unwrap());
+            init.uid(NOBODY).gid(NOBODY);
+            run.uid(NOBODY).gid(NOBODY);
+        }
+        fs::write(place.path().join("first"), PASSWORD).unwrap();
+        printed(
+            init.args("-D data -U postgres -E UTF8 --no-locale --no-sync -A scram-sha-256 --pwfile first".split(' '))
+                .current_dir(&place),
+        );
+        run.args([
+            "-D",
+            "data",
+            "-h",
+            "127.0.0.1",
+            "-k",
+            "",
+            "-p",
+            &port.to_string(),
+            "--ssl=on",
+            "--dynamic_shared_memory_type=mmap",
+        ]);
+        run.args(["--ssl_cert_file=../certificate.pem", "--ssl_key_file=../key.pem"]).args(settings);
+        let mut postgres = Self { server: Server::spawn(run, place.path()), port, place };
+        postgres.run();
+        let user = format!("CREATE USER medproof PASSWORD '{PASSWORD}'");
+        printed(psql(port, "postgres").args(["-c", &user, "-c", "CREATE DATABASE medproof OWNER medproof"]));
+        Some(postgres)
+    }
+
+    pub(crate) fn run(&mut self) {
+        self.server.run_until(|| psql(self.port, "postgres").args(["-c", ""]).output().unwrap().status.success());
+    }
+
+    /// The rows that a superuser gets, with `|` between their columns.
+    pub(crate) fn rows(&self, sql: &str) -> Vec<String> {
+        printed(psql(self.port, "medproof").args(["-c", sql])).lines().map(String::from).collect()
+    }
+
+    pub(crate) fn url(&self) -> String {
+        format!("postgresql://medproof@127.0.0.1:{}/medproof", self.port)
+    }
+
+    /// The writer uses TLS.
+    pub(crate) fn settings(&self, role: ServerRole) -> config::Postgres {
+        let (file, tls) = (
+            |name| Some(self.place.path().join(name)),
+            if role == ServerRole::Write { "?sslmode=require" } else { "" },
+        );
+        config::Postgres {
+            url: self.url() + tls,
+            role,
+            password_file: file("secret"),
+            authorities: file("certificate.pem"),
+        }
+    }
+}
+
+fn psql(port: u16, database: &str) -> Command {
+    let mut psql = Command::new(program("psql").unwrap());
+    psql.arg("-XAtq")
+        .arg(format!("postgresql://postgres@127.0.0.1:{port}/{database}?sslmode=disable"))
+        .env("PGPASSWORD", PASSWORD);
+    psql
+}
+
+const NOBODY: u32 = 65_534;

@@ -1,0 +1,57 @@
+//! Versity's S3 gateway with the bucket `medproof`, over TLS. It checks signatures, and keeps each object as a file.
+
+use super::{PASSWORD, Server, free_port, place, program};
+use medproof_node::ledger::config::{Objects, ServerRole};
+use std::{net::TcpStream, num::NonZeroU32, path::PathBuf, process::Command};
+
+pub(crate) struct S3 {
+    pub(crate) server: Server,
+    port: u16,
+    place: tempfile::TempDir,
+}
+
+impl S3 {
+    pub(crate) fn start() -> Option<Self> {
+        let (mut run, place, port) = (Command::new(program("versitygw")?), place(), free_port());
+        std::fs::create_dir_all(place.path().join("buckets/medproof")).unwrap();
+        run.args([
+            "--port",
+            &format!("127.0.0.1:{port}"),
+            "--access",
+            "medproof",
+            "--secret",
+            PASSWORD,
+            "--quiet",
+            "--keep-alive",
+        ]);
+        for (flag, name) in [("--cert", "certificate.pem"), ("--key", "key.pem"), ("posix", "buckets")] {
+            run.arg(flag).arg(place.path().join(name));
+        }
+        let mut s3 = Self { server: Server::spawn(run, place.path()), port, place };
+        s3.run();
+        Some(s3)
+    }
+
+    pub(crate) fn run(&mut self) {
+        self.server.run_until(|| TcpStream::connect(("127.0.0.1", self.port)).is_ok());
+    }
+
+    /// Where the objects of [`Self::settings`] lie.
+    pub(crate) fn files(&self) -> PathBuf {
+        self.place.path().join("buckets/medproof/region")
+    }
+
+    pub(crate) fn settings(&self, role: ServerRole) -> Objects {
+        Objects {
+            url: "s3://medproof/region".into(),
+            role,
+            endpoint: Some(format!("https://127.0.0.1:{}", self.port)),
+            region: Some("us-east-1".into()),
+            key_id: Some("medproof".into()),
+            secret_file: Some(self.place.path().join("secret")),
+            authorities: Some(self.place.path().join("certificate.pem")),
+            every_seconds: NonZeroU32::new(1),
+            keep_days: None,
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! PostgreSQL, nginx and an S3 server. Tests start their own of each, and say which they skipped for lack of one.
+
+use super::{Installed, Part, browser::apt_install};
+use crate::{Result, command, place};
+use std::{fs, path::Path};
+
+pub(crate) const SERVERS: Part = Part {
+    name: "servers",
+    about: "tests with PostgreSQL, object storage and a proxy",
+    present: || packages().is_empty() && has("versitygw", "--version"),
+    install,
+};
+
+fn install() -> Result<Installed> {
+    if !packages().is_empty()
+        && let Installed::ByHand(command) = apt_install(&packages())?
+    {
+        println!("  some tests are skipped until you run: {command}");
+    }
+    if !has("go", "version") {
+        println!("  the tests with S3 are skipped until you install Go");
+    } else if !has("versitygw", "--version") {
+        let mut go = command::program("go");
+        go.args(["install", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s", S3_SERVER]);
+        command::run(go.env("CGO_ENABLED", "0").env("GOBIN", place::tools().join("bin")))?;
+    }
+    Ok(Installed::Done)
+}
+
+/// The Debian packages that are missing.
+fn packages() -> Vec<&'static str> {
+    let mut versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+    let postgres = versions.any(|version| version.path().join("bin/initdb").exists()) || has("initdb", "--version");
+    let nginx = Path::new("/usr/sbin/nginx").exists() || has("nginx", "-v");
+    let all = [("postgresql", postgres), ("nginx", nginx), ("procps", has("pgrep", "--version"))];
+    all.into_iter().filter(|(_, is_there)| !is_there).map(|(name, _)| name).collect()
+}
+
+fn has(name: &str, argument: &str) -> bool {
+    command::succeeds(command::program(name).arg(argument))
+}
+
+const S3_SERVER: &str = "github.com/versity/versitygw/cmd/versitygw@v1.8.0";
