@@ -2,6 +2,7 @@
 
 use crate::{
     block::{Checked, NewBlock},
+    dense,
     error::StoreError,
     log::{TILE_WIDTH, put_entry},
     record::Record,
@@ -89,7 +90,7 @@ impl BlockWriter<'_> {
         let staged = &self.block.staged;
         let blame = |e: redb::Error| self.health.blame(e, Record::Engine);
         let mut leaves = self.txn.open_table(tables::LEAF).map_err(|e| blame(e.into()))?;
-        for (path, value) in &staged.leaves {
+        for &(path, value) in dense::order(&Vec::from_iter(&staged.leaves)) {
             let done = match value {
                 Some(value) => leaves.insert(path.as_bytes(), &value[..]).map(drop),
                 None => leaves.remove(path.as_bytes()).map(drop),

@@ -31,6 +31,7 @@ mod backup;
 mod block;
 mod block_writer;
 mod check;
+mod dense;
 mod disk;
 mod error;
 mod fsck;
