@@ -76,7 +76,7 @@ impl Restore {
 
 /// The bucket that `place` names, with the server and key of `[objects]`; `None` for a folder.
 fn bucket(data: &Folder, place: &Path) -> Result<Option<Objects>> {
-    let Some(url) = place.to_str().filter(|place| place.starts_with(objects::S3)) else { return Ok(None) };
+    let Some(url) = place.to_str().filter(|place| place.contains("://")) else { return Ok(None) };
     Ok(Some(Objects::new(&config::Objects { url: url.into(), ..Config::load(data)?.objects.unwrap_or_default() })?))
 }
 

@@ -130,4 +130,7 @@ fn events_leave_only_for_an_archive_that_has_them_and_the_index_comes_back() {
     assert_eq!(pair.old.refusal("objects snapshot"), "node.objects.differs", "another archive lacks the moved events");
     pair.old.configure(|config| config.objects.as_mut().unwrap().url = "bucket/prefix".into());
     assert_eq!(pair.old.refusal("run"), "node.objects.url");
+    assert_eq!(pair.old.refusal("backup gs://bucket/name"), "node.objects.url");
+    pair.old.configure(|config| config.postgres = Some(Postgres { url: "mysql://db".into(), ..Postgres::default() }));
+    assert!(pair.old.said("run").contains("invalid connection string"));
 }

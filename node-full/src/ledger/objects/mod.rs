@@ -118,7 +118,7 @@ fn failed(url: &str, cause: impl Display) -> Fault {
 }
 
 /// How the address of a bucket begins.
-pub const S3: &str = "s3://";
+const S3: &str = "s3://";
 
 /// The node stores no larger object, and reads none.
 const MOST_BYTES: u64 = 256 << 20;

@@ -61,10 +61,11 @@ impl From<tokio_postgres::Error> for Fault {
     }
 }
 
-/// The outer errors say no more than "db error".
+/// Names the two innermost causes: what failed, and why.
 fn failed(error: impl Error + 'static) -> Fault {
     let causes = std::iter::successors(Some(&error as &dyn Error), |error| (*error).source());
-    Fault::new(Code::NodePostgres).with("cause", causes.last().unwrap_or(&error))
+    let causes: Vec<String> = causes.map(ToString::to_string).collect();
+    Fault::new(Code::NodePostgres).with("cause", causes.rchunks(2).next().unwrap_or_default().join(": "))
 }
 
 const NAME: &str = "postgres";
