@@ -68,6 +68,8 @@ pub(crate) fn compare() -> Result {
         let compiled = size::compile(size::PACKAGE, &arguments, variant.flags)?;
         rows.push(row(variant.name, "none", &keep(&compiled, variant.name)?)?);
         for (level, passes) in LEVELS {
+            let vectors: &[&str] = if variant.flags == Some(VECTORS) { &["--enable-simd"] } else { &[] };
+            let passes = &[passes, vectors].concat();
             let file =
                 size::optimise(&compiled, passes, &format!("{}-{}.wasm", variant.name, level.trim_start_matches('-')))?;
             rows.push(row(variant.name, level, &file)?);
