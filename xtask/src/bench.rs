@@ -8,6 +8,9 @@ use crate::stage::{Outcome, Run};
 use crate::{Result, app, bindings, command, machine, npm, place, setup, size, web};
 use std::path::PathBuf;
 
+const USAGE: &str = "usage: cargo xtask bench [bindings | browser | page | photographs | network | growth | join \
+    | node [FLAG]... | engines [FLAG]...]";
+
 pub(crate) fn task(arguments: &[&str]) -> Result {
     match arguments {
         [] => {
@@ -21,13 +24,13 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["bindings"] => languages(),
         ["photographs"] => app::photographs(),
         ["node", flags @ ..] => node("node", flags),
-[part @ ("growth" | "join"), flags @ ..] => { setup::provide(&[&setup::SERVERS])?; node("node", &[&["--part", part], flags].concat()) }
+        [part @ ("growth" | "join"), flags @ ..] => {
+            setup::provide(&[&setup::SERVERS])?;
+            node("node", &[&["--part", part], flags].concat())
+        }
         ["network"] => node("network", &[]),
         ["engines", flags @ ..] => engines(flags),
-        _ => Err(
-            "usage: cargo xtask bench [bindings | browser | page | photographs | network | growth | join | node [FLAG]... | engines [FLAG]...]"
-                .into(),
-        ),
+        _ => Err(USAGE.into()),
     }
 }
 
