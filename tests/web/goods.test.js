@@ -68,7 +68,7 @@ test("what is missing, over or printed wrongly is set aside, and the sender is t
   await picture(page, "goods-en-delivery-differs");
   await press(page, "#receive", "delivered");
   assert.equal(await page.locator("h1").innerText(), "Some of it could not be received");
-  assert.match(await page.locator(".packs").innerText(), new RegExp(serialOf(foreign)));
+  assert.match(await page.locator(".packs").innerText(), new RegExp(`${serialOf(foreign)}[^]+Nobody has recorded sending it`));
   await picture(page, "goods-en-delivered");
   await press(page, "#finish", "ask");
   assert.match(await told(page), /although something is left to do/);

@@ -3,7 +3,7 @@ import { button } from "../../shared/fields.js";
 import { filled } from "../../shared/language.js";
 import type { About, App, Question, Shown } from "../app.js";
 import type { Delivery } from "../delivery.js";
-import { reasons } from "./reasons.js";
+import { RECEIVING, reasons } from "./reasons.js";
 
 /** What came of receiving a delivery, and what is left to do about it. */
 export function delivered(app: App, { delivery }: About): Shown {
@@ -30,7 +30,7 @@ export function delivered(app: App, { delivery }: About): Shown {
     severity: refused.length === 0 ? "ok" : "warn",
     content: [
       ...NOTES.filter(([deed]) => done.has(deed)).map(([, label]) => element("p", { class: "notice" }, text[label])),
-      ...reasons(text, text.deliveredRefused, scans, refused),
+      ...reasons(text, text.deliveredRefused, scans, refused, RECEIVING),
       ...reasons(text, text.reasonsFailed, scans, failed),
       element("div", { class: "ways" }, ...ways.map(({ label, act, id }, at) => button(label, at === 0 ? "main" : "plain", act, id))),
     ],

@@ -455,6 +455,7 @@ export const english = {
   deliveredFinish: "Finish",
   reasonsFailed: "Could not be done: {count}",
   reasonNotSent: "Set it aside and tell the sender. It may have been meant for somebody else.",
+  reasonNotUnderWay: "Nobody has recorded sending it, or it was received already. Set it aside and tell the sender.",
   reasonNotYours: "It was not sent to you, or was sent back already. Set it aside and tell the sender.",
   reasonInside: "It is in a case or pallet, and counts with that. Scan the outer label if you have not.",
   goodsInDrop: "Forget what was scanned",

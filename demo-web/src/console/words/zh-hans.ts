@@ -456,6 +456,7 @@ export const chinese: ConsoleWords = {
   deliveredFinish: "完成",
   reasonsFailed: "未能完成：{count}",
   reasonNotSent: "请单独存放并告知发货方。它可能是发给其他单位的。",
+  reasonNotUnderWay: "没有它的发货记录，或者它已经收过货。请单独存放并告知发货方。",
   reasonNotYours: "它不是发给本单位的，或已经退回。请单独存放并告知发货方。",
   reasonInside: "它在箱或托盘内，随外层一起计入。如果还没有扫描外层标签，请扫描。",
   goodsInDrop: "清除已扫描的内容",
