@@ -126,6 +126,27 @@ async fn what_is_set_aside_without_a_quorum_is_not_given_out() {
     assert_eq!(alone.dispense("latest", &["S00002"]).await.code(), "rules.state.locked-pack");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pallet_that_is_set_aside_without_a_quorum_holds_back_all_that_is_on_it() {
+    const PALLET: &str = "095040000000000028";
+    let mut alone = Alone::stocked(2).await;
+    let token = alone.token(&Staff::ALL, Purpose::Hoperat);
+    let [inside, case, loose] =
+        [format!("]d201{GTIN}21S00000"), format!("]C100{SSCC}"), format!("]d201{GTIN}21S00001")];
+    for (sscc, item) in [(SSCC, &inside), (PALLET, &case)] {
+        let unit = json!({ "sscc": sscc, "items": [item] }).to_string();
+        assert_eq!(alone.call("POST", "/v1/units/pack", Some(&token), &unit).await.status, StatusCode::CREATED);
+    }
+    alone.stop_consensus().await;
+    let pallet = json!([format!("]C100{PALLET}")]).to_string();
+    assert_eq!(alone.call("POST", "/v1/packs/quarantine", Some(&token), &pallet).await.status, StatusCode::ACCEPTED);
+    let scans = json!([inside, case, loose]).to_string();
+    let answer = alone.call("POST", "/v1/packs/verify", Some(&token), &scans).await.json();
+    let quarantine = Some(u64::from(number::QUARANTINE.0));
+    assert_eq!([0, 1, 2].map(|at| answer["verdicts"][at]["waiting"].as_u64()), [quarantine, quarantine, None]);
+    assert_eq!(alone.dispense("inside", &["S00000"]).await.code(), "node.outbox.aside");
+}
+
 /// Whatever else is done is answered as well, and counts once if it is sent again.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_else_is_done_without_a_quorum_is_told_to_be_open() {

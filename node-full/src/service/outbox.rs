@@ -136,11 +136,20 @@ impl Outbox {
         acted
     }
 
-    /// What was done with an item, if that waits.
+    /// What was done with an item, or with a case or pallet around it, if that waits.
     pub fn waiting(&self, item: &Canonical) -> Result<Option<EventKind>> {
-        let path = item.path(&Index::new(&self.node.view()).paths());
-        // While a call has it, that call's answer says what becomes of it.
-        if self.held().contains(&path) { Ok(None) } else { self.kind_of(&path) }
+        let view = self.node.view();
+        let index = Index::new(&view);
+        let mut next = Some(item.path(&index.paths()));
+        while let Some(path) = next {
+            // While a call has it, that call's answer says what becomes of it.
+            let is_held = self.held().contains(&path);
+            if !is_held && let Some(kind) = self.kind_of(&path)? {
+                return Ok(Some(kind));
+            }
+            next = index.packed_in(&path)?;
+        }
+        Ok(None)
     }
 
     fn kind_of(&self, path: &Path) -> Result<Option<EventKind>> {

@@ -154,6 +154,17 @@ impl<'a> Index<'a> {
         }
     }
 
+    /// The path of the unit in which the pack or unit at `path` was packed last, unless it has been taken out.
+    pub(crate) fn packed_in(&self, path: &Path) -> Result<Option<Path>> {
+        Ok(match self.leaf(path)? {
+            Some(
+                Leaf::Pack(leaf::Pack { place: Place::Inside(unit), .. })
+                | Leaf::Unit(leaf::Unit { place: UnitPlace::Inside(unit), .. }),
+            ) => Some(self.paths.unit(unit)),
+            _ => None,
+        })
+    }
+
     /// The salt of the event at `index`.
     pub fn salt(&self, index: LeafIndex) -> Result<EventSalt> {
         let bytes = self.row(tables::SALT, &index.0.to_be_bytes())?;
