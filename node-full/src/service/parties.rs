@@ -76,12 +76,7 @@ impl Parties {
 
 impl Known {
     fn read_on(&mut self, index: &Index<'_>) -> Result {
-        let mut places = Vec::new();
-        for kind in KINDS {
-            places.extend(index.of_kind_since(kind, LeafIndex(self.next))?);
-        }
-        places.sort_by_key(|place| place.0);
-        for place in places {
+        for place in index.of_kinds_since(&KINDS, LeafIndex(self.next), usize::MAX)? {
             if let Some(event) = index.event(place)? {
                 self.add(place, &event);
             }

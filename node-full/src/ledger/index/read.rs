@@ -320,12 +320,17 @@ impl<'a> Index<'a> {
         self.places(tables::KIND, &kind.0.to_be_bytes())
     }
 
-    /// Where the events of one kind from `first` of the log on stand, oldest first.
-    pub(crate) fn of_kind_since(&self, kind: EventKind, first: LeafIndex) -> Result<Vec<LeafIndex>> {
-        let prefix = kind.0.to_be_bytes();
-        let from = Bound::Included(tables::pair_key(&prefix, &first.0.to_be_bytes()));
-        let range = RowRange { from, ..RowRange::prefix(&prefix, usize::MAX) };
-        placed(tables::KIND, &prefix, &self.view.rows(tables::KIND, &range)?)
+    /// The places of the oldest `most` events of these kinds from `first` of the log on, oldest first.
+    pub(crate) fn of_kinds_since(&self, kinds: &[EventKind], first: LeafIndex, most: usize) -> Result<Vec<LeafIndex>> {
+        let mut places = Vec::new();
+        for prefix in kinds.iter().map(|kind| kind.0.to_be_bytes()) {
+            let from = Bound::Included(tables::pair_key(&prefix, &first.0.to_be_bytes()));
+            let range = RowRange { from, ..RowRange::prefix(&prefix, most) };
+            places.extend(placed(tables::KIND, &prefix, &self.view.rows(tables::KIND, &range)?)?);
+        }
+        places.sort_by_key(|place| place.0);
+        places.truncate(most);
+        Ok(places)
     }
 
     /// Where the newest events of one kind stand, the last one first; `most` of them.

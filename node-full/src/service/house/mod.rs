@@ -80,13 +80,12 @@ impl House {
             Some(known) => known,
             None => held.insert(Known::read(&*self.rows)?),
         };
-        let mut places = Vec::new();
-        for kind in KINDS {
-            places.extend(index.of_kind_since(kind, LeafIndex(known.next))?);
-        }
-        places.sort_by_key(|place| place.0);
-        for some in places.chunks(AT_ONCE) {
-            if let Err(fault) = known.add_all(index, some).and_then(|changes| self.write(changes)) {
+        loop {
+            let some = index.of_kinds_since(&KINDS, LeafIndex(known.next), AT_ONCE)?;
+            if some.is_empty() {
+                break;
+            }
+            if let Err(fault) = known.add_all(index, &some).and_then(|changes| self.write(changes)) {
                 // The rows are behind now: begin with them again.
                 *held = None;
                 return Err(fault);
