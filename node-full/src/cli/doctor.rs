@@ -1,4 +1,4 @@
-//! `medproof doctor`: what would keep the node from running, one line for each check.
+//! `medproof doctor`: what would keep the node from running, check by check.
 
 use super::{
     Context,
@@ -65,7 +65,7 @@ pub(crate) fn perform(context: &Context) -> Result<Answer> {
 fn line(output: &Output, name: &str, found: &fault::Result) -> String {
     match found {
         Ok(()) => format!("+ {name}"),
-        Err(fault) => format!("- {name}: {}", output.tell(&fault.into()).replace('\n', " ")),
+        Err(fault) => format!("- {name}: {}", output.tell(&fault.into()).replace('\n', "\n  ")),
     }
 }
 
