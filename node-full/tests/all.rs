@@ -11,6 +11,7 @@
 
 mod accounts;
 mod approvals;
+mod backup_places;
 mod capture;
 mod chance;
 mod cli;

@@ -3,13 +3,13 @@
 use super::{
     Context,
     control::{self, Request},
-    output::{Answer, Result, Told},
+    output::{Answer, Failure, Result, Told},
     progress,
     run_file::RunFile,
 };
 use clap::Args;
 use medproof_node::{
-    api::fault::Fault,
+    api::{code::Code, fault::Fault},
     ledger::{
         config::{self, Config},
         folder::{Folder, Scratch},
@@ -19,7 +19,10 @@ use medproof_node::{
 };
 use medproof_store::{Manifest, Progress, STORE_VERSION, Section, Store, StoreError};
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 /// Copy the ledger into a new folder, while the node runs or not.
 #[derive(Debug, Args)]
@@ -40,7 +43,7 @@ impl Backup {
         let data = &context.folder;
         let whole = |path: &Path| std::path::absolute(path).map_err(|cause| Fault::file(path, &cause));
         let manifest = match bucket(data, &self.to)? {
-            None => control::perform(data, &Request::Backup(whole(&self.to)?))?,
+            None => into_folder(context, whole(&self.to)?)?,
             Some(bucket) => {
                 objects::backup::require_free(&bucket)?;
                 let scratch = Scratch::new(data, "backup")?;
@@ -62,7 +65,10 @@ impl Restore {
         let key = store_key(data)?;
         let restore = |from: &Path| Store::restore(from, &data.store(), &key).map_err(Fault::from);
         let manifest = match bucket(data, &self.from)? {
-            None => restore(&self.from)?,
+            None => {
+                fs::read_dir(&self.from).map_err(|cause| Fault::file(&self.from, &cause))?;
+                restore(&self.from)?
+            }
             Some(_) if data.store().exists() => return Err(Fault::from(StoreError::Exists).into()),
             Some(bucket) => {
                 let scratch = Scratch::new(data, "restore")?;
@@ -71,6 +77,19 @@ impl Restore {
             }
         };
         Ok(Answer::told(Told::new("cli.restore").with("path", data.path().display()), view(&manifest)))
+    }
+}
+
+/// Copies the ledger. All failures of a running node have one code, on which scripts rely; the cause says the rest.
+fn into_folder(context: &Context, to: PathBuf) -> Result<Value> {
+    let is_running = RunFile::find(&context.folder)?.is_some();
+    match control::perform(&context.folder, &Request::Backup(to)) {
+        Err(Failure::Fault(fault)) if is_running && fault.code() != Code::CliBackupFailed => {
+            let said = context.output.message(&(&fault).into());
+            let cause = format!("{} ({})", said.title, said.detail.trim_end_matches(['.', '。']));
+            Err(Fault::new(Code::CliBackupFailed).with("cause", cause).into())
+        }
+        done => done,
     }
 }
 

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! command ──► {"backup":"/new/folder"}
-//! command ◄── {"rows":1000} … {"manifest":{…}} or {"cause":"…"}
+//! command ◄── {"rows":1000} … {"manifest":{…}} or {"fault":["code",[…]]}
 //! ```
 
 use super::{backup::view, output::Result, progress, run_file::RunFile};
@@ -57,6 +57,7 @@ pub(crate) enum Request {
 enum Reply {
     Rows(u64),
     Manifest(Value),
+    /// Why the backup failed, from a node that still runs an older program.
     Cause(String),
     /// A failure with its code, to be told in the command's language.
     Fault(String, Vec<(String, String)>),
@@ -181,7 +182,6 @@ fn answer(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
     };
     let reply = match on_node(node, &request, &mut progress) {
         Ok(done) => Reply::Manifest(done),
-        Err(fault) if matches!(request, Request::Backup(_)) => Reply::Cause(fault.to_string()),
         Err(fault) => Reply::Fault(
             fault.code().as_str().into(),
             fault.values().iter().map(|(name, value)| ((*name).into(), value.clone())).collect(),

@@ -1,9 +1,13 @@
 //! When the ledger was copied last, so that whoever runs the node sees that it is time again.
 
-use super::{clock::Clock, rows::Rows};
-use crate::api::fault::Result;
+use super::{clock::Clock, folder::folder_of, rows::Rows};
+use crate::api::{
+    code::Code,
+    fault::{Fault, Result},
+};
 use medproof_core::header::UnixMillis;
 use medproof_store::{Manifest, Row, Store, StoreKey};
+use rustix::fs::Access;
 use std::path::Path;
 
 /// Copies the ledger to the new folder `to`, and notes when it was done.
@@ -14,12 +18,20 @@ pub fn make(
     clock: &Clock,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Manifest> {
+    require_place(to)?;
     let manifest = store.backup_to(to, key, progress)?;
     // The copy is whole, whether the note is kept or not.
     if let Err(fault) = note(store, clock.now()) {
         tracing::warn!(code = fault.code().as_str(), "the time of the backup was not kept");
     }
     Ok(manifest)
+}
+
+/// Names the folder above `to` if it is missing or closed to this process. The store would blame the ledger or the disk.
+fn require_place(to: &Path) -> Result {
+    let above = folder_of(to);
+    rustix::fs::access(above.join("."), Access::WRITE_OK)
+        .map_err(|cause| Fault::new(Code::CliBackupFailed).with("cause", format!("{}: {cause}", above.display())))
 }
 
 /// Notes that a copy was finished at `time`. The copy itself does not say so: who restores it has none yet.

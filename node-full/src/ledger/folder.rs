@@ -202,7 +202,7 @@ fn written_beside(path: &Path, contents: &[u8], mode: u32) -> io::Result<PathBuf
 }
 
 /// The folder that a file lies in; of a bare name, the one that the program runs in.
-fn folder_of(path: &Path) -> &Path {
+pub(super) fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| *folder != Path::new("")).unwrap_or(Path::new("."))
 }
 

@@ -70,6 +70,9 @@ impl Store {
     /// Makes a store at `path` from a backup, after checking it.
     pub fn restore(folder: &Path, path: &Path, key: &StoreKey) -> Result<Manifest, StoreError> {
         let manifest = Manifest::read(folder)?;
+        if !folder.join(STORE_FILE).try_exists()? {
+            return Err(StoreError::Manifest);
+        }
         if path.try_exists()? {
             return Err(StoreError::Exists);
         }
@@ -106,7 +109,10 @@ impl Store {
 impl Manifest {
     /// Reads the manifest of a backup.
     pub fn read(folder: &Path) -> Result<Self, StoreError> {
-        let text = fs::read(folder.join(MANIFEST_FILE))?;
+        let text = match fs::read(folder.join(MANIFEST_FILE)) {
+            Err(cause) if cause.kind() == std::io::ErrorKind::NotFound => return Err(StoreError::Manifest),
+            text => text?,
+        };
         let json: Json = serde_json::from_slice(&text).map_err(|_| StoreError::Manifest)?;
         json.parse().ok_or(StoreError::Manifest)
     }

@@ -71,7 +71,7 @@ fn a_backup_that_was_touched_is_refused() {
     fs::write(&manifest, text.replace("\"version\": 2", "\"version\": 3")).unwrap();
     assert!(matches!(restore(&key()), Some(StoreError::NewerVersion { .. })));
     fs::remove_file(&manifest).unwrap();
-    assert_eq!(restore(&key()), Some(StoreError::Missing));
+    assert_eq!(restore(&key()), Some(StoreError::Manifest));
     fs::write(&manifest, text).unwrap();
     assert_eq!(restore(&key()), None);
 }
