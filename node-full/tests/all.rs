@@ -10,6 +10,7 @@
 )]
 
 mod accounts;
+mod anchors;
 mod approvals;
 mod backup_places;
 mod capture;

@@ -223,7 +223,7 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
     let places = places(rows, HOSPITAL, None, 0, usize::MAX).expect("read");
     for (_, key) in &places {
         let kept = kept(rows, HOSPITAL, key).expect("read").expect("there");
-        is_anchored(&Anchored::draw(&alone.node.view(), &kept).expect("read").expect("anchored"));
+        is_anchored(&Anchored::draw(&alone.node.view(), alone.node.anchor(), &kept).expect("read").expect("anchored"));
     }
     eprintln!("{} files, {} events", files.len(), places.len());
 }

@@ -93,7 +93,7 @@ const GENERAL: [&str; 47] = [
 ];
 
 /// Which placeholders a client can fill, by the beginning of the key; others take none.
-const PLACEHOLDERS: [(&str, &[&str]); 43] = [
+const PLACEHOLDERS: [(&str, &[&str]); 44] = [
     ("access.limit", &["most", "seconds"]),
     ("access.login-account", &["name"]),
     ("access.login-service", &["cause"]),
@@ -129,6 +129,7 @@ const PLACEHOLDERS: [(&str, &[&str]); 43] = [
             "seconds",
         ],
     ),
+    ("cli.anchor.", &["day"]),
     ("cli.capture.fault", &["expected", "found"]),
     ("cli.demo", &["console"]),
     ("cli.testnet.", &["name"]),

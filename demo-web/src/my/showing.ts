@@ -2,7 +2,7 @@
 
 import type { Entry } from "../shared/hospital/fhir.js";
 import type { Calls } from "../shared/hospital/node.js";
-import { anchor } from "../shared/hospital/trust.js";
+import { anchor, trusted } from "../shared/hospital/trust.js";
 import { type ShownFile, opened } from "./shown_file.js";
 
 /** Whether the fields belong to a record on the ledger; `absent` if the ledger has no such record, or not yet. */
@@ -29,11 +29,12 @@ export async function outcomeOf(node: Calls, shown: ShownFile): Promise<Outcome>
 export const ownOutcome = (shown: ShownFile): Promise<Outcome> => judged(shown, shown.proof);
 
 /** With all that a device needs which knows nothing but its trust file. */
-const newestProof = (node: Calls, { record }: ShownFile) => node.message(`/v1/proofs?record=${record}&have=0`, "application/vnd.medproof.proof");
+const newestProof = async (node: Calls, { record }: ShownFile) =>
+  node.message(`/v1/proofs?record=${record}&have=${(await trusted()).height}`, "application/vnd.medproof.proof");
 
 async function judged({ disclosure }: ShownFile, proof: Uint8Array): Promise<Outcome> {
-  const [{ fullVerifier }, trusted] = await Promise.all([import("../shared/full_verifier.js"), anchor()]);
-  const client = (await fullVerifier()).client(trusted);
+  const [{ fullVerifier }, file] = await Promise.all([import("../shared/full_verifier.js"), anchor()]);
+  const client = (await fullVerifier()).client(file);
   try {
     const isCommitted = client.verifyRecord(disclosure, proof, Date.now());
     return isCommitted === null ? "absent" : isCommitted ? "committed" : "other";

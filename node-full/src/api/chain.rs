@@ -14,6 +14,10 @@ pub struct AnchorView {
     pub name: String,
     /// The anchor's fingerprint.
     pub fingerprint: String,
+    /// The height of its header.
+    pub height: u64,
+    /// Until when a new client can begin with it, in ms since 1970.
+    pub until_ms: u64,
     /// Whether it is a demonstration.
     pub demo: bool,
     /// The key of the log's checkpoints, as verifiers of notes write it.

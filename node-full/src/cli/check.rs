@@ -22,7 +22,7 @@ use medproof_node::{
         packs::Verdicts,
     },
     http::path_segment,
-    ledger::{clock::Clock, folder},
+    ledger::{anchors, clock::Clock, folder},
     service::{capture::Anchored, outbox},
 };
 use serde_json::{Value, json};
@@ -96,20 +96,22 @@ pub(super) enum For {
 impl Query {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
-        let anchor = folder::read(&context.folder.anchor())?;
+        let anchor = anchors::stored(&context.folder)?;
         // Before the proof: what leaves the outbox in between is in the proof.
         let waiting = waiting(&node, &self.scan)?;
-        let codes = scan_codes(&self.scan);
+        let (codes, have) = (scan_codes(&self.scan), anchor.header().height().0);
         let about_all = match codes.as_slice() {
-            [] | [_] => proof(&node, &self.scan)?,
-            codes => node.post_for_bytes("/v1/proofs", &json!({ "codes": codes, "have": 0 }), PROOF)?,
+            [] | [_] => proof(&node, &anchor, ("code", &self.scan))?,
+            codes => node.post_for_bytes("/v1/proofs", &json!({ "codes": codes, "have": have }), PROOF)?,
         };
-        let (mut client, policy, now) = (client(&anchor)?, policy(self.purpose, "online"), Clock::wall().now().0);
+        let (mut client, policy, now) =
+            (client(&anchor.to_bytes())?, policy(self.purpose, "online"), Clock::wall().now().0);
         let mut settled = client.settle(&self.scan, &about_all, now, &policy).map_err(refused)?;
         // What was called for exactly as the ledger has it, or is nowhere, is answered as a code with one reading:
         // programs rely on that answer.
         if let Some(code) = settled.code.as_ref().filter(|code| **code != self.scan && codes.first() == Some(code)) {
-            settled.verdict = client.verify(code, &proof(&node, code)?, now, &policy).map_err(refused)?;
+            settled.verdict =
+                client.verify(code, &proof(&node, &anchor, ("code", code))?, now, &policy).map_err(refused)?;
         }
         let code = settled.code.as_deref().unwrap_or(&self.scan);
         if let Some(waiting) = waiting {
@@ -141,7 +143,11 @@ impl Query {
 impl Prove {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::for_member(context, self.member)?;
-        let proof = if self.event { anchoring(&node, &self.scan)? } else { proof(&node, &self.scan)? };
+        let proof = if self.event {
+            anchoring(&node, &self.scan)?
+        } else {
+            proof(&node, &anchors::stored(&context.folder)?, ("code", &self.scan))?
+        };
         folder::write_public(&self.out, &proof)?;
         let told = Told::new("cli.proof").with("path", self.out.display()).with("len", proof.len());
         Ok(Answer::told(told, json!({ "path": self.out, "len_bytes": proof.len() })))
@@ -187,9 +193,9 @@ fn kind_code(kind: &str) -> String {
     if messages::find(&code, Language::English).is_some() { code } else { "event-kind.other".into() }
 }
 
-/// The proof about a scan for a client that has only the anchor.
-pub(super) fn proof(node: &NodeClient, scan: &str) -> Result<Vec<u8>> {
-    node.get_bytes("/v1/proofs", &[("code", scan), ("have", "0")], PROOF)
+/// The proof about a `code` or a `record` for a client that has only the anchor.
+pub(super) fn proof(node: &NodeClient, anchor: &Anchor, about: (&str, &str)) -> Result<Vec<u8>> {
+    node.get_bytes("/v1/proofs", &[about, ("have", &anchor.header().height().0.to_string())], PROOF)
 }
 
 /// What shows that the captured event of an identifier is anchored.

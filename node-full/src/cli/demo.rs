@@ -128,7 +128,7 @@ fn with_port(listen: SocketAddr) -> fault::Result<SocketAddr> {
         .map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", listen).with("cause", cause))
 }
 
-/// Writes `demo.json`: what trusts the node, who may call, what to scan.
+/// Writes `demo.json`: who may call, and what to scan.
 fn write(node: &Node, year: &Year) -> fault::Result<()> {
     let found = outcomes(node, year)?;
     let issuer = issuer_in(node.folder(), node.genesis())?;
@@ -140,8 +140,6 @@ fn write(node: &Node, year: &Year) -> fault::Result<()> {
     let demo = json!({
         "nodes": [],
         "chain_id": medproof_node::ledger::keyring::to_hex(&node.genesis().chain_id().0),
-        "anchor": STANDARD.encode(node.anchor().to_bytes()),
-        "fingerprint": node.anchor().fingerprint(),
         "tokens": tokens,
         "outcomes": found,
         "ward": patients::loose(year),
@@ -149,11 +147,14 @@ fn write(node: &Node, year: &Year) -> fault::Result<()> {
     save(node, &demo)
 }
 
-/// Puts into `demo.json` where the node is, which another start may have changed.
+/// Puts into `demo.json` where the node is and its anchor, which another start may have changed.
 fn locate(node: &Node, urls: &[String]) -> fault::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
     let demo: std::result::Result<Map<String, Value>, _> = serde_json::from_slice(&folder::read(&path)?);
     let mut demo = demo.map_err(|cause| Fault::contents(&path, cause))?;
+    let anchor = node.anchors().in_use();
+    demo.insert("anchor".into(), json!(STANDARD.encode(anchor.to_bytes())));
+    demo.insert("fingerprint".into(), json!(anchor.fingerprint()));
     demo.insert("nodes".into(), json!(urls));
     save(node, &Value::Object(demo))
 }
@@ -180,7 +181,7 @@ fn tell(context: &Context, node: &Node, urls: &[String], certificate: Option<&st
         println!("{}", context.output.tell(&Told::new("cli.demo.no-pages")));
     }
     if let Some(certificate) = certificate {
-        let code = lan::qr(&lan::invitation(url, node.anchor().fingerprint(), certificate))?;
+        let code = lan::qr(&lan::invitation(url, node.anchors().in_use().fingerprint(), certificate))?;
         println!("{}\n{code}", context.output.tell(&Told::new("cli.lan").with("address", url)));
     }
     if let Some(app) = AndroidApp::find(&node.config().api)? {

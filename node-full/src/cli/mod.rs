@@ -6,7 +6,7 @@
 //!                       ├─ on nodes of its own         demo, scenario, testnet
 //!                       ├─ over HTTP, with a token      medicine, lot, pack, unit, capture, import, export, patient,
 //!                       │                             member, order, delivery, recall, query, prove, validator, parameters,
-//!                       │                             approval, audit, account, status
+//!                       │                             approval, audit, account, status, anchor
 //!                       └─ on files alone               verify, audit verify
 //! ```
 //!
@@ -21,6 +21,7 @@
 //! | 6 | the verdict is "cannot tell" |
 
 mod account;
+mod anchor;
 mod approval;
 mod attempt;
 mod audit;
@@ -138,6 +139,7 @@ enum Command {
     Prove(check::Prove),
     /// Check a saved proof, offline.
     Verify(check::Verify),
+    Anchor(anchor::Anchors),
     /// Make a token for a person or a program.
     Token(token::Token),
     /// People who log in at the console.
@@ -226,6 +228,7 @@ impl Command {
             Self::Query(query) => query.perform(context),
             Self::Prove(prove) => prove.perform(context),
             Self::Verify(verify) => verify.perform(context),
+            Self::Anchor(anchors) => anchors.perform(context),
             Self::Token(token) => token.perform(context),
             Self::Account(account) => account.perform(context),
             Self::Order(order) => order.perform(context),

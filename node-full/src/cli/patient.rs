@@ -17,7 +17,7 @@ use medproof_core::{
 };
 use medproof_node::{
     api::{code::Code, fault::Fault},
-    ledger::{clock::Clock, folder, keyring::to_hex, proofs},
+    ledger::{anchors, clock::Clock, folder, keyring::to_hex, proofs},
     service::records::Given,
 };
 use serde_json::{Value, json};
@@ -146,7 +146,7 @@ impl Patient {
                     serde_json::from_slice(document).map_err(|cause| Fault::contents(&file, cause))?;
                 entered(&node, text(&resource, "/resourceType"), &bytes)
             }
-            Self::Disclose(disclose) => disclose.perform(&node),
+            Self::Disclose(disclose) => disclose.perform(context, &node),
             Self::Invite { patient } => invite(context, &node, &patient),
             Self::WithLot { product, lot } => with_lot(&node, &product, &lot),
             Self::Accesses { patient } => {
@@ -199,15 +199,14 @@ impl Find {
 }
 
 impl Disclose {
-    fn perform(self, node: &NodeClient) -> Result<Answer> {
+    fn perform(self, context: &Context, node: &NodeClient) -> Result<Answer> {
         let path = format!("/fhir/{}/$disclose", self.record);
         let bytes =
             node.get_bytes(&path, &[("fields", &self.fields.join(","))], "application/vnd.medproof.disclosure")?;
         let disclosure =
             Disclosure::from_bytes(&bytes).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()))?;
         let record = to_hex(disclosure.record_id());
-        let proof =
-            node.get_bytes("/v1/proofs", &[("record", &record), ("have", "0")], "application/vnd.medproof.proof")?;
+        let proof = check::proof(node, &anchors::stored(&context.folder)?, ("record", &record))?;
         folder::write_private(&self.out, &bytes)?;
         folder::write_public(&self.proof, &proof)?;
         let told = Told::new("cli.patient.disclosed").with("path", self.out.display());
@@ -306,8 +305,9 @@ fn dispense(context: &Context, node: &NodeClient, patient: &str, code: &str) -> 
     let keys = proofs::questions(code)?;
     let pack = keys.into_iter().find_map(|key| if let Key::Pack(pack) = key { Some(pack) } else { None });
     let pack = pack.ok_or_else(|| Fault::new(Code::CliPatientNoPack))?;
-    let anchor = folder::read(&context.folder.anchor())?;
-    let verdict = check::verdict(&anchor, code, &check::proof(node, code)?, (check::For::Dispenser, "online"))?;
+    let anchor = anchors::stored(&context.folder)?;
+    let proof = check::proof(node, &anchor, ("code", code))?;
+    let verdict = check::verdict(&anchor.to_bytes(), code, &proof, (check::For::Dispenser, "online"))?;
     let medicines = node.get("/v1/medicines", &[("q", pack.product.code())])?;
     let info = medicines.pointer("/medicines/0/info").cloned().unwrap_or_default();
     let answer = node.post("/v1/packs/dispense", &[], &json!([code]))?;

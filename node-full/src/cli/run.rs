@@ -89,6 +89,7 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
         tokio::spawn(mirror::postgres::keep(Arc::clone(&node))),
         tokio::spawn(mirror::objects::keep(Arc::clone(&node), Arc::clone(&app.witnesses))),
         tokio::spawn(keep_marks(Arc::clone(&node))),
+        tokio::spawn(Arc::clone(&app.services).keep_anchors()),
     ];
     let control = Control::listen(Arc::clone(&node));
     // Before others learn of the process: who stops it at once must not kill it.

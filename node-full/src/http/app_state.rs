@@ -20,7 +20,7 @@ use crate::{
     service::{services::Services, token::issuer},
 };
 use axum::Router;
-use medproof_core::{encoding::Message, identity::MemberId};
+use medproof_core::identity::MemberId;
 use medproof_rules::Rule;
 use std::{ops::Deref, sync::Arc};
 use tokio::sync::Semaphore;
@@ -61,8 +61,6 @@ impl AppState {
             Some(app) => pages.offering(app),
             None => pages,
         };
-        // The patient page takes the anchor that lies beside it: whoever loads the page here trusts this node for both.
-        let pages = pages.with("anchor.mpanchor", node.anchor().to_bytes());
         Ok(Arc::new(Self { services, gate: Arc::new(gate), pages }))
     }
 

@@ -167,6 +167,7 @@ fn problem_schema() -> Value {
 
 /// Path (a star for all that begin so), name, whether it has to be there, what it is.
 const QUERY: &[(&str, &str, bool, &str)] = &[
+    ("/v1/anchor", "newest", false, "`true` for the anchor to ship, not the one that the node's pages use"),
     ("/v1/updates", "from", false, "the newest height that the client has"),
     ("/v1/updates", "size", false, "the client's log size, where it is not that of its header"),
     ("/v1/proofs", "code", false, "the text of a scan; this or `record`"),

@@ -4,6 +4,7 @@
 //! author ─► pool ─► chain ─► consensus ─► chain ─► store, index ─► proofs, bundles
 //! ```
 
+pub mod anchors;
 pub mod archive;
 pub(crate) mod aside;
 pub mod author;

@@ -6,6 +6,7 @@ use crate::{
         fault::{Fault, Result},
     },
     ledger::{
+        anchors::Anchors,
         archive::Archive,
         author::{Author, Intent},
         block,
@@ -57,6 +58,7 @@ pub struct Node {
     config: Config,
     genesis: Genesis,
     anchor: Anchor,
+    anchors: Anchors,
     clock: Clock,
     ledger: Arc<Ledger>,
     author: Author,
@@ -186,6 +188,7 @@ impl Node {
         let peers = peers(&folder, &config)?;
         peers.iter().filter_map(Peer::name).for_each(|name| ledger.peers().list(name));
         Ok(Self {
+            anchors: Anchors::open(&folder, &anchor, &ledger.view()),
             folder,
             config,
             genesis,
@@ -237,9 +240,14 @@ impl Node {
         &self.genesis
     }
 
-    /// The anchor at the beginning of its chain.
+    /// The anchor at the beginning of its chain. It names the chain; clients need one of [`Self::anchors`].
     pub const fn anchor(&self) -> &Anchor {
         &self.anchor
+    }
+
+    /// The anchors with which a client can begin now.
+    pub const fn anchors(&self) -> &Anchors {
+        &self.anchors
     }
 
     /// What it takes for now.

@@ -104,6 +104,19 @@ impl Services {
         }
     }
 
+    /// Renews the anchors when a block brings their time, for as long as the node runs.
+    pub async fn keep_anchors(self: Arc<Self>) {
+        let mut tip = self.node.ledger().tip();
+        loop {
+            if let Err(fault) = block_in_place(|| self.node.anchors().renew(&self.node.view())) {
+                tracing::error!(%fault, "the anchors were not renewed");
+                tokio::time::sleep(TICK).await;
+            } else if tip.changed().await.is_err() {
+                return;
+            }
+        }
+    }
+
     /// Lets commitments to patients' records leave for the ledger, each at its moment, for as long as the node runs.
     pub async fn keep_commitments(self: Arc<Self>) {
         let mut tick = tokio::time::interval(TICK);

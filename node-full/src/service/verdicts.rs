@@ -14,8 +14,9 @@ use crate::{
     },
 };
 use medproof_core::{
+    anchor::Anchor,
     encoding::Message,
-    header::{Height, UnixMillis},
+    header::UnixMillis,
     plain::{Client, ManySettled, Policy, Settled, scan_codes},
     proof::Proof,
 };
@@ -37,8 +38,9 @@ pub(crate) fn verdicts(
             questions.push(proofs::questions(code)?);
         }
     }
-    let proof = proofs::prove(&services.node.view(), &questions, Some(Height(0)))?;
-    let many = settled(services, scans, &proof, purpose, now)?;
+    let anchor = services.node.anchors().in_use();
+    let proof = proofs::prove(&services.node.view(), &questions, Some(anchor.header().height()))?;
+    let many = settled(&anchor, scans, &proof, purpose, now)?;
     let given = many.settled.iter().zip(scans).map(|(settled, scan)| given(services, call, settled, scan));
     let verdicts = given.collect::<Result<_, _>>()?;
     Ok(Verdicts { verdicts, contents: json!(many.contents), height: proof.header().height().0 })
@@ -46,24 +48,24 @@ pub(crate) fn verdicts(
 
 /// The codes of what there is to say about one scan, as whoever takes the pack in sees it.
 pub(crate) fn reasons(
-    services: &Services,
+    anchor: &Anchor,
     scan: &str,
     proof: &Proof,
     now: UnixMillis,
 ) -> Result<Vec<&'static str>, Problem> {
-    let many = settled(services, &[scan.to_owned()], proof, "receiver", now)?;
+    let many = settled(anchor, &[scan.to_owned()], proof, "receiver", now)?;
     Ok(many.settled.into_iter().flat_map(|settled| settled.verdict.reasons).collect())
 }
 
 /// The node asks itself as a client that has nothing but the anchor.
 fn settled(
-    services: &Services,
+    anchor: &Anchor,
     scans: &[String],
     proof: &Proof,
     purpose: &str,
     now: UnixMillis,
 ) -> Result<ManySettled, Problem> {
-    let mut client = Client::new(&services.node.anchor().to_bytes()).map_err(|_| Problem::new(Code::NodeState))?;
+    let mut client = Client::new(&anchor.to_bytes()).map_err(|_| Problem::new(Code::NodeState))?;
     let policy = Policy {
         purpose: purpose.into(),
         mode: "online".into(),

@@ -89,7 +89,8 @@ impl Alone {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path().join("data"));
         node::init(&folder, "Hospital", genesis).expect("made");
-        let me = Self::opened(place, clock, quotas).await;
+        let mut me = Self::opened(place, clock, quotas);
+        me.start_consensus().await;
         me.product(GTIN, false).await;
         me
     }
@@ -104,11 +105,11 @@ impl Alone {
         Self::started(place, node).await
     }
 
-    async fn opened(place: tempfile::TempDir, clock: Clock, quotas: &Quotas) -> Self {
+    fn opened(place: tempfile::TempDir, clock: Clock, quotas: &Quotas) -> Self {
         let folder = Folder::new(place.path().join("data"));
         let config = config(&folder, quotas);
         let node = Arc::new(Node::open(folder, config, clock).expect("opened"));
-        Self::started(place, node).await
+        Self::resting(place, node)
     }
 
     async fn started(place: tempfile::TempDir, node: Arc<Node>) -> Self {
@@ -136,6 +137,13 @@ impl Alone {
 
     /// The same node after a restart.
     pub(crate) async fn restarted(self) -> Self {
+        let mut me = self.reopened().await;
+        me.start_consensus().await;
+        me
+    }
+
+    /// The same, before it makes blocks.
+    pub(crate) async fn reopened(self) -> Self {
         let Self { node, router, app, consensus, place, .. } = self;
         let quotas = node.config().api.limits.clone();
         if let Some(consensus) = consensus {
@@ -150,7 +158,7 @@ impl Alone {
             }
             tokio::time::sleep(std::time::Duration::from_millis(50)).await;
         }
-        Self::opened(place, Clock::wall(), &quotas).await
+        Self::opened(place, Clock::wall(), &quotas)
     }
 
     pub(crate) async fn stocked(count: usize) -> Self {

@@ -184,9 +184,10 @@ impl Stored {
     fn assert_answers(&self) {
         let expected = expected(&self.release);
         let (scan, purpose, _) = expected.first().expect("a question");
-        // The newest block is as old as the release until the node has made its next one.
+        // The newest block and the anchor are as old as the release until the node has made its next block.
         let until = Instant::now() + Duration::from_secs(60);
-        while query(self, scan, purpose).contains("freshness.stale") {
+        let is_old = |verdict: &str| verdict.contains("freshness.stale") || verdict.contains("trust.needs-new-anchor");
+        while is_old(&query(self, scan, purpose)) {
             assert!(Instant::now() < until, "no new block comes");
             thread::sleep(Duration::from_millis(50));
         }

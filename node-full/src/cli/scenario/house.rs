@@ -3,7 +3,7 @@
 
 use super::super::{node_client::NodeClient, output::Result};
 use medproof_consensus::Handle;
-use medproof_core::identity::MemberId;
+use medproof_core::{anchor::Anchor, identity::MemberId};
 use medproof_node::{
     api::{
         code::Code,
@@ -36,8 +36,8 @@ pub(super) struct Doors {
     api: String,
     issuer: Issuer,
     language: Language,
-    /// The anchor of the chain, in bytes.
-    pub(super) anchor: Vec<u8>,
+    /// The anchor of the chain.
+    pub(super) anchor: Anchor,
 }
 
 impl House {
@@ -57,12 +57,11 @@ impl House {
 
     /// Where to call.
     pub(super) fn doors(&self) -> Result<Doors> {
-        use medproof_core::encoding::Message;
         Ok(Doors {
             api: format!("http://{}", self.serving.address()),
             issuer: issuer(&self.node)?,
             language: self.language,
-            anchor: self.node.anchor().to_bytes(),
+            anchor: self.node.anchor().clone(),
         })
     }
 

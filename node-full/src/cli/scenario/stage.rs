@@ -9,7 +9,7 @@ use super::{
     house::Doors,
     step::{Proved, Step},
 };
-use medproof_core::identity::MemberId;
+use medproof_core::{encoding::Message, identity::MemberId};
 use medproof_node::{
     api::{code::Code, fault::Fault},
     ledger::folder,
@@ -34,7 +34,7 @@ impl Stage {
     pub(super) fn new(doors: Doors, folder: &Path) -> Result<Self> {
         let proofs = folder.join(PROOFS);
         fs::create_dir_all(&proofs).map_err(|cause| Fault::file(&proofs, &cause))?;
-        folder::write_public(&proofs.join(ANCHOR), &doors.anchor)?;
+        folder::write_public(&proofs.join(ANCHOR), &doors.anchor.to_bytes())?;
         Ok(Self { doors, proofs, steps: Vec::new() })
     }
 
@@ -76,9 +76,9 @@ impl Stage {
     pub(super) fn prove(&mut self, name: &str, code: &str, purpose: For, overall: &str) -> Result<()> {
         let file = format!("{:02}-{name}.mproof", self.steps.len());
         // Proofs are for everybody; the token is not looked at.
-        let bytes = proof(&self.of(medproof_node::demo::HOSPITAL, Staff::Nurse)?, code)?;
+        let bytes = proof(&self.of(medproof_node::demo::HOSPITAL, Staff::Nurse)?, &self.doors.anchor, ("code", code))?;
         folder::write_public(&self.proofs.join(&file), &bytes)?;
-        let verdict = verdict(&self.doors.anchor, code, &bytes, (purpose, "online"))?;
+        let verdict = verdict(&self.doors.anchor.to_bytes(), code, &bytes, (purpose, "online"))?;
         if verdict.overall != overall {
             return Err(other(overall, &format!("{} {:?} {file}", verdict.overall, verdict.reasons)));
         }

@@ -76,7 +76,8 @@ pub(in crate::http) async fn proof(
 ) -> Result<Response, Problem> {
     let kept = named(&app, &asked, &id)?;
     let first = kept.first().ok_or_else(absent)?;
-    let shown = Anchored::draw(&app.node.view(), first)?.ok_or_else(|| Problem::new(Code::ProofNoBlock))?;
+    let shown = Anchored::draw(&app.node.view(), &app.node.anchors().in_use(), first)?
+        .ok_or_else(|| Problem::new(Code::ProofNoBlock))?;
     Ok(announced(answer::json(&serde_json::json!(shown))))
 }
 

@@ -11,7 +11,7 @@ use crate::{
         app_state::{Shared, absent},
         ask::{Asked, parameter},
     },
-    ledger::{chain::tip, keyring::to_hex, proofs},
+    ledger::{anchors, chain::tip, keyring::to_hex, proofs},
     service::checkpoint::VerifierKey,
 };
 use axum::{
@@ -25,17 +25,20 @@ use medproof_core::{
 };
 use medproof_store::View;
 
-/// The anchor at the beginning of the chain.
+/// The anchor in use, or the newest one.
 pub(in crate::http) async fn anchor(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let anchor = app.node.anchor();
+    let anchors = app.node.anchors();
+    let anchor = if asked.optional("newest")?.unwrap_or(false) { anchors.newest() } else { anchors.in_use() };
     if choose(&asked.headers, &[(Form::Bytes, ANCHOR), (Form::Json, JSON)])? == Form::Bytes {
-        return Ok(answer::message(anchor, ANCHOR));
+        return Ok(answer::message(&anchor, ANCHOR));
     }
     let genesis = app.node.genesis();
     Ok(answer::json(&AnchorView {
         chain_id: to_hex(&anchor.chain_id().0),
         name: anchor.name().to_owned(),
         fingerprint: anchor.fingerprint(),
+        height: anchor.header().height().0,
+        until_ms: anchors::end(&anchor).0,
         demo: genesis.demo,
         checkpoint_key: VerifierKey::of(&app.node)?.to_string(),
         now_ms: app.gate.clock.now().0,

@@ -6,6 +6,7 @@ use crate::{
         answer,
         app_state::{AppState, Shared},
         ask::Asked,
+        pages::Pages,
     },
 };
 use axum::{
@@ -13,6 +14,7 @@ use axum::{
     http::HeaderMap,
     response::{Html, IntoResponse, Redirect, Response},
 };
+use medproof_core::encoding::Message;
 
 /// The patient page.
 pub(in crate::http) async fn index(State(app): State<Shared>, asked: Asked) -> Response {
@@ -21,13 +23,19 @@ pub(in crate::http) async fn index(State(app): State<Shared>, asked: Asked) -> R
 
 /// Any other page, or a file of one.
 pub(in crate::http) async fn file(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    if let Some(found) = app.pages.find(&asked.path, &asked.headers) {
+    if let Some(found) = app.pages.find(&asked.path, &asked.headers).or_else(|| anchor(&app, &asked)) {
         return Ok(found);
     }
     // A folder's own files are named relative to it.
     let folder = format!("/{}/", asked.path.trim_matches('/'));
     let page = app.pages.find(&folder, &asked.headers).map(|_| Redirect::permanent(&folder).into_response());
     page.ok_or_else(|| Problem::new(Code::RequestPath))
+}
+
+/// The anchor beside the pages: whoever loads a page here trusts this node for both.
+fn anchor(app: &AppState, asked: &Asked) -> Option<Response> {
+    let name = Some(asked.path.trim_start_matches('/')).filter(|name| *name == "anchor.mpanchor")?;
+    Pages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &asked.headers)
 }
 
 /// What a demonstration chain holds, without its tokens.

@@ -23,7 +23,7 @@ use axum::{
     response::Response,
 };
 use medproof_core::{
-    header::{Height, UnixMillis},
+    header::UnixMillis,
     identity::{Lot, Serial},
     verdict::codes::{vrs_additional_info, vrs_failure_reason},
 };
@@ -49,8 +49,9 @@ pub(in crate::http) async fn verify(
     let serial = Serial::new(&serial).map_err(|_| parameter("ser"))?;
     // As a scanner reads it from the pack.
     let scan = format!("]d201{code}17{expiry}10{}\u{1d}21{}", lot.as_str(), serial.as_str());
-    let (proof, now) = (proof::prove(&app, &asked, &[&scan], Some(Height(0)))?, app.gate.clock.now());
-    let reasons = verdicts::reasons(&app, &scan, &proof, now)?;
+    let (anchor, now) = (app.node.anchors().in_use(), app.gate.clock.now());
+    let proof = proof::prove(&app, &asked, &[&scan], Some(anchor.header().height()))?;
+    let reasons = verdicts::reasons(&anchor, &scan, &proof, now)?;
     let failure = vrs_failure_reason(&reasons);
     Ok(private(&Verification {
         verification_timestamp: written(now),

@@ -60,11 +60,11 @@ pub struct Shown {
 }
 
 impl Anchored {
-    /// What shows it of `kept`, led to the newest header; none while it is not anchored.
-    pub fn draw(view: &View, kept: &Kept) -> Result<Option<Self>> {
+    /// What shows it of `kept`, led from `anchor` to the newest header; none while it is not anchored.
+    pub fn draw(view: &View, anchor: &Anchor, kept: &Kept) -> Result<Option<Self>> {
         let Some(index) = kept.done.anchored else { return Ok(None) };
         let Some(event) = Index::new(view).event(LeafIndex(index))? else { return Ok(None) };
-        let update = proofs::update(view, Height(0), Some(TreeSize(0)))?;
+        let update = proofs::update(view, anchor.header().height(), Some(TreeSize(0)))?;
         let Some((size, _)) = update.header.log() else { return Ok(None) };
         let Some(inclusion) = view.inclusion(LeafIndex(index), size)? else { return Ok(None) };
         Ok(Some(Self {

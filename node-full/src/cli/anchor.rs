@@ -1,0 +1,55 @@
+//! `medproof anchor`: the fingerprints to publish, and the anchor to ship.
+
+use super::{
+    Context,
+    node_client::NodeClient,
+    output::{Answer, Result, Told},
+};
+use clap::Args;
+use medproof_core::{anchor::Anchor, encoding::Message};
+use medproof_node::{
+    api::{code::Code, fault::Fault},
+    ledger::{
+        anchors::end,
+        clock::{day_of, written_day},
+        folder,
+    },
+};
+use serde_json::{Value, json};
+use std::path::PathBuf;
+
+/// Show the anchors that count now, with their fingerprints and their ends.
+#[derive(Debug, Args)]
+pub(crate) struct Anchors {
+    /// Save the newest anchor in this file, to ship it with an app or a page.
+    #[arg(short, long, value_name = "FILE")]
+    out: Option<PathBuf>,
+}
+
+impl Anchors {
+    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        let node = NodeClient::new(context)?;
+        let (in_use, newest) = (ask(&node, &[])?, ask(&node, &[("newest", "true")])?);
+        let mut all = vec![told("cli.anchor.in-use", &in_use), told("cli.anchor.newest", &newest)];
+        if let Some(path) = &self.out {
+            folder::write_public(path, &newest.to_bytes())?;
+            all.push(Told::new("cli.anchor.saved").with("path", path.display()));
+        }
+        let paragraphs: Vec<String> = all.iter().map(|told| context.output.tell(told)).collect();
+        let view = json!({ "in_use": view(&in_use), "newest": view(&newest), "path": self.out });
+        Ok(Answer::lines(vec![paragraphs.join("\n\n")], view))
+    }
+}
+
+fn ask(node: &NodeClient, query: &[(&str, &str)]) -> Result<Anchor> {
+    let bytes = node.get_bytes("/v1/anchor", query, "application/vnd.medproof.anchor")?;
+    Ok(Anchor::from_bytes(&bytes).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()))?)
+}
+
+fn told(code: &str, anchor: &Anchor) -> Told {
+    Told::new(code).with("fingerprint", anchor.fingerprint()).with("day", written_day(day_of(end(anchor))))
+}
+
+fn view(anchor: &Anchor) -> Value {
+    json!({ "fingerprint": anchor.fingerprint(), "height": anchor.header().height().0, "until_ms": end(anchor).0 })
+}

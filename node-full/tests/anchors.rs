@@ -1,0 +1,137 @@
+//! A chain that outlives its first anchor.
+
+use crate::http_alone::{Alone, GTIN};
+use axum::http::StatusCode;
+use medproof_core::{
+    anchor::Anchor,
+    client::{Client, TrustError, Update},
+    encoding::Message,
+    header::UnixMillis,
+};
+use medproof_node::{
+    ledger::{anchors, node::validator_key},
+    service::{
+        access::{Purpose, Staff},
+        approval::Request,
+    },
+};
+use serde_json::{Value, json};
+use std::fs;
+
+const DAY_MS: u64 = 86_400_000;
+
+/// A node whose chain began 2,000 days ago, and for which it is still then.
+struct Old(Alone);
+
+impl Old {
+    async fn new() -> Self {
+        let alone = Alone::made_before(2_000 * 24).await;
+        alone.stock(GTIN, 1).await;
+        Self(alone)
+    }
+
+    /// Makes a block on this day of the chain.
+    async fn reach(&self, day: u64) {
+        let node = &self.0.node;
+        node.clock().set(UnixMillis(node.genesis().time.0 + day * DAY_MS));
+        let lot = json!({ "product": GTIN, "lot": format!("D{day}"), "expiry": "2099-05-31" });
+        self.post("/v1/lots", &lot).await;
+        node.anchors().renew(&node.view()).expect("renewed");
+    }
+
+    async fn post(&self, uri: &str, body: &Value) -> Value {
+        let token = self.0.token(&[Staff::Admin, Staff::Machine, Staff::Pharmacist], Purpose::Hoperat);
+        let answer = self.0.call("POST", uri, Some(&token), &body.to_string()).await;
+        assert!(answer.status.is_success(), "{uri}: {}", answer.text());
+        answer.json()
+    }
+
+    async fn approve(&self, uri: &str, body: &Value) {
+        let node = &self.0.node;
+        let mut request: Request = serde_json::from_value(self.post(uri, body).await).expect("a request");
+        let read = request.read(&node.genesis().chain_id()).expect("for this chain");
+        request.sign(&read, &validator_key(node.folder()).expect("a key").key, node.clock().now()).expect("signed");
+        self.post("/v1/approvals", &json!(request)).await;
+    }
+
+    /// Another power makes another set, and so a hand-over.
+    async fn hand_over(&self, power: u64) {
+        let key = medproof_node::ledger::keyring::to_hex(&self.0.node.anchor().set().validators()[0].key.0);
+        self.approve("/v1/validators", &json!({ "validators": [{ "key": key, "power": power }] })).await;
+    }
+
+    async fn get<T: Message>(&self, uri: &str) -> T {
+        T::from_bytes(&self.0.call("GET", uri, None, "").await.body).expect(uri)
+    }
+
+    /// The anchor in use and the newest one.
+    async fn anchors(&self) -> [Anchor; 2] {
+        [self.get("/v1/anchor").await, self.get("/v1/anchor?newest=true").await]
+    }
+
+    /// The day of the chain on which each of them begins, and its days.
+    async fn days(&self) -> [(u64, u64); 2] {
+        let begun = self.0.node.genesis().time.0;
+        self.anchors().await.map(|one| ((one.header().time().0 - begun) / DAY_MS, one.trusting_period_ms() / DAY_MS))
+    }
+
+    async fn begin_with(&self, anchor: Anchor) -> Result<(), TrustError> {
+        let update: Update = self.get(&format!("/v1/updates?from={}", anchor.header().height().0)).await;
+        Client::new(anchor).advance(&update, self.0.node.clock().now()).map(drop)
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_clients_and_the_node_itself_get_verdicts_year_after_year() {
+    let old = Old::new().await;
+    let node = &old.0.node;
+    for (day, in_use, newest) in [
+        (182, 0, 0),
+        (183, 0, 0),
+        (189, 0, 0),
+        (190, 0, 183),
+        (357, 0, 183),
+        (358, 183, 183),
+        (366, 183, 183),
+        (373, 183, 366),
+        (541, 366, 366),
+        // The node was off for longer than any anchor lasts.
+        (1_500, 1_500, 1_500),
+    ] {
+        old.reach(day).await;
+        assert_eq!(old.days().await, [(in_use, 365), (newest, 365)], "day {day}");
+        let [in_use, newest] = old.anchors().await;
+        assert_eq!(old.get::<Anchor>("/anchor.mpanchor").await, in_use, "day {day}");
+        assert_eq!(anchors::stored(node.folder()).expect("a file"), in_use, "day {day}");
+        assert_eq!([old.begin_with(in_use).await, old.begin_with(newest).await], [Ok(()), Ok(())], "day {day}");
+        assert_eq!(old.begin_with(node.anchor().clone()).await.is_ok(), day <= 365, "day {day}");
+        let verdicts = old.post("/v1/packs/verify", &json!([format!("]d201{GTIN}21S00000")])).await;
+        assert_eq!(verdicts["verdicts"][0]["overall"], "ok", "day {day}: {verdicts}");
+        old.hand_over(day).await;
+    }
+    let first = node.folder().path().join(format!("anchor-{}.mpanchor", node.anchor().fingerprint()));
+    assert_eq!(fs::read(first).expect("kept"), node.anchor().to_bytes());
+    assert_eq!(old.0.call("GET", "/v1/anchor?newest=please", None, "").await.status, StatusCode::BAD_REQUEST);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_anchor_has_the_trusting_period_of_its_own_day_on_every_node() {
+    let mut old = Old::new().await;
+    for (day, period_ms) in [(10, 50 * DAY_MS), (20, 400 * DAY_MS), (183, 1), (384, 90 * DAY_MS)] {
+        old.reach(day).await;
+        old.approve("/v1/parameters", &json!({ "trusting_period_ms": period_ms })).await;
+    }
+    old.reach(395).await;
+    assert_eq!(old.days().await, [(183, 400), (395, 90)]);
+    let expected = old.anchors().await;
+    old.0.stop_consensus().await;
+    // A node that starts again; one that joined today; one with a damaged file; one with another chain's.
+    let foreign = Alone::stocked(1).await.node.anchor().to_bytes();
+    for file in [expected[0].to_bytes(), old.0.node.anchor().to_bytes(), b"damaged".to_vec(), foreign] {
+        fs::write(old.0.node.folder().anchor(), file).expect("written");
+        old = Old(old.0.reopened().await);
+        old.0.node.anchors().renew(&old.0.node.view()).expect("renewed");
+        assert_eq!(old.anchors().await, expected);
+        assert_eq!(anchors::stored(old.0.node.folder()).expect("a file"), expected[0]);
+    }
+}
