@@ -42,9 +42,14 @@ export async function startDemoWith(settings, ...more) {
 export const startLarge = (thousands) => run(mkdtempSync(join(tmpdir(), "medproof-demo-")), ["--lots", `${thousands}`]);
 
 async function run(place, more) {
+  const node = await start(place, ["demo", "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0", "--web-dir", process.env.MEDPROOF_SITE, ...more]);
+  return { ...node, demo: JSON.parse(readFileSync(join(node.data, "demo.json"), "utf8")) };
+}
+
+/** Runs a command that serves the folder `data` in `place`; `stop` removes the place. */
+export async function start(place, command) {
   const data = join(place, "data");
-  const settings = ["--data", data, "demo", "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0"];
-  const child = spawn(process.env.MEDPROOF_NODE, [...settings, "--web-dir", process.env.MEDPROOF_SITE, ...more], { stdio: "ignore" });
+  const child = spawn(process.env.MEDPROOF_NODE, ["--data", data, ...command], { stdio: "ignore" });
   const ended = new Promise((resolve) => child.once("exit", resolve));
   const stop = async () => {
     child.kill("SIGTERM");
@@ -65,7 +70,7 @@ async function ready(data, child) {
     if (child.exitCode !== null) throw new Error(`the demonstration ended with ${child.exitCode}`);
     try {
       const { api } = JSON.parse(readFileSync(join(data, "run.json"), "utf8"));
-      if (api && (await fetch(`${api}/health/ready`)).ok) return { url: api, demo: JSON.parse(readFileSync(join(data, "demo.json"), "utf8")) };
+      if (api && (await fetch(`${api}/health/ready`)).ok) return { url: api };
     } catch {
       // Not there yet.
     }

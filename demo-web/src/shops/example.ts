@@ -6,8 +6,8 @@ import { type ShopWords, words } from "./words/index.js";
 /** Where a shop puts the folder. */
 export const TOP = "/medproof/";
 
-/** The example page for a shop, in its language first. `notice` says in each language what is missing. */
-export function examplePage(shop: Shop, language: string, integrity: string, notice?: (text: ShopWords) => string): string {
+/** The example page for a shop, in its language first. `notice` says in each language what is left to do. */
+export function examplePage(shop: Shop, language: string, integrity: string, notice?: (text: ShopWords, tag: string) => string): string {
   const [here, top]: Place[] = ["", TOP].map((folder) => ({ folder, integrity })) as [Place, Place];
   const languages = words(language) === words("en") ? ["en", "zh-Hans"] : ["zh-Hans", "en"];
   const texts = languages.map((tag) => ({ tag, text: words(tag) }));
@@ -27,7 +27,7 @@ ${scriptTag(here)}
 <body>
 <main>
 <h1>${both("example")}</h1>
-${notice ? texts.map(({ tag, text }) => `<p class="notice" lang="${tag}">${markup(notice(text))}</p>\n`).join("") : ""}
+${notice ? texts.map(({ tag, text }) => `<p class="notice" lang="${tag}">${markup(notice(text, tag))}</p>\n`).join("") : ""}
 ${elementTag(shop, here, inside.needsServer)}
 
 ${texts.map(({ tag, text }) => steps(tag, text)).join("\n")}
@@ -43,6 +43,12 @@ ${texts.map(({ tag, text }) => steps(tag, text)).join("\n")}
 function policy(nodes: string[]): string {
   const origins = nodes.map((node) => new URL(node).origin);
   return markup(["default-src 'self'", "script-src 'self' 'wasm-unsafe-eval'", ["connect-src 'self'", ...new Set(origins)].join(" ")].join("; "));
+}
+
+/** Tells a shop when to replace its trust file. */
+export function renewal(language: string, ends: Date): string {
+  const locale = words(language) === words("en") ? "en-GB" : "zh-Hans";
+  return words(language).renew.replace("{day}", ends.toLocaleDateString(locale, { dateStyle: "long" }));
 }
 
 export const stepsOf = (text: ShopWords): string[] => [text.step1, text.step2, text.step3, text.step4, text.step5];

@@ -6,8 +6,9 @@ import { draw, otherLanguage, tellDemo } from "../shared/frame.js";
 import { trusted } from "../shared/hospital/trust.js";
 import { catalogue } from "../shared/pinned.js";
 import { type Form, form } from "./choices.js";
-import { TOP, stepsOf } from "./example.js";
+import { TOP, renewal, stepsOf } from "./example.js";
 import { type Shop, attributes, elementTag, scriptTag } from "./tag.js";
+import { trustFile } from "./trust_file.js";
 import { type ShopWords, words } from "./words/index.js";
 
 /** What the page starts with. */
@@ -70,14 +71,16 @@ export class Page {
   }
 
   #download(text: ShopWords, shop: Shop): HTMLElement[] {
+    const ends = element("p", { id: "ends", class: "told", role: "status" });
     const save = async () => {
-      const { zipFor } = await import("./zip.js");
-      download("medproof-widget.zip", "application/zip", await zipFor(shop, this.#language, this.#parts.integrity));
+      const [{ zipFor }, trust] = await Promise.all([import("./zip.js"), trustFile(this.#parts.verifier)]);
+      download("medproof-widget.zip", "application/zip", await zipFor(shop, this.#language, this.#parts.integrity, trust));
+      ends.replaceChildren(renewal(this.#language, trust.ends));
     };
     const told = element("p", { class: "error", role: "alert" });
     const press = () => void save().then(() => told.replaceChildren(), () => told.replaceChildren(text.notLoaded));
     return [
-      element("h2", {}, text.filesTitle), button(text.download, "main", press, "download"), told,
+      element("h2", {}, text.filesTitle), button(text.download, "main", press, "download"), told, ends,
       element("h3", {}, text.steps), element("ol", {}, ...stepsOf(text).map((step) => element("li", {}, step))),
     ];
   }

@@ -1,13 +1,13 @@
 import { strToU8, unzipSync } from "fflate";
-import { anchor } from "../shared/hospital/trust.js";
 import { answered } from "../shared/pinned.js";
-import { examplePage } from "./example.js";
+import { examplePage, renewal } from "./example.js";
 import { packed } from "./packed.js";
 import type { Shop } from "./tag.js";
+import type { TrustFile } from "./trust_file.js";
 
-/** The zip file for one shop: that of all, with the trust file of this node, and an example of what the shop chose. */
-export async function zipFor(shop: Shop, language: string, integrity: string): Promise<Uint8Array<ArrayBuffer>> {
-  const [zip, trust] = await Promise.all([answered("medproof-widget.zip").then((answer) => answer.arrayBuffer()), anchor()]);
-  const page = strToU8(examplePage(shop, language, integrity));
-  return packed({ ...unzipSync(new Uint8Array(zip)), "medproof/index.html": page, "medproof/anchor.mpanchor": trust });
+/** The zip file for one shop: that of all, with a trust file, and an example of what the shop chose. */
+export async function zipFor(shop: Shop, language: string, integrity: string, trust: TrustFile): Promise<Uint8Array<ArrayBuffer>> {
+  const zip = await (await answered("medproof-widget.zip")).arrayBuffer();
+  const page = strToU8(examplePage(shop, language, integrity, (_, tag) => renewal(tag, trust.ends)));
+  return packed({ ...unzipSync(new Uint8Array(zip)), "medproof/index.html": page, "medproof/anchor.mpanchor": trust.bytes });
 }

@@ -32,6 +32,7 @@ export const english = {
   filesTitle: "The files for your website",
   download: "Download the zip file",
   notLoaded: "The files did not arrive. Check your connection, then press again.",
+  renew: "Note this date: {day}. From then on, new visitors get no answer with these files. A month before, download the zip file again and replace anchor.mpanchor on your website.",
   steps: "Five steps",
   step1: "Unpack the zip file. There is one folder in it: medproof.",
   step2: "Upload this folder to the top folder of your website, in the way in which you upload pictures.",

@@ -33,6 +33,7 @@ export const chinese: ShopWords = {
   filesTitle: "网站需要的文件",
   download: "下载压缩包（zip）",
   notLoaded: "文件未能下载。请检查网络后重试。",
+  renew: "请记下这个日期：{day}。此后，这些文件无法再为新访客给出核验结果。请提前一个月重新下载压缩包，并替换网站上的 anchor.mpanchor。",
   steps: "五个步骤",
   step1: "解压下载的文件，里面只有一个文件夹：medproof。",
   step2: "把这个文件夹上传到网站的根目录，方法与上传图片相同。",

@@ -1,0 +1,30 @@
+// The trust file that a shop gets, and when the shop has to replace it. FORMAT.md, section 4, has the layout.
+
+import type { Verifier } from "@medproof/verify";
+import { anchor } from "../shared/hospital/trust.js";
+import { answered } from "../shared/pinned.js";
+
+/** A trust file, with which new visitors can begin until `ends`. */
+export interface TrustFile {
+  bytes: Uint8Array;
+  ends: Date;
+}
+
+/** The newest one of this page's register. A plain web server has only the page's own. */
+export async function trustFile(verifier: Verifier): Promise<TrustFile> {
+  const [own, sent] = await Promise.all([anchor(), newest().catch(() => null)]);
+  const isSameChain = own.subarray(0, CHAIN_END).every((byte, at) => sent?.[at] === byte);
+  const bytes = sent && isSameChain ? sent : own;
+  const client = verifier.client(bytes);
+  const begins = client.anchor().time_ms;
+  client.free();
+  const period = new DataView(bytes.slice(-8).buffer).getBigUint64(0);
+  return { bytes, ends: new Date(Number(begins + period)) };
+}
+
+async function newest(): Promise<Uint8Array> {
+  return new Uint8Array(await (await answered("/v1/anchor?newest=true")).arrayBuffer());
+}
+
+/** The prelude and the chain's id end here. */
+const CHAIN_END = 7 + 32;
