@@ -34,6 +34,7 @@ mod http_alone;
 mod killed;
 mod lists;
 mod lists_cli;
+mod log_levels;
 mod manual;
 mod memory;
 mod network_faults;

@@ -59,16 +59,19 @@ impl Place {
     }
 
     pub(crate) fn run(&self) -> Running {
-        let mut command = self.command(&["run"]);
-        command.env("MALLOC_ARENA_MAX", "1");
-        let mut child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("started");
+        self.run_with(|command| command.env("MALLOC_ARENA_MAX", "1").stderr(Stdio::null()))
+    }
+
+    /// Runs the node by a command that `prepare` has changed.
+    pub(crate) fn run_with(&self, prepare: impl FnOnce(&mut Command) -> &mut Command) -> Running {
+        let mut child = prepare(&mut self.command(&["run"])).stdout(Stdio::piped()).spawn().expect("started");
         let mut line = String::new();
         BufReader::new(child.stdout.as_mut().expect("a pipe")).read_line(&mut line).expect("a line");
         assert_eq!(line.trim(), "The node is running");
         Running(child)
     }
 
-    fn add_medicine(&self) {
+    pub(crate) fn add_medicine(&self) {
         let mut arguments = vec!["medicine", "add", "--product", GTIN, "--name-zh", "阿莫西林"];
         arguments.extend(["--name-en", "Amoxicillin", "--holder", "Maker", "--form", "capsule"]);
         arguments.extend(["--strength", "500 mg", "--pack-size", "24", "--min-celsius", "-5", "--max-celsius", "25"]);

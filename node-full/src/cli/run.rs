@@ -199,7 +199,13 @@ fn height(node: &Node) -> Option<u64> {
 /// The log on standard error: `MEDPROOF_LOG` is its filter.
 pub(super) fn write_log(context: &Context, config: &Config) {
     let quiet = if peers(&context.folder, config).is_ok_and(|peers| peers.is_empty()) { QUIET_ALONE } else { QUIET };
-    let filter = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| format!("info,{quiet}"));
+    let asked = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| "info".into());
+    // Somebody who asks for fewer lines must not get the engine's false alarms in return.
+    let filter = match asked.to_ascii_lowercase().as_str() {
+        "info" | "warn" => format!("{asked},{quiet}"),
+        "error" => format!("{asked},{}", quiet.replace("=warn", "=error")),
+        _ => asked,
+    };
     let log = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(filter)).with_writer(std::io::stderr);
     let log = log.with_ansi(std::io::stderr().is_terminal());
     if context.output.is_json() {
