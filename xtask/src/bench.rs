@@ -7,6 +7,7 @@
 use crate::stage::{Outcome, Run};
 use crate::{Result, app, bindings, command, machine, npm, place, setup, size, web};
 use std::path::PathBuf;
+use std::process::Command;
 
 const USAGE: &str = "usage: cargo xtask bench [bindings | browser | page | photographs | network | growth | join \
     | node [FLAG]... | engines [FLAG]...]";
@@ -71,9 +72,15 @@ fn node(name: &str, flags: &[&str]) -> Result {
 
 /// The same benchmark with small counts and no bounds: that it still works.
 pub(crate) fn node_stage(_: &mut Run) -> Result<Outcome> {
-    let bench = ["bench", "--profile", "dev", "--workspace", "--all-features", "--bench", "node", "--", "--short"];
-    command::run(command::cargo().args(bench))?;
+    command::run(short_node().args(["--", "--short"]))?;
     Ok(Outcome::Passed)
+}
+
+/// The benchmark of the node, built as the tests are.
+pub(crate) fn short_node() -> Command {
+    let mut cargo = command::cargo();
+    cargo.args(["bench", "--profile", "dev", "--workspace", "--all-features", "--bench", "node"]);
+    cargo
 }
 
 /// Our store beside other people's state trees, in a workspace of its own: they are no dependencies of the project.

@@ -3,7 +3,8 @@
 use crate::demonstration::DemoNode;
 use crate::setup::{self, Part};
 use crate::stage::{Outcome, Run};
-use crate::{Result, bindings, command, place, programs};
+use crate::{Result, bindings, command, made, maven, place, programs};
+use std::path::PathBuf;
 use std::process::Command;
 
 /// What the libraries need.
@@ -48,15 +49,23 @@ fn java() -> Result<Option<Command>> {
         println!("Maven's registry does not answer: HAPI FHIR is not tried");
         return Ok(None);
     }
-    let project = place::target().join("clients/fhir");
-    bindings::renew(&project)?;
-    place::copy(&place::root().join("tests/clients/fhir"), &project)?;
-    let mut maven = command::program("mvn");
-    maven.args(["--batch-mode", "--quiet", "--no-transfer-progress", "process-classes"]).current_dir(&project);
-    command::run(&mut maven)?;
+    build()?;
     let mut java = command::program("java");
-    java.args(["-cp", "target/classes:target/dependency/*", "HospitalSystem"]).current_dir(project);
+    java.args(["-cp", "target/classes:target/dependency/*", "HospitalSystem"]).current_dir(project());
     Ok(Some(java))
+}
+
+/// Compiles the system in Java, once a run.
+pub(crate) fn build() -> Result {
+    made::once_a_run("the FHIR client", || {
+        bindings::renew(&project())?;
+        place::copy(&place::root().join("tests/clients/fhir"), &project())?;
+        command::run(maven::project(&project()).args(["--quiet", "process-classes"]))
+    })
+}
+
+fn project() -> PathBuf {
+    place::target().join("clients/fhir")
 }
 
 const STEPS: usize = 5;

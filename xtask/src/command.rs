@@ -1,6 +1,7 @@
 //! Child processes: always in the root of the checkout, with the kept tools first on the PATH.
 
 use crate::{Result, place};
+use std::cell::Cell;
 use std::env;
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -37,9 +38,22 @@ pub(crate) fn nightly_cargo() -> Command {
 
 /// Shows the command, runs it with its output shown, and fails if it does.
 pub(crate) fn run(command: &mut Command) -> Result {
-    show(command);
+    if IS_QUIET.get() {
+        command.stdout(Stdio::null()).stderr(Stdio::null());
+    } else {
+        show(command);
+    }
     let status = command.status().map_err(|cause| not_started(command, &cause))?;
     check(command, status)
+}
+
+/// From now on [`run`] shows nothing on this thread.
+pub(crate) fn keep_quiet() {
+    IS_QUIET.set(true);
+}
+
+thread_local! {
+    static IS_QUIET: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Like [`run`]; each line of standard output is also given to `take`.

@@ -1,24 +1,16 @@
 //! `cargo xtask demo`: a node with a region's year, and the pages; `cargo xtask story`: the light client alone.
 
+use crate::side_by_side::in_spare_time;
 use crate::steps::Steps;
 use crate::{Result, app, command, place, programs, refuse, setup, web};
-use std::thread;
 
 /// Builds node and pages, then runs a demonstration node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let mut steps = Steps::new(&["tools", "the node and the pages", "the demonstration"]);
-    steps.next(|| setup::provide(web::NEEDS))?;
-    let (node, pages) = steps.next(|| {
-        // The pages need this one; the two builds would wait for each other.
-        programs::build(programs::GLUE)?;
-        thread::scope(|scope| {
-            // An error may not cross threads; its text may.
-            let pages = scope.spawn(|| web::build().map_err(|cause| cause.to_string()));
-            let node = programs::build(programs::NODE);
-            let pages = pages.join().map_err(|_| "the build of the pages panicked")??;
-            Ok((node?, pages))
-        })
-    })?;
+    // One waits for the network, the other for the processor. The glue comes first: cargo builds one thing at a time.
+    steps.next(|| in_spare_time(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
+    // The node's last crates keep one core busy for a minute; the pages take the other one then.
+    let (node, pages) = steps.next(|| in_spare_time(|| programs::build(programs::NODE), web::build))?;
     steps.last("the demonstration: its year is made once, in a quarter of a minute, then the address is shown");
     let mut program = command::program(&node.display().to_string());
     program.arg("--data").arg(place::target().join("demo")).arg("demo").arg("--web-dir").arg(pages);

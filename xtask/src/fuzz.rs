@@ -2,7 +2,7 @@
 
 use crate::side_by_side::side_by_side;
 use crate::stage::{Outcome, Run};
-use crate::{Result, command, place, setup, table};
+use crate::{Result, command, made, place, setup, table};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -37,10 +37,21 @@ pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     if !(setup::NIGHTLY.present)() {
         return Ok(Outcome::Skipped("no nightly compiler; `cargo xtask setup nightly` installs it".into()));
     }
-    setup::provide(&[&setup::CARGO_FUZZ])?;
+    build()?;
     let targets = targets_there()?;
     fuzz(&targets.iter().map(String::as_str).collect::<Vec<_>>(), SECONDS_IN_TEST)?;
     Ok(Outcome::Passed)
+}
+
+/// Builds all targets once a run, if there is a nightly compiler.
+pub(crate) fn build() -> Result {
+    if !(setup::NIGHTLY.present)() {
+        return Ok(());
+    }
+    made::once_a_run("the fuzz targets", || {
+        setup::provide(&[&setup::CARGO_FUZZ])?;
+        command::run(&mut cargo_fuzz("build"))
+    })
 }
 
 /// Runs `targets`, as many at a time as there are cores; one that crashes does not stop the rest.
@@ -119,7 +130,7 @@ fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<Report> {
 fn built(targets: &[&str]) -> Result<PathBuf> {
     let all = targets_there()?;
     if targets.len() == all.len() {
-        command::run(&mut cargo_fuzz("build"))?;
+        build()?;
     } else {
         targets.iter().try_for_each(|target| command::run(cargo_fuzz("build").arg(target)))?;
     }

@@ -1,16 +1,20 @@
 //! Work that is done again only when something changed that it reads.
 
 use crate::Result;
+use std::collections::BTreeMap;
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
 
 /// Makes the folder `output`, unless it was made from `inputs` as they are: files, or folders with all that is in them.
+/// Waits while another thread makes it.
 pub(crate) fn once(output: &Path, inputs: &[PathBuf], make: impl FnOnce() -> Result) -> Result {
+    let thing = thing(&output.to_string_lossy())?;
+    let _alone = thing.lock().map_err(|_| PANICKED)?;
     let note = output.with_extension("made-from");
     let state = state_of(inputs)?;
     if output.exists() && fs::read_to_string(&note).is_ok_and(|known| known == state) {
-        println!("  {} is up to date", output.display());
         return Ok(());
     }
     if note.exists() {
@@ -19,6 +23,26 @@ pub(crate) fn once(output: &Path, inputs: &[PathBuf], make: impl FnOnce() -> Res
     make()?;
     Ok(fs::write(note, state)?)
 }
+
+/// Makes the thing called `name`, unless this run has made it: sources do not change during a run. Waits while another
+/// thread makes it.
+pub(crate) fn once_a_run(name: &str, make: impl FnOnce() -> Result) -> Result {
+    let thing = thing(name)?;
+    let mut is_made = thing.lock().map_err(|_| PANICKED)?;
+    if !*is_made {
+        make()?;
+        *is_made = true;
+    }
+    Ok(())
+}
+
+/// The lock of the thing called `name`, over whether this run has made it.
+fn thing(name: &str) -> Result<Arc<Mutex<bool>>> {
+    static THINGS: Mutex<BTreeMap<String, Arc<Mutex<bool>>>> = Mutex::new(BTreeMap::new());
+    Ok(Arc::clone(THINGS.lock().map_err(|_| PANICKED)?.entry(name.to_owned()).or_default()))
+}
+
+const PANICKED: &str = "a build panicked";
 
 /// A hash over the names and contents of all files.
 fn state_of(inputs: &[PathBuf]) -> Result<String> {
@@ -44,8 +68,37 @@ fn add(hasher: &mut DefaultHasher, path: &Path) -> Result {
 #[cfg(test)]
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
-    use super::once;
-    use std::{env, fs, process};
+    use super::{once, once_a_run};
+    use std::sync::atomic::{AtomicBool, Ordering};
+    use std::{env, fs, process, sync::mpsc, thread, time::Duration};
+
+    #[test]
+    fn a_run_makes_a_thing_again_only_after_a_failure() {
+        let fail = || Err("it failed".into());
+        assert!(once_a_run("first", fail).is_err());
+        assert!(once_a_run("first", fail).is_err());
+        once_a_run("first", || Ok(())).unwrap();
+        once_a_run("first", fail).unwrap();
+        assert!(once_a_run("second", fail).is_err());
+    }
+
+    #[test]
+    fn a_second_thread_waits_for_the_first() {
+        let (begun, has_begun) = mpsc::channel();
+        let is_made = AtomicBool::new(false);
+        let make = || {
+            begun.send(())?;
+            thread::sleep(Duration::from_millis(50));
+            is_made.store(true, Ordering::SeqCst);
+            Ok(())
+        };
+        thread::scope(|scope| {
+            scope.spawn(|| once_a_run("shared", make).unwrap());
+            has_begun.recv().unwrap();
+            once_a_run("shared", || Err("made twice".into())).unwrap();
+            assert!(is_made.load(Ordering::SeqCst));
+        });
+    }
 
     #[test]
     fn work_is_done_again_after_a_change_or_a_failure() {

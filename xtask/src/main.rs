@@ -17,6 +17,7 @@ mod install;
 mod lint;
 mod machine;
 mod made;
+mod maven;
 mod miri;
 mod npm;
 mod place;

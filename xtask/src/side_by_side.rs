@@ -1,6 +1,6 @@
 //! Several pieces of work at a time, as many as there are cores.
 
-use crate::Result;
+use crate::{Result, command};
 use std::sync::Mutex;
 use std::thread;
 
@@ -32,9 +32,46 @@ pub(crate) fn side_by_side<'a, T: Send>(
     done.into_iter().map(|(_, item, end)| Ok((item, end?))).collect()
 }
 
+/// Does `first`, and `second` with the processor time that `first` leaves. A failure is answered when both are over.
+pub(crate) fn in_spare_time<A, B: Send>(
+    first: impl FnOnce() -> Result<A>,
+    second: impl FnOnce() -> Result<B> + Send,
+) -> Result<(A, B)> {
+    thread::scope(|scope| {
+        let second = scope.spawn(|| {
+            give_way();
+            second().map_err(|cause| cause.to_string())
+        });
+        let first = first();
+        let second = second.join().map_err(|_| "a worker panicked")?;
+        Ok((first?, second?))
+    })
+}
+
+/// Lowers the priority of this thread and of the programs that it starts. Linux keeps one for each thread; elsewhere nothing
+/// changes.
+fn give_way() {
+    let link = std::fs::read_link("/proc/thread-self").unwrap_or_default();
+    if let Some(thread) = link.file_name() {
+        command::succeeds(command::program("renice").args(["-n", "10", "-p"]).arg(thread));
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use super::side_by_side;
+    use super::{in_spare_time, side_by_side};
+    use crate::command;
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn only_the_second_work_gives_way() {
+        let niceness = || Ok(command::answer(&mut command::program("nice"))?.trim().parse::<i32>()?);
+        let before = niceness().ok();
+        let both = in_spare_time(niceness, niceness).ok();
+        assert_eq!(both.map(|(first, _)| first), before);
+        assert!(both.is_some_and(|(first, second)| second >= first.max(10)), "{both:?}");
+        assert!(in_spare_time(niceness, || Err::<(), _>("no".into())).is_err());
+    }
 
     #[test]
     fn answers_are_in_order_and_a_failure_stops_no_other() {

@@ -12,6 +12,8 @@ pub(crate) struct Stage {
     pub(crate) name: &'static str,
     pub(crate) needs: &'static [&'static Part],
     pub(crate) run: fn(&mut Run) -> Result<Outcome>,
+    /// What can be built for it while earlier stages wait. `run` must not rely on it: it builds what is still missing.
+    pub(crate) ahead: Option<fn() -> Result>,
 }
 
 impl Stage {
@@ -20,7 +22,12 @@ impl Stage {
         needs: &'static [&'static Part],
         run: fn(&mut Run) -> Result<Outcome>,
     ) -> Self {
-        Self { name, needs, run }
+        Self { name, needs, run, ahead: None }
+    }
+
+    /// The same stage with something to build ahead. That gets little processor time, so it must have no time limits.
+    pub(crate) const fn ahead(self, build: fn() -> Result) -> Self {
+        Self { ahead: Some(build), ..self }
     }
 }
 

@@ -1,42 +1,51 @@
 //! `cargo xtask test`: every check that a change must pass.
 
 use crate::setup::{self, Part};
+use crate::side_by_side::in_spare_time;
 use crate::stage::{Outcome, Run, Stage};
 use crate::{
     Result, app, bench, bindings, clients, command, cover, faults, features, fuzz, install, lint, miri, npm, place,
     reproduce, size, vectors, web, witness,
 };
+use std::process::Command;
 
-/// The stages in their order: quick ones first. A new check is one more entry here.
-const STAGES: &[Stage] = &[
+/// The stages that take seconds. They come first.
+const QUICK: &[Stage] = &[
     Stage::new("format", &[&setup::LINTERS], |run| run.cargo(&["fmt", "--all", "--check"])),
-    Stage::new("clippy", &[&setup::LINTERS], clippy),
     Stage::new("lint", lint::NEEDS, lint::stage),
     Stage::new("features", &[], features::stage),
-    Stage::new("tests", &[&setup::SERVERS], tests),
-    Stage::new("bench-node", &[&setup::SERVERS], bench::node_stage),
-    Stage::new("witness", &[], witness::stage),
-    Stage::new("core-plain", &[], core_without_features),
-    Stage::new("no-std", &[&setup::BARE_TARGET], no_std),
-    Stage::new("docs", &[], docs),
     Stage::new("deny", &[&setup::CARGO_DENY], deny),
-    Stage::new("vectors", &[], vectors::stage),
     Stage::new("node", &[&setup::NODE_PACKAGES], node),
-    Stage::new("vectors-node", WASM, vectors_node),
-    Stage::new("npm-size", npm::NEEDS, npm::weight),
-    Stage::new("npm", NPM, npm::stage),
-    Stage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage),
-    Stage::new("web", web::TEST_NEEDS, web::stage),
     Stage::new("vectors-python", &[&setup::PYTHON], vectors_python),
-    Stage::new("mobile-size", &[], bindings::weight),
-    Stage::new("python-package", &[&setup::PYTHON_PACKAGING], bindings::python::stage),
+];
+
+/// The other stages in their order. A new check is one more entry here.
+///
+/// The first ones wait much for nodes and browsers. That leaves processor time to build ahead for the later ones.
+const STAGES: &[Stage] = &[
+    Stage::new("tests", &[&setup::SERVERS], tests),
+    Stage::new("vectors", &[], vectors::stage),
+    Stage::new("witness", &[], witness::stage).ahead(witness::build),
+    Stage::new("vectors-node", WASM, vectors_node).ahead(|| size::build_with_messages().map(drop)),
+    Stage::new("bench-node", &[&setup::SERVERS], bench::node_stage).ahead(|| compile(bench::short_node())),
+    Stage::new("npm-size", npm::NEEDS, npm::weight).ahead(|| npm::build().map(drop)),
+    Stage::new("npm", NPM, npm::stage).ahead(|| npm::test::with_messages().map(drop)),
+    Stage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage).ahead(|| web::build().map(drop)),
+    Stage::new("web", web::TEST_NEEDS, web::stage),
+    Stage::new("mobile-size", &[], bindings::weight).ahead(|| bindings::library().map(drop)),
+    Stage::new("python-package", &[&setup::PYTHON_PACKAGING], bindings::python::stage).ahead(bindings::python::install),
     Stage::new("scans", bindings::scans::NEEDS, bindings::scans::stage),
-    Stage::new("kotlin", &[&setup::JVM], bindings::kotlin::stage),
+    Stage::new("kotlin", &[&setup::JVM], bindings::kotlin::stage).ahead(bindings::kotlin::package),
     Stage::new("swift", &[], bindings::swift::stage),
     Stage::new("samples", &[&setup::PYTHON_PACKAGING, &setup::JVM], bindings::samples::stage),
-    Stage::new("fhir-clients", clients::NEEDS, clients::stage),
-    Stage::new("app", app::NEEDS, app::stage),
-    Stage::new("fuzz", &[], fuzz::stage),
+    Stage::new("fhir-clients", clients::NEEDS, clients::stage).ahead(clients::build),
+    Stage::new("app", app::NEEDS, app::stage).ahead(app::build_tests),
+    Stage::new("fuzz", &[], fuzz::stage).ahead(fuzz::build),
+    Stage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy())).ahead(|| command::run(&mut clippy())),
+    Stage::new("docs", &[], |run| run.check(&mut docs())).ahead(|| command::run(&mut docs())),
+    Stage::new("core-plain", &[], |run| run.check(&mut core_plain())).ahead(|| compile(core_plain())),
+    Stage::new("no-std", &[&setup::BARE_TARGET], |run| run.check(&mut no_std()?))
+        .ahead(|| command::run(&mut no_std()?)),
 ];
 
 const WASM: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
@@ -78,14 +87,15 @@ fn chosen(arguments: &[&str]) -> Result<Vec<&'static Stage>> {
     if let Some(unknown) = flags.iter().find(|flag| **flag != "--long") {
         return Err(format!("unexpected argument `{unknown}`").into());
     }
-    let all = || STAGES.iter().chain(LONG);
+    let usual = || QUICK.iter().chain(STAGES);
+    let all = || usual().chain(LONG);
     if let Some(unknown) = names.iter().find(|name| !all().any(|stage| stage.name == **name)) {
         let known: Vec<&str> = all().map(|stage| stage.name).collect();
         return Err(format!("there is no stage `{unknown}`; there are {}", known.join(", ")).into());
     }
     if names.is_empty() {
         let long = if flags.is_empty() { &[] } else { LONG };
-        return Ok(STAGES.iter().chain(long).collect());
+        return Ok(usual().chain(long).collect());
     }
     Ok(all().filter(|stage| names.contains(&stage.name)).collect())
 }
@@ -102,33 +112,65 @@ fn run_stages(run: &mut Run, stages: &[&Stage]) -> Result {
         }
     }
     run.stage("set-up", |_| setup::provide(&needs).map(|()| Outcome::Passed))?;
-    let failed = stages.iter().filter_map(|stage| run.stage(stage.name, stage.run).err());
-    let causes: Vec<String> = failed.map(|cause| cause.to_string()).collect();
+    // The linters read what the build of the pages writes, so nothing is built beside the quick stages.
+    let (quick, rest): (Vec<&Stage>, Vec<&Stage>) =
+        stages.iter().partition(|stage| QUICK.iter().any(|quick| quick.name == stage.name));
+    let mut causes = failures(run, &quick);
+    let (later, ()) = in_spare_time(|| Ok(failures(run, &rest)), || build_ahead(&rest))?;
+    causes.extend(later);
     if causes.is_empty() { Ok(()) } else { Err(causes.join("\n").into()) }
 }
 
-fn clippy(run: &mut Run) -> Result<Outcome> {
-    run.cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])
+/// Runs the stages one after another; answers why those failed that did.
+fn failures(run: &mut Run, stages: &[&Stage]) -> Vec<String> {
+    let failed = stages.iter().filter_map(|stage| run.stage(stage.name, stage.run).err());
+    failed.map(|cause| cause.to_string()).collect()
+}
+
+/// Builds for the stages after the first, which shows its own build.
+fn build_ahead(stages: &[&Stage]) -> Result {
+    command::keep_quiet();
+    for build in stages.iter().skip(1).filter_map(|stage| stage.ahead) {
+        // The stage tries again, and shows why it fails.
+        let _ = build();
+    }
+    Ok(())
+}
+
+fn clippy() -> Command {
+    cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])
 }
 
 fn tests(run: &mut Run) -> Result<Outcome> {
     run.cargo(&["test", "--workspace", "--all-features", "--no-fail-fast"])
 }
 
-fn core_without_features(run: &mut Run) -> Result<Outcome> {
-    run.cargo(&["test", "--package", "medproof-core", "--no-default-features", "--no-fail-fast"])
+fn core_plain() -> Command {
+    cargo(&["test", "--package", "medproof-core", "--no-default-features", "--no-fail-fast"])
+}
+
+/// Builds tests or a benchmark without running them.
+fn compile(mut cargo: Command) -> Result {
+    command::run(cargo.arg("--no-run"))
 }
 
 /// A target without any standard library: a dependency that needs one does not compile.
-fn no_std(run: &mut Run) -> Result<Outcome> {
+fn no_std() -> Result<Command> {
     let mut build = setup::cargo_for(setup::BARE, "check")?;
-    run.check(build.args(["--package", "medproof-core", "--no-default-features", "--features", "prove,serde"]))
+    build.args(["--package", "medproof-core", "--no-default-features", "--features", "prove,serde"]);
+    Ok(build)
 }
 
-fn docs(run: &mut Run) -> Result<Outcome> {
-    let mut rustdoc = command::cargo();
-    rustdoc.args(["doc", "--workspace", "--all-features", "--no-deps"]);
-    run.check(rustdoc.env("RUSTDOCFLAGS", "-D warnings"))
+fn docs() -> Command {
+    let mut rustdoc = cargo(&["doc", "--workspace", "--all-features", "--no-deps"]);
+    rustdoc.env("RUSTDOCFLAGS", "-D warnings");
+    rustdoc
+}
+
+fn cargo(arguments: &[&str]) -> Command {
+    let mut cargo = command::cargo();
+    cargo.args(arguments);
+    cargo
 }
 
 const ADVISORIES: &str = "advisories are skipped: their database is in no package registry; \
@@ -158,13 +200,13 @@ fn vectors_python(run: &mut Run) -> Result<Outcome> {
 
 #[cfg(test)]
 mod tests {
-    use super::{LONG, STAGES, chosen};
+    use super::{LONG, QUICK, STAGES, chosen};
 
     #[test]
     fn the_long_run_has_every_stage() {
         let count = |arguments: &[&str]| chosen(arguments).map(|stages| stages.len()).ok();
-        assert_eq!(count(&[]), Some(STAGES.len()));
-        assert_eq!(count(&["--long"]), Some(STAGES.len() + LONG.len()));
+        assert_eq!(count(&[]), Some(QUICK.len() + STAGES.len()));
+        assert_eq!(count(&["--long"]), Some(QUICK.len() + STAGES.len() + LONG.len()));
         assert_eq!(count(&["clippy", "miri"]), Some(2));
         assert_eq!((count(&["--longer"]), count(&["cliff"])), (None, None));
     }

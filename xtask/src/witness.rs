@@ -1,26 +1,39 @@
 //! A witness and a reader of logs that other people wrote in Go, at work with a node.
 
 use crate::stage::{Outcome, Run};
-use crate::{Result, command, place, programs};
+use crate::{Result, command, made, place, programs};
+use std::path::PathBuf;
+use std::process::Command;
 
 /// Builds both, and runs the test that needs them.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
-    let go = |arguments: &[&str]| {
-        let mut go = command::program("go");
-        go.args(arguments).current_dir(place::root().join("tests/clients/tlog"));
-        go
-    };
     if !command::succeeds(&mut go(&["list", "-m"])) || !command::succeeds(command::program("ssh").arg("-V")) {
         return Ok(Outcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
     }
-    let folder = place::target().join("clients/tlog");
-    command::run(&mut go(&["vet", "."]))?;
-    command::run(go(&["install", "-buildvcs=false", ".", "tool"]).env("GOBIN", &folder))?;
+    build()?;
     // The stage `tests` has counted it.
     let mut test = programs::tests(&["--test", "all"], "witnesses::");
     let passed =
-        run.count(test.env("MEDPROOF_TLOG_PROGRAMS", &folder), "log read by litewitness and Go's tlog", |line| {
+        run.count(test.env("MEDPROOF_TLOG_PROGRAMS", folder()), "log read by litewitness and Go's tlog", |line| {
             line.contains("entries verified")
         })?;
     if passed == 1 { Ok(Outcome::Passed) } else { Err("the test did not run".into()) }
+}
+
+/// Builds both programs, once a run.
+pub(crate) fn build() -> Result {
+    made::once_a_run("the witness", || {
+        command::run(&mut go(&["vet", "."]))?;
+        command::run(go(&["install", "-buildvcs=false", ".", "tool"]).env("GOBIN", folder()))
+    })
+}
+
+fn go(arguments: &[&str]) -> Command {
+    let mut go = command::program("go");
+    go.args(arguments).current_dir(place::root().join("tests/clients/tlog"));
+    go
+}
+
+fn folder() -> PathBuf {
+    place::target().join("clients/tlog")
 }

@@ -8,11 +8,11 @@ mod screens;
 mod tools;
 
 pub(crate) use photographs::bench as photographs;
-pub(crate) use screens::stage;
+pub(crate) use screens::{build as build_tests, stage};
 
 use crate::bindings::{bindings, kotlin, renew};
 use crate::setup::{self, Part};
-use crate::{Result, command, demonstration, place};
+use crate::{Result, command, demonstration, maven, place};
 use order::Order;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -40,7 +40,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     }
     tools::provide()?;
     libraries(&order.abis)?;
-    kotlin::library_jar()?;
+    kotlin::package()?;
     scanner::provide()?;
     command::run(maven().args(["--quiet", "package", "-Dmaven.test.skip=true"]))?;
     let nodes = if order.nodes.is_empty() { vec![DEMONSTRATION.to_owned()] } else { order.nodes.clone() };
@@ -72,11 +72,8 @@ fn libraries(abis: &[String]) -> Result {
 
 /// Maven, for the app's classes and tests.
 fn maven() -> std::process::Command {
-    let mut maven = command::program("mvn");
-    maven.args(["--batch-mode", "--no-transfer-progress", "--file"]).arg(sources());
+    let mut maven = maven::project(&sources());
     maven.arg(format!("-Dmedproof.target={}", place::target().display()));
-    // Set by the cargo that runs this task; JNA would take another build of the library from there.
-    maven.env_remove("LD_LIBRARY_PATH");
     maven
 }
 

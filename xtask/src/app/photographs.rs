@@ -2,6 +2,7 @@
 
 use super::{maven, screens};
 use crate::bindings::renew;
+use crate::maven::TESTS_ALONE;
 use crate::{Result, command, place, setup, table, web};
 use std::fs;
 
@@ -12,9 +13,10 @@ pub(crate) fn bench() -> Result {
     let folder = place::target().join("photographs");
     renew(&folder)?;
     web::photographs(&folder)?;
-    screens::provide()?;
+    screens::build()?;
     let mut test = maven();
-    test.args(["--quiet", "test", "-Dtest=PhotographsTest"])
+    test.args(TESTS_ALONE)
+        .args(["--quiet", "-Dtest=PhotographsTest"])
         .arg(format!("-Dmedproof.photographs={}", folder.display()));
     command::run(&mut test)?;
     let read = |name: &str| fs::read_to_string(folder.join(name));

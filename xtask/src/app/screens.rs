@@ -2,18 +2,22 @@
 
 use super::order::Order;
 use super::{apk, folder, maven, scanner, tools};
-use crate::Result;
 use crate::bindings::{kotlin, renew};
 use crate::demonstration::{self, DemoNode};
+use crate::maven::TESTS_ALONE;
 use crate::stage::{Outcome, Run};
+use crate::{Result, command, made};
 use std::{env, fs};
 
-/// What the app's tests need of others.
-pub(super) fn provide() -> Result {
-    tools::provide()?;
-    apk::unpack(&tools::tool("monitor")?, &folder().join("monitor"))?;
-    kotlin::library_jar()?;
-    scanner::provide()
+/// Builds the app's classes and tests with all that they need, once a run.
+pub(crate) fn build() -> Result {
+    made::once_a_run("the app's tests", || {
+        tools::provide()?;
+        apk::unpack(&tools::tool("monitor")?, &folder().join("monitor"))?;
+        kotlin::package()?;
+        scanner::provide()?;
+        command::run(maven().args(["--quiet", "test-compile"]))
+    })
 }
 
 /// Links the app for the node, and runs its tests.
@@ -24,7 +28,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if !kotlin::maven_answers() {
         return Ok(Outcome::Skipped("Maven's registry does not answer; the app's tools come from there".into()));
     }
-    provide()?;
+    build()?;
     let node = DemoNode::start()?;
     let nodes = [node.address.clone()];
     let linked = apk::link(&demonstration::data()?.join("anchor.mpanchor"), &nodes, &Order::default())?;
@@ -42,7 +46,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     )?;
     let pictures = env::var("MEDPROOF_PICTURES").unwrap_or_default();
     let mut test = maven();
-    test.arg("test").arg(format!("-Dmedproof.node={}", node.address));
+    test.args(TESTS_ALONE).arg(format!("-Dmedproof.node={}", node.address));
     test.arg(format!("-Dmedproof.demo={}", node.stated().display()));
     run.check(test.arg(format!("-Dmedproof.pictures={pictures}")))
 }

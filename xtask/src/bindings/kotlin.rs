@@ -4,21 +4,24 @@ use super::{
     CATALOGUES, bindgen, bindings, catalogue, generate, kotlin_npm, library, renew, samples::Sample, stripped,
 };
 use crate::stage::{Outcome, Run};
-use crate::{Result, command, install, place, programs, refuse, setup};
+use crate::{Result, command, install, made, maven, place, programs, refuse, setup};
 use std::env;
 use std::env::consts::{ARCH, OS};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::OnceLock;
 
 /// Runs every Kotlin test: the shared vectors, malformed input, threads, the samples.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
-    prepare()?;
     let liar = programs::build(programs::LIAR)?;
     if !maven_answers() {
         println!("Maven's registry does not answer; the compiler is npm's, the libraries are Debian's");
-        kotlin_npm::test(run, &liar)?;
+    }
+    package()?;
+    if maven_answers() {
+        run.check(maven().args(maven::TESTS_ALONE).env("MEDPROOF_LIAR", liar))?;
     } else {
-        run.check(maven().arg("verify").env("MEDPROOF_LIAR", liar))?;
+        kotlin_npm::test(run, &liar)?;
     }
     pack()
 }
@@ -35,20 +38,17 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 /// The command line program of the samples' jar.
 pub(crate) const SAMPLE: Sample = Sample { language: "Kotlin", build: package, program, first };
 
-fn package() -> Result {
-    prepare()?;
-    if !maven_answers() {
-        return kotlin_npm::package();
-    }
-    // The other compiler's libraries may lie there.
-    renew(&samples().join("libraries"))?;
-    command::run(maven().args(["package", "--quiet", "-DskipTests"]))
-}
-
-/// Builds the library's jar alone, by Maven; [`jar`] says where it is.
-pub(crate) fn library_jar() -> Result {
-    prepare()?;
-    command::run(maven().args(["package", "--quiet", "-Dmaven.test.skip=true", "--projects", "verify"]))
+/// Builds the jars of the library and of the samples, and their tests, once a run; [`jar`] says where the library's is.
+pub(crate) fn package() -> Result {
+    made::once_a_run("Kotlin's jars", || {
+        prepare()?;
+        if !maven_answers() {
+            return kotlin_npm::package();
+        }
+        // The other compiler's libraries may lie there.
+        renew(&samples().join("libraries"))?;
+        command::run(maven().args(["package", "--quiet", "-DskipTests"]))
+    })
 }
 
 /// The library's jar.
@@ -65,10 +65,8 @@ pub(crate) fn install(project: &Path) -> Result<Option<Command>> {
     package()?;
     place::copy(&install::projects().join("maven"), project)?;
     let jar = jar();
-    let mut maven = command::program("mvn");
-    maven.args(["--batch-mode", "--quiet", "--no-transfer-progress", "process-classes"]).current_dir(project);
-    maven.arg(format!("-Dmedproof.jar={}", jar.display())).env_remove("LD_LIBRARY_PATH");
-    command::run(&mut maven)?;
+    let mut maven = maven::project(project);
+    command::run(maven.args(["--quiet", "process-classes"]).arg(format!("-Dmedproof.jar={}", jar.display())))?;
     let mut java = command::program("java");
     let libraries = project.join("target/dependency/*");
     java.arg("-cp").arg(format!(
@@ -137,16 +135,14 @@ fn write_properties(language: &str, folder: &Path) -> Result {
 
 /// Whether Maven has its plugins or gets them; `MEDPROOF_KOTLIN=npm` does without.
 pub(crate) fn maven_answers() -> bool {
+    static ANSWERS: OnceLock<bool> = OnceLock::new();
     let is_unwanted = env::var_os("MEDPROOF_KOTLIN").is_some_and(|choice| choice == "npm");
-    !is_unwanted && command::succeeds(maven().args(["--quiet", "dependency:resolve-plugins"]))
+    !is_unwanted && *ANSWERS.get_or_init(|| command::succeeds(maven().args(["--quiet", "dependency:resolve-plugins"])))
 }
 
 fn maven() -> Command {
-    let mut maven = command::program("mvn");
-    maven.args(["--batch-mode", "--no-transfer-progress", "--file"]).arg(bindings().join("kotlin"));
+    let mut maven = maven::project(&bindings().join("kotlin"));
     maven.arg(format!("-Dmedproof.target={}", folder().display()));
-    // Set by the cargo that runs this task; JNA would take another build of the library from there.
-    maven.env_remove("LD_LIBRARY_PATH");
     maven
 }
 

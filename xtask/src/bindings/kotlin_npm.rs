@@ -27,9 +27,8 @@ pub(super) fn package() -> Result {
     Ok(())
 }
 
-/// Compiles and runs every test.
+/// Compiles and runs every test, over the jars of [`package`].
 pub(super) fn test(run: &mut Run, liar: &Path) -> Result<Outcome> {
-    package()?;
     for module in [Module::new("verify", "medproof-kotlin"), Module::new("samples", "medproof-kotlin-samples")] {
         let mut libraries = vec![module.jar.clone()];
         libraries

@@ -14,7 +14,7 @@ mod weight;
 
 pub(crate) use weight::stage as weight;
 
-use crate::{Result, command, place, programs};
+use crate::{Result, command, made, place, programs};
 use std::env::consts::{DLL_PREFIX, DLL_SUFFIX};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,7 +22,8 @@ use std::path::{Path, PathBuf};
 /// The library of this machine, with the names and types of its interface in it.
 pub(crate) fn library() -> Result<PathBuf> {
     let mut cargo = command::cargo();
-    command::run(cargo.args(["build", "--package", "medproof-mobile", "--profile", "mobile"]))?;
+    cargo.args(["build", "--package", "medproof-mobile", "--profile", "mobile"]);
+    made::once_a_run("the library for phones", || command::run(&mut cargo))?;
     Ok(place::target().join("mobile").join(library_name()))
 }
 

@@ -2,7 +2,7 @@
 
 use super::{bindings, samples::Sample};
 use crate::stage::{Outcome, Run};
-use crate::{Result, command, programs, setup};
+use crate::{Result, command, made, programs, setup};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -36,11 +36,11 @@ fn first() -> Command {
     python
 }
 
-/// Builds the wheel and installs it.
+/// Builds the wheel and installs it, once a run.
 pub(crate) fn install() -> Result {
     let mut pip = setup::package_python();
     pip.args(["-m", "pip", "install", "--quiet", "--force-reinstall", "--no-deps", "--no-build-isolation"]);
-    command::run(pip.arg(bindings().join("python")))
+    made::once_a_run("the installed wheel", || command::run(pip.arg(bindings().join("python"))))
 }
 
 /// Times verdicts over `fixture`; not among the tests.

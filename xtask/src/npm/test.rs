@@ -1,15 +1,14 @@
 //! The packed package as others get it: the shared vectors in Node and in a browser, and its types.
 
 use crate::stage::{Outcome, Run};
-use crate::{Result, bindings, command, place, programs};
+use crate::{Result, bindings, command, made, place, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Installs the packed package into a consumer's folder and runs every test of it there.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let consumer = install()?;
-    let messages = place::target().join("npm/glue-messages");
-    super::glue_into(&messages, super::SMALL, &["--features", "messages"])?;
+    let messages = with_messages()?;
     let liar = programs::build(programs::LIAR)?;
     let types = consumer.join("types");
     command::run(command::program("node").arg(super::tool("typescript/bin/tsc")).arg("-p").arg(&types))?;
@@ -19,6 +18,17 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     node.env("MEDPROOF_LIAR", liar);
     node.env("MEDPROOF_TOOLS_NODE", place::node_tests().join("node_modules"));
     run.check(&mut node)
+}
+
+/// Builds the wasm with exports for every message, once a run; answers its folder.
+pub(crate) fn with_messages() -> Result<PathBuf> {
+    // Cargo writes each of these builds to the same file, so the package must be finished first.
+    super::build()?;
+    let folder = place::target().join("npm/glue-messages");
+    made::once_a_run("the wasm with messages", || {
+        super::glue_into(&folder, super::SMALL, &["--features", "messages"])
+    })?;
+    Ok(folder)
 }
 
 /// A folder outside the checkout in which nothing but the package can be found.
