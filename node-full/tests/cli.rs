@@ -378,7 +378,7 @@ fn a_backup_is_restored_and_damage_is_found() {
     let found = place.call(&["fsck"]);
     assert_eq!(code(&found), Some(1), "{found:?}");
     let text = String::from_utf8_lossy(&found.stdout).into_owned();
-    assert!(text.contains("is not as it was written (`page-"), "{text}");
+    assert!(text.contains("has changed since it was written (`page-"), "{text}");
     let refused = place.command(&["run"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
     let text = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(text.starts_with("账本已损坏") && text.contains("恢复备份"), "{text}");

@@ -244,7 +244,7 @@ test("a pallet of 1,000 packs in one go", { timeout: 120_000 }, async () => {
   await page.locator("#results h2", { hasText: "Nothing is recorded against 1001 of 1001" }).waitFor({ timeout: 60_000 });
   console.log(`# 1,001 codes, from the button to the answer: ${Date.now() - begin} ms`);
   assert.equal(page.requests.filter((url) => url.endsWith("/v1/proofs")).length, 1, "one question for all");
-  assert.match(await page.locator("#results").innerText(), /All \d+ packs or cases that lie directly in \d{18} were scanned/);
+  assert.match(await page.locator("#results").innerText(), /All \d+ packs or cases directly in \d{18} were scanned/);
   await picture(page, "several-en");
   const { recalled } = node.demo.outcomes;
   await page.locator("#codes").fill([packs[0], recalled.scan].join("\n"));

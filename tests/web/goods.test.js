@@ -71,7 +71,7 @@ test("what is missing, over or printed wrongly is set aside, and the sender is t
   assert.match(await page.locator(".packs").innerText(), new RegExp(`${serialOf(foreign)}[^]+Nobody has recorded sending it`));
   await picture(page, "goods-en-delivered");
   await press(page, "#finish", "ask");
-  assert.match(await told(page), /although something is left to do/);
+  assert.match(await told(page), /with steps left to do/);
   await press(page, "#no", "delivered");
   await page.locator("#quarantine").click();
   await page.getByText("The packs with another print are in quarantine.").waitFor();

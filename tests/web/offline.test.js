@@ -121,7 +121,7 @@ test("airplane mode: kept packs are answered with their age, and names and event
   assert.ok((await named.locator("h2").innerText()).startsWith(names[0].split(" · ")[0]), names[0]);
   await page.locator("#recheck-all").click();
   // The first half stands there from the first pack on, the second when all were asked about.
-  await page.getByText(/0 of 2 checked[^]*Where nobody answered/).waitFor({ timeout: 20_000 });
+  await page.getByText(/0 of 2 checked[^]*Where no server answered/).waitFor({ timeout: 20_000 });
   await picture(page, "cabinet-en-offline");
   await named.locator("button").first().click();
   assert.equal(await answer(page), says("overall.do-not-use.holder"));

@@ -259,7 +259,7 @@ test("typing is helped: digits that are wrong, missing or doubled, and what is s
   }
   await page.locator("#code").fill(wrong);
   await page.locator('button[type="submit"]').click();
-  await page.locator("#code-error").getByText("is wrong, or two have changed places").waitFor();
+  await page.locator("#code-error").getByText("is wrong, or two digits are swapped").waitFor();
   assert.equal(await page.locator("#code ~ .told").innerText(), "", "it is said above the field, and not again below");
   await picture(page, "type-en-wrong-digit");
   await page.locator("#code").fill(code);

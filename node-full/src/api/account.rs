@@ -114,7 +114,7 @@ pub struct Account {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewAccount {
-    /// The name, as it will stand in the audit log.
+    /// The name for the audit log.
     pub name: String,
     /// The names of their roles, such as `nurse`.
     pub staff: Vec<String>,

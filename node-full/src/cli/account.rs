@@ -16,22 +16,22 @@ use serde_json::Value;
 /// People who log in at the console.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Account {
-    /// Let somebody log in, and print the first password.
+    /// Create an account, and print its first password.
     Add {
-        /// The name, as it will stand in the audit log.
+        /// The name for the audit log.
         name: String,
-        /// What they are; may be given more than once.
+        /// Their staff role; may be given more than once.
         #[arg(long = "staff", required = true)]
         staff: Vec<Staff>,
     },
-    /// Who may log in.
+    /// List the accounts.
     List,
     /// Make a new password for somebody, and print it.
     Password {
         /// The account's name.
         name: String,
     },
-    /// Let somebody log in no more.
+    /// Close an account.
     Close {
         /// The account's name.
         name: String,

@@ -27,10 +27,10 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// What the validators approve by hand.
+/// Show, sign and send requests that need the validators' approval.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Approval {
-    /// Say what a request asks for, and who has signed it.
+    /// Show what a request asks for, and who has signed it.
     Show {
         /// The request.
         file: PathBuf,
@@ -40,9 +40,9 @@ pub(crate) enum Approval {
         /// The request; the signature is written into it.
         file: PathBuf,
     },
-    /// Send what the validators approved, at the node of the member that asked.
+    /// Send an approved request; run this on the node of the member that asked.
     Send {
-        /// The request; copies that were signed apart count together.
+        /// The request; signatures in separate copies add up.
         #[arg(required = true)]
         files: Vec<PathBuf>,
     },

@@ -24,7 +24,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Copy the ledger into a new folder, while the node runs or not.
+/// Copy the ledger into a new folder; the node may be running.
 #[derive(Debug, Args)]
 pub(crate) struct Backup {
     /// The new folder, or s3://BUCKET/NAME. It gets no keys: keep those apart.

@@ -16,17 +16,17 @@ use std::{
     time::Duration,
 };
 
-/// Send EPCIS documents to the running node, and tell what became of each event.
+/// Send EPCIS documents to the running node, and show the result for each event.
 ///
-/// Without `--proceed` a document is kept whole or not at all: one event that cannot be read, or that the rules
-/// refuse, and nothing of its document is kept. An event about what the ledger does not have is kept all the same; it
-/// changes no state, and is told as "stored only".
+/// Without `--proceed` the node keeps a document whole or not at all. If it cannot read one event, or the rules refuse
+/// one, it keeps none. It does keep an event about items that the ledger does not have. That event changes no state,
+/// and is shown as "stored only".
 #[derive(Debug, Args)]
 pub(crate) struct Capture {
     /// The documents: EPCIS in JSON or XML.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Keep what can be kept of a document in which single events are wrong.
+    /// Keep the valid events of a document, even if others are wrong.
     #[arg(long)]
     proceed: bool,
     /// The member that sends them; otherwise the node's own.

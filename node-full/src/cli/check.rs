@@ -28,22 +28,22 @@ use medproof_node::{
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// What the running node proves about a scan, checked here.
+/// Ask the running node about a scan, and check its proof here.
 #[derive(Debug, Args)]
 pub(crate) struct Query {
-    /// The code, as a scanner reads it or as it stands on the pack.
+    /// The code, as a scanner reads it or as printed on the pack.
     scan: String,
-    /// For whom the answer is.
+    /// Who the answer is for.
     #[arg(long, value_enum, default_value_t = For::Dispenser)]
     purpose: For,
 }
 
-/// Save the proof about a scan, or what shows that an EPCIS event is anchored.
+/// Save the proof about a scan or an EPCIS event.
 #[derive(Debug, Args)]
 pub(crate) struct Prove {
-    /// The code, as a scanner reads it or as it stands on the pack; with `--event` the event's identifier.
+    /// The code, as a scanner reads it or as printed on the pack; with `--event` the event's identifier.
     scan: String,
-    /// Prove that an EPCIS event, which was captured, is anchored; the file will hold the event, too.
+    /// Prove that a captured EPCIS event is on the ledger; the file also holds the event.
     #[arg(long)]
     event: bool,
     /// The member that captured it; otherwise the node's own.
@@ -60,7 +60,7 @@ pub(crate) struct Verify {
     /// The anchor, whose fingerprint you have compared.
     #[arg(long, value_name = "FILE")]
     anchor: PathBuf,
-    /// The code, as a scanner reads it or as it stands on the pack.
+    /// The code, as a scanner reads it or as printed on the pack.
     #[arg(long, required_unless_present_any = ["event", "record"])]
     scan: Option<String>,
     /// The proof: bytes, or the text of its QR code.
@@ -72,10 +72,10 @@ pub(crate) struct Verify {
     /// The proof is about a patient's record, of which this file shows fields.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["scan", "event", "purpose", "carried"])]
     record: Option<PathBuf>,
-    /// For whom the answer is.
+    /// Who the answer is for.
     #[arg(long, value_enum, default_value_t = For::Dispenser)]
     purpose: For,
-    /// The proof was carried here, and no node can be asked: it may be older.
+    /// Accept an older proof, for use offline.
     #[arg(long)]
     carried: bool,
 }

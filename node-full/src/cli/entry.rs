@@ -17,10 +17,10 @@ use medproof_node::{
 use serde::Serialize;
 use serde_json::json;
 
-/// Make a founder's keys, and print what it adds to the `genesis.toml` of a new chain.
+/// Make a founder's keys, and print its entry for the `genesis.toml` of a new chain.
 #[derive(Debug, Args)]
 pub(crate) struct Entry {
-    /// The member's number, another for each founder.
+    /// The member's number, different for each founder.
     member: u32,
     /// A role that it has; may be given more than once.
     #[arg(long = "role", value_enum, required = true)]

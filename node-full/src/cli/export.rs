@@ -18,7 +18,7 @@ use std::path::PathBuf;
 /// Save a list for spreadsheets: medicines, lots or the stock.
 #[derive(Debug, Args)]
 pub(crate) struct Export {
-    /// What it lists.
+    /// What to list.
     #[arg(value_enum)]
     list: List,
     /// Where to write it; the name ends in `.xlsx` or `.csv`.

@@ -24,7 +24,7 @@ pub(crate) struct Init {
     /// The name of the chain and of its one member.
     #[arg(long, default_value = "MedProof")]
     name: String,
-    /// Begin as this `genesis.toml` says.
+    /// Start the chain from this `genesis.toml`.
     #[arg(long, value_name = "FILE", conflicts_with = "name")]
     genesis: Option<PathBuf>,
 }

@@ -33,7 +33,7 @@ pub(crate) enum Keys {
         #[arg(long, default_value_t = 1)]
         number: u16,
     },
-    /// Let the running node make its member's next key, sign with it, and revoke the old one.
+    /// Make the member's next key on the running node, switch to it, and revoke the old one.
     Rotate,
     /// Register a key that another program keeps.
     Register {
@@ -53,7 +53,7 @@ pub(crate) enum Keys {
         #[command(flatten)]
         whose: Whose,
     },
-    /// Mark a key as known to others: what it registered since then is not to be used.
+    /// Mark a key as compromised: packs that it registered since then must not be used.
     Compromised {
         /// The key's number.
         number: u16,
@@ -68,7 +68,7 @@ pub(crate) enum Keys {
 /// Whose key it is.
 #[derive(Debug, Args)]
 pub(crate) struct Whose {
-    /// The member whose key it is; another than the node's own needs the validators' approval.
+    /// The member whose key it is; any member but the node's own needs the validators' approval.
     #[arg(long)]
     member: Option<u32>,
     #[command(flatten)]

@@ -27,12 +27,12 @@ pub(crate) enum Medicine {
         #[arg(long)]
         alias: String,
     },
-    /// Medicines by words of their names, initials, codes, holders.
+    /// Find medicines by name, initials, code or holder.
     List {
         /// Words that all have to occur.
         words: Vec<String>,
     },
-    /// One medicine with its lots.
+    /// Show one medicine with its lots.
     Show {
         /// Its code: a GTIN-14, or scheme and code as in `2:12345678`.
         product: String,
@@ -78,7 +78,7 @@ pub(crate) struct Add {
     /// The highest storage temperature, in °C.
     #[arg(long, requires = "min_celsius", allow_negative_numbers = true)]
     max_celsius: Option<f32>,
-    /// For how many minutes in all it may be outside.
+    /// For how many minutes in all it may be outside these temperatures.
     #[arg(long, default_value_t = 0)]
     cumulative_minutes: u16,
 }

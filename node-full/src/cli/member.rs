@@ -13,11 +13,11 @@ use medproof_node::api::member::{self, MemberUpdate, Members, NewMember, Role};
 /// Members of the chain.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Member {
-    /// All of them, by number.
+    /// List all members by number.
     List,
     /// Admit a member with its first key; for the authority.
     Add(Box<Add>),
-    /// Change what a member is called; all of it anew.
+    /// Replace all of a member's names.
     Rename {
         /// The member's number.
         member: u32,
@@ -34,18 +34,18 @@ pub(crate) enum Member {
         #[command(flatten)]
         for_approval: ForApproval,
     },
-    /// Let a member do nothing for now; for the authority.
+    /// Suspend a member; for the authority.
     Suspend(Standing),
     /// Let a suspended member act again; for the authority.
     Resume(Standing),
-    /// Let a member do nothing any more; final, so with the validators' approval.
+    /// Exclude a member for good; needs the validators' approval.
     Exclude(Standing),
 }
 
 /// A new member.
 #[derive(Debug, Args)]
 pub(crate) struct Add {
-    /// Its number, never used before.
+    /// Its number, which no member has had before.
     member: u32,
     /// A role that it has; may be given more than once.
     #[arg(long = "role", value_enum, required = true)]

@@ -100,7 +100,7 @@ enum Command {
     Testnet(testnet::Testnet),
     /// Make a region's year on a chain of its own, and run it.
     Demo(demo::Demo),
-    /// Let a story run on a node of its own, with a proof at each step.
+    /// Play a scenario on its own node, with a proof at each step.
     #[command(subcommand)]
     Scenario(scenario::Scenario),
     /// Add and find medicines.
@@ -109,7 +109,7 @@ enum Command {
     /// Release lots.
     #[command(subcommand)]
     Lot(goods::Lot),
-    /// Register packs, and do something to packs and units.
+    /// Register packs, and record what happens to packs and units.
     #[command(subcommand)]
     Pack(pack::Pack),
     /// Pack into cases and pallets, and unpack.
@@ -127,15 +127,15 @@ enum Command {
     /// The steps of a trade, from the order to the discrepancy report.
     #[command(subcommand)]
     Order(trade::Order),
-    /// A delivery against what was sent.
+    /// Compare a delivery with what was sent.
     #[command(subcommand)]
     Delivery(trade::Delivery),
-    /// Recall, withdraw or hold a lot or a product, and see whom it reaches.
+    /// Recall, withdraw or hold a lot or a product, and see who is affected.
     #[command(subcommand)]
     Recall(recall::Recall),
-    /// What the running node proves about a scan, checked here.
+    /// Ask the running node about a scan, and check its proof here.
     Query(check::Query),
-    /// Save the proof about a scan, or what shows that an EPCIS event is anchored.
+    /// Save the proof about a scan or an EPCIS event.
     Prove(check::Prove),
     /// Check a saved proof, offline.
     Verify(check::Verify),
@@ -148,19 +148,19 @@ enum Command {
     /// The member keys: those in the data folder, and what the ledger knows of them.
     #[command(subcommand)]
     Keys(keys::Keys),
-    /// The validators: whose signatures make a block.
+    /// The validators, who sign the blocks.
     #[command(subcommand)]
     Validator(validator::Validator),
     /// The chain's parameters.
     #[command(subcommand)]
     Parameters(parameters::Parameters),
-    /// What the validators approve by hand.
+    /// Show, sign and send requests that need the validators' approval.
     #[command(subcommand)]
     Approval(approval::Approval),
     /// The audit log.
     #[command(subcommand)]
     Audit(audit::Audit),
-    /// Copy the ledger into a new folder, while the node runs or not.
+    /// Copy the ledger into a new folder; the node may be running.
     Backup(backup::Backup),
     /// Put a backup's ledger into the data folder.
     Restore(backup::Restore),
@@ -170,11 +170,11 @@ enum Command {
     /// Snapshots and blocks in object storage.
     #[command(subcommand)]
     Objects(objects::Objects),
-    /// Bring the ledger of an older program to this one's version. The old ledger stays as a backup.
+    /// Upgrade a ledger that an older program wrote. The old ledger stays as a backup.
     Migrate,
     /// Compute every hash of the ledger again.
     Fsck,
-    /// Look for what would keep the node from running.
+    /// Check for problems that would keep the node from running.
     Doctor,
 }
 

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Objects {
-    /// Store a snapshot for new nodes, while the node runs or not.
+    /// Store a snapshot for new nodes; the node may be running.
     Snapshot,
     /// Bring a stopped node's ledger up to date. A new one begins from the newest snapshot.
     Fetch {

@@ -15,7 +15,7 @@ use medproof_node::{
 use serde_json::{Value, json};
 use std::{num::NonZeroU16, path::PathBuf};
 
-/// Register packs, and do something to packs and units.
+/// Register packs, and record what happens to packs and units.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Pack {
     /// Register serials of a lot.
@@ -31,7 +31,7 @@ pub(crate) enum Pack {
         #[command(flatten)]
         deed: Deed,
     },
-    /// Take back what was sent and has not arrived.
+    /// Cancel a shipment that has not arrived.
     ShipCancel(Deed),
     /// Send back.
     Return {
@@ -47,7 +47,7 @@ pub(crate) enum Pack {
         #[command(flatten)]
         deed: Deed,
     },
-    /// Take in what was sent here.
+    /// Receive packs or units that were sent here.
     Receive {
         /// The id of the despatch advice that it belongs to.
         #[arg(long)]
@@ -63,7 +63,7 @@ pub(crate) enum Pack {
     Dispense(Deed),
     /// Take as a sample.
     Sample(Deed),
-    /// Send out of the market.
+    /// Export to another country.
     Export {
         /// The country, two letters.
         #[arg(long)]
@@ -75,23 +75,23 @@ pub(crate) enum Pack {
     Destroy(Reasoned),
     /// Report as stolen; final.
     Stolen(Deed),
-    /// Take the last change back.
+    /// Undo the last change.
     Undo {
-        /// What is undone: 1000 dispensing (if none is named), 1001 partly, 1002 sample, 1003 export.
+        /// What to undo: 1000 dispensing (the default), 1001 partial dispensing, 1002 sample, 1003 export.
         #[arg(long)]
         kind: Option<u16>,
         #[command(flatten)]
         deed: Deed,
     },
-    /// Take back what was registered by mistake and has not moved; its serials are free again.
+    /// Take back packs that were registered by mistake and have not moved; their serials are free again.
     TakeBack(Deed),
     /// Hold back.
     Lock(Reasoned),
-    /// Let go what was locked.
+    /// Unlock packs or units.
     Unlock(Deed),
     /// Set aside.
     Quarantine(Reasoned),
-    /// Let go what was quarantined.
+    /// Release packs or units from quarantine.
     Release(Deed),
 }
 
@@ -107,7 +107,7 @@ pub(crate) struct Register {
     /// How many units are in a pack, where they can be given out one by one.
     #[arg(long, default_value = "1")]
     quantity: NonZeroU16,
-    /// Make so many serials that nobody can guess.
+    /// Make this number of random serials, which nobody can guess.
     #[arg(long, conflicts_with_all = ["codes", "file"])]
     count: Option<usize>,
     /// Where to write the serials that were made, one a line.

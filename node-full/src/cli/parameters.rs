@@ -13,16 +13,16 @@ use std::path::PathBuf;
 /// The chain's parameters.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Parameters {
-    /// Those in force.
+    /// Show the current parameters.
     Show,
-    /// Ask the validators to approve others; those that are not named stay.
+    /// Ask the validators to approve new values; the other parameters stay as they are.
     Change(Change),
 }
 
 /// Other parameters.
 #[derive(Debug, Args)]
 pub(crate) struct Change {
-    /// After so many seconds without events an empty block is made, 1 to 3,600.
+    /// Seconds without events after which the node makes an empty block, 1 to 3,600.
     #[arg(long)]
     heartbeat_seconds: Option<u32>,
     /// For how many days a dispense may be undone, at most 30.

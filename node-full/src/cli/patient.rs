@@ -33,7 +33,7 @@ pub(crate) enum Patient {
     Add(Add),
     /// Find patients by the beginning of a name, by a number or by the day of birth.
     Find(Find),
-    /// A patient with the records.
+    /// Show a patient and their records.
     Show {
         /// The patient.
         patient: String,
@@ -42,7 +42,7 @@ pub(crate) enum Patient {
     Dispense {
         /// The patient.
         patient: String,
-        /// The code, as a scanner reads it or as it stands on the pack.
+        /// The code, as a scanner reads it or as printed on the pack.
         scan: String,
     },
     /// Enter a record about a patient.
@@ -50,9 +50,9 @@ pub(crate) enum Patient {
         /// A file with a FHIR resource, MedicationDispense or Immunization.
         file: PathBuf,
     },
-    /// Write chosen fields of a record into a file, and the proof that the ledger has a commitment to it into another.
+    /// Save chosen fields of a record in one file, and their proof in another.
     Disclose(Disclose),
-    /// Let a patient in to the own records: an address and its code for a telephone, good once and for 15 minutes.
+    /// Let a patient open their records: prints an address and a code that work once, for 15 minutes.
     Invite {
         /// The patient.
         patient: String,
@@ -64,7 +64,7 @@ pub(crate) enum Patient {
         /// The lot's number.
         lot: String,
     },
-    /// Who had a patient's data.
+    /// Show who accessed a patient's data.
     Accesses {
         /// The patient.
         patient: String,
@@ -96,7 +96,7 @@ pub(crate) struct Add {
     /// One of male, female, other, unknown.
     #[arg(long)]
     gender: Option<String>,
-    /// A file with a FHIR resource, Patient, in place of the rest.
+    /// A file with a FHIR Patient, instead of the other options.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["family", "given", "identifier", "birth_date", "gender"])]
     file: Option<PathBuf>,
 }
@@ -119,7 +119,7 @@ pub(crate) struct Find {
 pub(crate) struct Disclose {
     /// The record, as `show` names it.
     record: String,
-    /// Elements, such as `status` or `whenHandedOver`; what lies under them goes along.
+    /// Elements, such as `status` or `whenHandedOver`, with everything inside them.
     #[arg(required = true)]
     fields: Vec<String>,
     /// The file to write.

@@ -9,7 +9,7 @@ use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Postgres {
-    /// Make all rows anew from the ledger, while the node runs or not.
+    /// Rebuild all rows from the ledger; the node may be running.
     Rebuild,
 }
 

@@ -14,16 +14,16 @@ use medproof_node::api::{
 };
 use serde_json::{Value, json};
 
-/// Recall, withdraw or hold a lot or a product, and see whom it reaches.
+/// Recall, withdraw or hold a lot or a product, and see who is affected.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Recall {
-    /// What is in force.
+    /// List the recalls, withdrawals and holds in force.
     List,
-    /// Who has how many packs of a product or lot.
+    /// Show who has how many packs of a product or lot.
     Impact(Of),
-    /// Take a measure, and see whom it reaches.
+    /// Order a recall, withdrawal or hold, and see who is affected.
     Add {
-        /// What is done.
+        /// The action to take.
         #[arg(long, value_enum, default_value_t = Measure::Recall)]
         measure: Measure,
         #[command(flatten)]
@@ -31,7 +31,7 @@ pub(crate) enum Recall {
         /// How bad it is: 1 is the worst, 3 the least, 0 not stated.
         #[arg(long, default_value_t = 0)]
         severity: u8,
-        /// Down to whom: 1 wholesalers, 2 dispensers, 3 patients.
+        /// How far it reaches: 1 wholesalers, 2 dispensers, 3 patients.
         #[arg(long, default_value_t = 3)]
         depth: u8,
         /// The reason, not for recall and withdraw: 1 quality, 2 inspection, 3 suspected falsification, 4 documents,

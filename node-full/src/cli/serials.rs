@@ -19,7 +19,7 @@ use std::{
 /// Where codes come from.
 #[derive(Debug, Args)]
 pub(crate) struct Source {
-    /// Codes, as a scanner reads them or as they stand on the pack.
+    /// Codes, as a scanner reads them or as printed on the pack.
     codes: Vec<String>,
     /// A list of codes: a workbook (.xlsx) or text, one code a line or with headings; `-` is standard input.
     #[arg(long, value_name = "FILE")]

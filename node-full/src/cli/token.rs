@@ -20,13 +20,13 @@ use serde_json::json;
 /// Make a token for a person or a program.
 #[derive(Debug, Args)]
 pub(crate) struct Token {
-    /// Who it is for, as it will stand in the audit log.
+    /// Who it is for; the audit log shows this name.
     #[arg(long)]
     subject: String,
-    /// What the bearer is; may be given more than once.
+    /// The bearer's staff role; may be given more than once.
     #[arg(long = "staff", required = true)]
     staff: Vec<Staff>,
-    /// Why the bearer calls.
+    /// The purpose of the bearer's calls.
     #[arg(long)]
     purpose: Option<Purpose>,
     /// For how many hours it lasts, at most 12.

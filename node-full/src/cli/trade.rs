@@ -24,16 +24,16 @@ use std::path::{Path, PathBuf};
 pub(crate) enum Order {
     /// The steps in which the member takes part, newest first.
     List,
-    /// Take a step: its document stays with the two parties, the ledger holds a commitment to it.
+    /// Record a step. Its document stays with the two parties; the ledger holds a commitment to it.
     Add(NewStep),
 }
 
-/// A delivery against what was sent.
+/// Compare a delivery with what was sent.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Delivery {
-    /// What is missing, what is over, and what does not agree; before the cases are unpacked.
+    /// List missing, extra and mismatched packs; do this before you unpack the cases.
     Check(Count),
-    /// The same, and send it to the sender as a discrepancy report.
+    /// Compare, and send the result to the sender as a discrepancy report.
     Report {
         /// The id of the delivery that the report follows.
         #[arg(long)]

@@ -19,26 +19,26 @@ use medproof_node::{
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::PathBuf};
 
-/// The validators: whose signatures make a block.
+/// The validators, who sign the blocks.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Validator {
-    /// Those that sign the next block, with their power.
+    /// List the validators of the next block, with their voting power.
     List,
     /// This node's key, and the name by which other nodes reach it.
     Own,
-    /// Make a validator key for this node in place of one that may not sign; the node is stopped.
+    /// Replace a validator key that may no longer sign; stop the node first.
     New,
-    /// Ask the validators to approve that others sign.
+    /// Ask the validators to approve adding or removing validators.
     Change(Change),
 }
 
 /// Other validators.
 #[derive(Debug, Args)]
 pub(crate) struct Change {
-    /// A key that signs from then on, with its power, as `KEY=1`; may be given more than once.
+    /// A validator key to add, with its voting power, as `KEY=1`; may be given more than once.
     #[arg(long = "add", value_name = "KEY=POWER", value_parser = parse_power)]
     added: Vec<(String, u32)>,
-    /// A key that signs no more; may be given more than once.
+    /// A validator key to remove; may be given more than once.
     #[arg(long = "remove", value_name = "KEY")]
     removed: Vec<String>,
     /// The file for the request.

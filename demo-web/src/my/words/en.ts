@@ -10,10 +10,10 @@ export const english = {
   waitingFor: "Your records are being opened, and your medicines are being checked.",
   silence: "The hospital did not answer",
   silenceNext: "Check that you are connected to the internet, and try again.",
-  silenceChange: "What you asked for may have been done all the same.",
+  silenceChange: "Your request may still have gone through.",
   silenceOnce: "Check that you are connected to the internet, and try again.",
   fault: "Something went wrong on this page",
-  faultNext: "Load the page again. If it stays so, ask at the counter.",
+  faultNext: "Load the page again. If that does not help, ask at the counter.",
 
   welcomeTitle: "Your medicines and records",
   welcomeWhat: "Here you see what this hospital gave you, whether any of it was recalled, and who has looked at your data.",
@@ -90,17 +90,17 @@ export const english = {
   showOnly: "The file says only what you choose here, and that it was given. Your name is not in it.",
   showMissing: "Choose at least one",
   showSave: "Save it as a file",
-  showDone: "The file was saved. Give it to whoever needs it.",
+  showDone: "The file was saved. Give it to the person who needs it.",
   showEarly: "This record is too new. Try again in a quarter of an hour.",
-  showHow: "Whoever gets the file can check it on this page, under “Check what somebody shows you”.",
+  showHow: "Anyone who gets the file can check it on this page, under “Check what somebody shows you”.",
   fieldWhat: "What it is",
   fieldWhen: "When it was given",
   fieldExpiry: "Use by",
   fieldBy: "Given by",
 
   keepTitle: "Keep my records",
-  keepWhat: "Save all that is recorded about you here, as one file. Another hospital can read it: it is written as FHIR R4.",
-  keepCare: "Whoever has the file can read it. Do not save it on a phone or computer that others use.",
+  keepWhat: "Save all your records here as one file. Another hospital can read it: it is written as FHIR R4.",
+  keepCare: "Anyone who has the file can read it. Do not save it on a phone or computer that others use.",
   keepSave: "Save my records",
   keepDone: "Your records were saved as a file.",
 
@@ -116,7 +116,7 @@ export const english = {
   checkBad: "This does not agree with what was recorded",
   checkBadNext: "It was changed, or belongs to another record. Do not rely on it. Ask for a new file.",
   checkAbsent: "This could not be checked",
-  checkAbsentNext: "The register has no such record, or not yet. This says nothing about whoever gave you the file. Try again in a quarter of an hour.",
+  checkAbsentNext: "The register has no such record, or not yet. This says nothing about the person who gave you the file. Try again in a quarter of an hour.",
 };
 
 export type MyWords = Record<keyof typeof english, string>;

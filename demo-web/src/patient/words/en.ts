@@ -48,7 +48,7 @@ export const english = {
   serialMissing: "Enter the serial number. Without it only the product can be checked, not the pack.",
   productOnly: "Check only the product",
   digitsRight: "The check digit of {code} is right.",
-  digitsWrong: "A digit of {code} is wrong, or two have changed places. Compare it with the pack digit by digit.",
+  digitsWrong: "A digit of {code} is wrong, or two digits are swapped. Compare it with the pack digit by digit.",
   digitsFewer: "{code} has {found} digits; {expected} are needed. Look for digits that are missing.",
   digitsMore: "{code} has {found} digits; {expected} are needed. Look for digits that are typed twice.",
 
@@ -108,7 +108,7 @@ export const english = {
   slowAnswerDetail: "It was asked, and no answer came in time. This says nothing about the medicine.",
   slowAnswerNext: "Check again in a minute. If you cannot wait, ask your pharmacist.",
   longAnswer: "The server sent too much",
-  longAnswerDetail: "It sent more than any answer has, and was not read on. This says nothing about the medicine.",
+  longAnswerDetail: "It sent far too much data, so this page stopped reading. This says nothing about the medicine.",
   longAnswerNext: "Check again with another connection. If you cannot wait, ask your pharmacist.",
 
   newsRecalled: "Recalled since you last looked: {medicine}",
@@ -123,7 +123,7 @@ export const english = {
   noticeExpired: "A pack in My medicines has expired ({count})",
 
   severalTitle: "Check several packs at once",
-  severalIntro: "Scan one code after another into the field, or paste them, one a line. With the code of a pallet or case it is also counted whether all of it was scanned.",
+  severalIntro: "Scan one code after another into the field, or paste them, one a line. Add the code of a pallet or case to see whether you scanned everything in it.",
   severalWhy: "Why do you check them?",
   severalCodes: "Codes, one a line",
   severalMissing: "Enter at least one code",
@@ -133,8 +133,8 @@ export const english = {
   severalTwice: "This code was given more than once. If these are two boxes, one is a copy: use neither.",
   severalMore: "{count} more are not listed. Check fewer at once to see them.",
   severalAllGood: "Nothing was recorded against any of them.",
-  severalComplete: "All {count} packs or cases that lie directly in {sscc} were scanned, by their own code or by the codes of all that is in them.",
-  severalIncomplete: "Of the {count} packs or cases that lie directly in {sscc}, {seen} were scanned, by their own code or by the codes of all that is in them.",
+  severalComplete: "All {count} packs or cases directly in {sscc} were scanned, by their own code or by the codes of all that is in them.",
+  severalIncomplete: "Of the {count} packs or cases directly in {sscc}, {seen} were scanned, by their own code or by the codes of all that is in them.",
 
   reportTitle: "Report a pack that looks wrong",
   reportIntro: "Do not take it or give it out. Keep the pack, its box and its leaflet.",
@@ -158,7 +158,7 @@ export const english = {
   hotlineDetail: "The hotline for complaints about medicines takes reports by phone. If someone feels ill, call a doctor or an ambulance first.",
 
   aboutTitle: "About this page",
-  aboutWhat: "This page does not believe servers. It checks signatures and hashes on your device, against one trust file.",
+  aboutWhat: "This page does not trust servers. It checks signatures and hashes on your device, against one trust file.",
   aboutCompare: "Compare the fingerprint with the one that the regulator publishes.",
   aboutRegister: "Register",
   aboutCode: "Code that adds this register to the app",

@@ -25,14 +25,14 @@ use std::path::{Path, PathBuf};
 use step::Step;
 use story::Story;
 
-/// Let a story run on a node of its own, with a proof at each step.
+/// Play a scenario on its own node, with a proof at each step.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Scenario {
-    /// A hospital orders 500 packs, and gets 498 and one that was not for it.
+    /// A hospital orders 500 packs. It gets 498, and one meant for somebody else.
     Hospital(Hospital),
 }
 
-/// A hospital orders 500 packs, and gets 498 and one that was not for it.
+/// A hospital orders 500 packs. It gets 498, and one meant for somebody else.
 #[derive(Debug, Args)]
 pub(crate) struct Hospital {
     /// The folder for the node and the proofs, which is made; otherwise one among the system's temporary files.

@@ -118,7 +118,7 @@ fn refusals(answer: Result<Value>) -> Result<Vec<Value>> {
     Ok(refused.map(|item| json!({ "code": item.get("type"), "emvs_alert": item.get("emvs_alert") })).collect())
 }
 
-/// The story did not go as it has to.
+/// The scenario failed.
 pub(super) fn other(expected: &str, found: &str) -> Failure {
     let cause = format!("{expected} was expected, {found} found");
     Fault::new(Code::CliScenarioOther).with("cause", cause).into()

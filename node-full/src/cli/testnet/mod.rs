@@ -33,7 +33,7 @@ pub(crate) struct Testnet {
     /// How many more nodes only follow.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=5))]
     followers: u8,
-    /// Where the nodes' data folders are. A network that is there goes on.
+    /// The folder for the nodes' data. A network that is already there continues.
     #[arg(long, value_name = "DIR", default_value = "./medproof-testnet")]
     dir: PathBuf,
     /// Begin with this older program and the first rules, to try an upgrade.

@@ -41,7 +41,7 @@ export const english = {
   signedBy: "Who has signed",
   signedByWhy: "One bit for each signer on the list.",
   signature: "Signature",
-  signatureWhy: "Only whoever has the signer’s secret key can make it.",
+  signatureWhy: "Only someone with the signer’s secret key can make it.",
   publicKey: "Public key",
   publicKeyWhy: "With it anybody can check a signature, and nobody can make one.",
   power: "Weight",

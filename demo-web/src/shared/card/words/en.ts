@@ -6,7 +6,7 @@ export const english = {
   noAnswerNext: "Check your connection and try again. If you cannot wait, ask your pharmacist.",
   noStart: "The check cannot start",
   noStartDetail: "Part of this page is missing or was changed. This says nothing about the medicine.",
-  noStartNext: "Reload the page. If it stays so, ask your pharmacist.",
+  noStartNext: "Reload the page. If that does not help, ask your pharmacist.",
   happened: "What happened to this pack",
   happenedAsk: "Show what happened",
   happenedCost: "For this the server must learn which pack you mean.",
