@@ -72,7 +72,7 @@ test("by the keyboard alone", { timeout: 60_000 }, async () => {
   await page.keyboard.press("Tab");
   assert.equal(await page.evaluate(() => document.activeElement?.className), "skip");
   await tabTo(page, "#code");
-  await page.keyboard.insertText(packs.pop().replace(/^\]d201(\d+)21(\w+).*/s, "(01)$1(21)$2"));
+  await page.keyboard.insertText(packs.pop().replace(/^\]d201(\d{14})21(\w+).*/s, "(01)$1(21)$2"));
   await page.keyboard.press("Enter");
   await screen(page, "pack");
   assert.equal(await page.evaluate(() => document.activeElement?.tagName), "H1", "a new screen is told by its heading");
