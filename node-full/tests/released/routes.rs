@@ -22,6 +22,19 @@ fn routes_and_fields_are_still_there() {
     }
 }
 
+/// The first release described no answer. `answer-types.json` has those of its routes, taken from a later description.
+#[test]
+fn fields_of_answers_are_still_there() {
+    let released = answers(&described(&read(&first(), "answer-types.json")));
+    assert!(released.len() > 1_000, "{} are too few", released.len());
+    let mut today = openapi::document();
+    assert_eq!(released.broken_in(&answers(&today)), [""; 0]);
+    let anchor = today.pointer_mut("/components/schemas/AnchorView/properties").and_then(Value::as_object_mut);
+    anchor.expect("fields").remove("demo");
+    let broken = released.broken_in(&answers(&today));
+    assert!(broken.contains(&"gone: GET /v1/anchor answers 200 application/json /demo".into()), "{broken:?}");
+}
+
 /// One thing is taken away or added at a time, and told by name.
 #[test]
 fn what_is_taken_from_a_route_is_named() {
@@ -70,10 +83,19 @@ fn described(text: &str) -> Value {
 
 /// What an OpenAPI document offers.
 fn routes(document: &Value) -> Interface {
+    offered(document, Routes::operation)
+}
+
+/// What it offers in its answers alone.
+fn answers(document: &Value) -> Interface {
+    offered(document, Routes::answers)
+}
+
+fn offered<'a>(document: &'a Value, note: fn(&mut Routes<'a>, &str, &Value)) -> Interface {
     let mut routes = Routes { document, found: Interface::default() };
     for (path, item) in members(&document["paths"]) {
         for (method, operation) in members(item).filter(|(method, _)| METHODS.contains(&method.as_str())) {
-            routes.operation(&format!("{} {path}", method.to_uppercase()), operation);
+            note(&mut routes, &format!("{} {path}", method.to_uppercase()), operation);
         }
     }
     routes.found
@@ -116,6 +138,10 @@ impl Routes<'_> {
             self.found.demand(route, "a body");
         }
         self.bodies(&format!("{route} takes"), &operation["requestBody"], Way::Sent);
+        self.answers(route, operation);
+    }
+
+    fn answers(&mut self, route: &str, operation: &Value) {
         for (status, response) in members(&operation["responses"]) {
             self.found.offer(format!("{route} answers {status}"));
             self.bodies(&format!("{route} answers {status}"), response, Way::Answered);
