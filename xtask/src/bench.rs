@@ -5,7 +5,7 @@
 //! PostgreSQL and object storage.
 
 use crate::stage::{Outcome, Run};
-use crate::{Result, app, bindings, command, machine, npm, place, setup, size, web};
+use crate::{Result, all_passed, app, bindings, command, machine, npm, place, setup, size, web};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -14,12 +14,8 @@ const USAGE: &str = "usage: cargo xtask bench [bindings | browser | page | photo
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     match arguments {
-        [] => {
-            programs()?;
-            browser()?;
-            page()?;
-            languages()
-        }
+        // One missed bound must not hide the other figures.
+        [] => all_passed([programs(), browser(), page(), languages()]),
         ["browser"] => browser(),
         ["page"] => page(),
         ["bindings"] => languages(),

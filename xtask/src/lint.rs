@@ -3,7 +3,7 @@
 
 use crate::setup::{self, Part};
 use crate::stage::{Outcome, Run};
-use crate::{Result, command, npm, place};
+use crate::{Result, all_passed, command, npm, place};
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -12,9 +12,7 @@ pub(crate) const NEEDS: &[&Part] = &[&setup::NODE_PACKAGES, &setup::WEB_PACKAGES
 
 /// Runs all linters, whichever of them finds something.
 pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
-    let ends = [scripts(), python(), python_types()];
-    let causes: Vec<String> = ends.into_iter().filter_map(Result::err).map(|cause| cause.to_string()).collect();
-    if causes.is_empty() { Ok(Outcome::Passed) } else { Err(causes.join("\n").into()) }
+    all_passed([scripts(), python(), python_types()]).map(|()| Outcome::Passed)
 }
 
 /// TypeScript and JavaScript; `tsc` checks the types when the npm package and the pages are built.

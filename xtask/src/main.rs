@@ -192,10 +192,28 @@ fn print_help(tasks: &[Task]) {
     }
 }
 
+/// Fails with the causes of all `ends` that failed.
+pub(crate) fn all_passed(ends: impl IntoIterator<Item = Result>) -> Result {
+    let causes: Vec<String> = ends.into_iter().filter_map(Result::err).map(|cause| cause.to_string()).collect();
+    if causes.is_empty() { Ok(()) } else { Err(causes.join("\n").into()) }
+}
+
 /// The error of a task that takes no arguments and was given some.
 pub(crate) fn refuse(arguments: &[&str]) -> Result {
     match arguments {
         [] => Ok(()),
         [first, ..] => Err(format!("unexpected argument `{first}`").into()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::all_passed;
+
+    #[test]
+    fn every_failure_is_named() {
+        assert!(all_passed([Ok(()), Ok(())]).is_ok());
+        let end = all_passed([Err("one".into()), Ok(()), Err("two".into())]);
+        assert_eq!(end.map_err(|cause| cause.to_string()), Err("one\ntwo".into()));
     }
 }

@@ -4,8 +4,8 @@ use crate::setup::{self, Part};
 use crate::side_by_side::in_spare_time;
 use crate::stage::{Outcome, Run, Stage};
 use crate::{
-    Result, app, bench, bindings, clients, command, cover, faults, features, fuzz, install, lint, miri, npm, place,
-    reproduce, size, vectors, web, witness,
+    Result, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install, lint, miri,
+    npm, place, reproduce, size, vectors, web, witness,
 };
 use std::process::Command;
 
@@ -115,16 +115,14 @@ fn run_stages(run: &mut Run, stages: &[&Stage]) -> Result {
     // The linters read what the build of the pages writes, so nothing is built beside the quick stages.
     let (quick, rest): (Vec<&Stage>, Vec<&Stage>) =
         stages.iter().partition(|stage| QUICK.iter().any(|quick| quick.name == stage.name));
-    let mut causes = failures(run, &quick);
-    let (later, ()) = in_spare_time(|| Ok(failures(run, &rest)), || build_ahead(&rest))?;
-    causes.extend(later);
-    if causes.is_empty() { Ok(()) } else { Err(causes.join("\n").into()) }
+    let first = run_each(run, &quick);
+    let second = in_spare_time(|| run_each(run, &rest), || build_ahead(&rest));
+    all_passed([first, second.map(drop)])
 }
 
-/// Runs the stages one after another; answers why those failed that did.
-fn failures(run: &mut Run, stages: &[&Stage]) -> Vec<String> {
-    let failed = stages.iter().filter_map(|stage| run.stage(stage.name, stage.run).err());
-    failed.map(|cause| cause.to_string()).collect()
+/// Runs the stages one after another, whichever of them fails.
+fn run_each(run: &mut Run, stages: &[&Stage]) -> Result {
+    all_passed(stages.iter().map(|stage| run.stage(stage.name, stage.run)))
 }
 
 /// Builds for the stages after the first, which shows its own build.
