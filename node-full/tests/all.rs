@@ -43,6 +43,7 @@ mod one_node;
 mod operate_page;
 mod outbox;
 mod patients;
+mod place;
 mod proposals;
 mod released;
 mod restored;

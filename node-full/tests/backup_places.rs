@@ -1,6 +1,6 @@
 //! A wrong place for a backup is named as such. The ledger is not blamed.
 
-use crate::cli::Place;
+use crate::place::Place;
 use std::{fs, path::Path};
 
 fn refusal(place: &Place, arguments: &[&str]) -> String {

@@ -3,107 +3,15 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
+use crate::place::{GTIN, Place};
 use serde_json::Value;
 use std::{
     fs,
-    io::{BufRead, BufReader},
     net::{SocketAddr, TcpListener},
     path::{Path, PathBuf},
-    process::{Child, Command, Output, Stdio},
+    process::{Output, Stdio},
     time::{Duration, Instant},
 };
-
-const GTIN: &str = "09504000059101";
-
-/// A data folder with the program that works on it.
-pub(crate) struct Place {
-    folder: tempfile::TempDir,
-}
-
-/// A node that runs, and is killed if the test ends early.
-pub(crate) struct Running(pub(crate) Child);
-
-impl Place {
-    pub(crate) fn new() -> Self {
-        let place = Self { folder: tempfile::tempdir().expect("a folder") };
-        place.json(&["init", "--name", "Hospital"]);
-        let config = "[api]\nlisten = \"127.0.0.1:0\"\n[consensus]\nlisten = \"127.0.0.1:0\"\n";
-        fs::write(place.data().join("config.toml"), config).expect("written");
-        place
-    }
-
-    pub(crate) fn data(&self) -> PathBuf {
-        self.folder.path().join("data")
-    }
-
-    pub(crate) fn file(&self, name: &str) -> String {
-        self.folder.path().join(name).display().to_string()
-    }
-
-    fn command(&self, arguments: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_medproof"));
-        command.args(arguments).env("MEDPROOF_DATA", self.data()).env("LANG", "C.UTF-8").stdin(Stdio::null());
-        command
-    }
-
-    pub(crate) fn call(&self, arguments: &[&str]) -> Output {
-        self.command(arguments).output().expect("the program runs")
-    }
-
-    /// The JSON of a command that succeeds.
-    pub(crate) fn json(&self, arguments: &[&str]) -> Value {
-        let output = self.command(arguments).arg("--json").output().expect("the program runs");
-        let text = String::from_utf8_lossy(&output.stdout);
-        assert!(output.status.success(), "{arguments:?}: {text}{}", String::from_utf8_lossy(&output.stderr));
-        serde_json::from_str(&text).unwrap_or_else(|cause| panic!("{arguments:?}: {cause}: {text}"))
-    }
-
-    pub(crate) fn run(&self) -> Running {
-        self.run_with(|command| command.env("MALLOC_ARENA_MAX", "1").stderr(Stdio::null()))
-    }
-
-    /// Runs the node by a command that `prepare` has changed.
-    pub(crate) fn run_with(&self, prepare: impl FnOnce(&mut Command) -> &mut Command) -> Running {
-        let mut child = prepare(&mut self.command(&["run"])).stdout(Stdio::piped()).spawn().expect("started");
-        let mut line = String::new();
-        BufReader::new(child.stdout.as_mut().expect("a pipe")).read_line(&mut line).expect("a line");
-        assert_eq!(line.trim(), "The node is running");
-        Running(child)
-    }
-
-    pub(crate) fn add_medicine(&self) {
-        let mut arguments = vec!["medicine", "add", "--product", GTIN, "--name-zh", "阿莫西林"];
-        arguments.extend(["--name-en", "Amoxicillin", "--holder", "Maker", "--form", "capsule"]);
-        arguments.extend(["--strength", "500 mg", "--pack-size", "24", "--min-celsius", "-5", "--max-celsius", "25"]);
-        self.json(&arguments);
-        self.json(&["lot", "add", "--product", GTIN, "--lot", "L1", "--expiry", "2030-05-31"]);
-    }
-}
-
-impl Running {
-    fn stop(mut self) {
-        let number = self.0.id().to_string();
-        let told = Command::new("kill").args(["-TERM", &number]).status().expect("kill runs");
-        assert!(told.success());
-        let until = Instant::now() + Duration::from_secs(30);
-        loop {
-            if let Some(status) = self.0.try_wait().expect("waited") {
-                assert!(status.success(), "{status}");
-                return;
-            }
-            assert!(Instant::now() < until, "the node does not stop");
-            std::thread::sleep(Duration::from_millis(50));
-        }
-    }
-}
-
-impl Drop for Running {
-    fn drop(&mut self) {
-        // It has ended already where the test went well.
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
 
 fn scan(serial: &str) -> String {
     format!("(01){GTIN}(21){serial}")

@@ -1,7 +1,7 @@
 //! From empty folders to a chain by `medproof join`, and what the commands say when something is wrong with it.
 
 use crate::{
-    cli::Running,
+    place::Running,
     testnet::{Member, until},
 };
 use serde_json::{Value, json};

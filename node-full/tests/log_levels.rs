@@ -1,6 +1,6 @@
 //! What `MEDPROOF_LOG` lets into the log of a node that works.
 
-use crate::cli::Place;
+use crate::place::Place;
 use std::fs::{self, File};
 
 /// The log of a node without peers, after two blocks.

@@ -2,8 +2,8 @@
 
 use crate::{
     capture::{document, object},
-    cli::Place,
     http_alone::GTIN,
+    place::Place,
 };
 use std::{fs, io::Write};
 

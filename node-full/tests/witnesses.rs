@@ -3,7 +3,7 @@
 //! `cargo xtask test witness` builds them and names their folder here.
 
 use crate::{
-    cli::Running,
+    place::Running,
     testnet::{Member, until},
 };
 use serde_json::Value;
