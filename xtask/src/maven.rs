@@ -20,5 +20,5 @@ pub(crate) fn project(folder: &Path) -> Command {
 /// nothing to do, but it tells one module where the classes of another are.
 pub(crate) const TESTS_ALONE: [&str; 3] = ["resources:testResources", "compiler:compile", "surefire:test"];
 
-/// Kotlin's compiler runs inside Maven and ends after seconds. Java's optimising compiler would take half of that time.
+/// Kotlin's compiler runs inside Maven and ends after seconds: too soon to gain from Java's optimising compiler.
 const SHORT_LIVED: &str = "-XX:TieredStopAtLevel=1";
