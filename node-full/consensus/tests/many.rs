@@ -91,17 +91,16 @@ async fn large_blocks_travel_in_pieces_and_messages_beside_them() {
 #[tokio::test(flavor = "multi_thread")]
 async fn one_that_has_work_wakes_the_others_and_without_work_nobody_makes_blocks() {
     let nodes = network(4, 1, &vec![(1, set([1, 2, 3, 4]))]);
+    // Set before the start, so that nobody is in the middle of a further height, however slow the machine is.
+    let idle = 3;
+    nodes.iter().for_each(|node| node.chain.eager_to.store(idle, Ordering::SeqCst));
     let handles = start_all(&nodes).await;
-    nodes[0].chain.reach(3, LIMIT).await;
     for node in &nodes {
-        node.chain.eager_to.store(0, Ordering::SeqCst);
-        node.chain.work.notify_waiters();
+        node.chain.reach(idle, LIMIT).await;
     }
-    // Whoever was in the midst of a height finishes it.
     tokio::time::sleep(Duration::from_secs(3)).await;
-    let idle = nodes[0].chain.height();
-    tokio::time::sleep(Duration::from_secs(2)).await;
-    assert_eq!(nodes[0].chain.height(), idle, "no block without work");
+    let heights: Vec<u64> = nodes.iter().map(|node| node.chain.height()).collect();
+    assert_eq!(heights, [idle; 5], "no block without work");
     for turn in 1..=4 {
         nodes[turn as usize - 1].chain.work.notify_one();
         for node in &nodes {
