@@ -20,7 +20,7 @@ impl Variant {
 
     /// The hash functions written out, as `sha2` has them unless told otherwise.
     const fn unrolled(self) -> Self {
-        self.with("")
+        self.with(r#"--cfg curve25519_dalek_backend="fiat""#)
     }
 
     /// With other flags for the compiler.
@@ -38,10 +38,15 @@ impl Variant {
 }
 
 /// Vector instructions, as browsers have them since 2021 (Safari since 2023); the hash uses them.
-const VECTORS: &str = "-C target-feature=+simd128 -C llvm-args=-inline-threshold=50";
+const VECTORS: &str =
+    r#"--cfg curve25519_dalek_backend="fiat" -C target-feature=+simd128 -C llvm-args=-inline-threshold=50"#;
+
+/// As shipped, but with the curve's default arithmetic.
+const SERIAL: &str = r#"--cfg sha2_backend_soft="compact" -C llvm-args=-inline-threshold=10"#;
 
 const VARIANTS: &[Variant] = &[
     Variant::new("as-shipped", "3", "'s'", "'z'"),
+    Variant::new("serial", "3", "'s'", "'z'").with(SERIAL),
     Variant::new("curve-z", "'z'", "'s'", "'z'"),
     Variant::new("all-z", "'z'", "'z'", "'z'"),
     Variant::new("all-z-unrolled", "'z'", "'z'", "'z'").unrolled(),
