@@ -52,7 +52,7 @@ test("an alert says in plain words what it may be, and stays open until somebody
   await page.getByText("Cleared up: 1").click();
   await page.locator("details .found button").click();
   await screen(page, "alert");
-  assert.match(await told(page), /What was said\s+A system was wrong · demo-qa[\s\S]+Somebody is looking into it · demo-qa/);
+  assert.match(await told(page), /Finding\s+A system was wrong · demo-qa[\s\S]+Somebody is looking into it · demo-qa/);
   assert.doesNotMatch(await told(page), /Keep the pack aside until/);
   await press(page, "#look-0", "pack");
   await page.context().close();
@@ -65,12 +65,12 @@ test("every kind of refusal is told apart", { timeout: 60_000 }, async () => {
   await asked(node, "/v1/packs/quarantine", [aside]);
   const refusals = [
     ["A1", "dispense", unknown.scan, "A medicine is not in this register", "rules.product.absent"],
-    ["A68", "dispense", kept.replace("WARD7", "WARD8"), "Another batch number is printed on a pack", "agreement.lot-mismatch"],
-    ["A52", "dispense", kept.replace(/30$/, "29"), "Another expiry date is printed on a pack", "agreement.expiry-mismatch"],
+    ["A68", "dispense", kept.replace("WARD7", "WARD8"), "A pack shows a different batch number", "agreement.lot-mismatch"],
+    ["A52", "dispense", kept.replace(/30$/, "29"), "A pack shows a different expiry date", "agreement.expiry-mismatch"],
     ["A10", "dispense", given, "A pack was given out twice here", "rules.state.dispensed-pack"],
     ["A7", "dispense", dispensed.scan, "A pack was given out before, somewhere else", "rules.state.dispensed-pack"],
     ["A7", "quarantine", aside, "Something was recorded twice for a pack", "rules.hold.already"],
-    ["A24", "dispense", aside, "A pack was used that is blocked or gone", "rules.state.quarantined-pack"],
+    ["A24", "dispense", aside, "Somebody used a pack that is blocked or no longer in stock", "rules.state.quarantined-pack"],
     ["A24", "undo", kept, "Something could not be taken back", "rules.undo.nothing"],
     ["A4", "undo", dispensed.scan, "Something was taken back too late", "rules.undo.days"],
   ];

@@ -74,7 +74,7 @@ test("what is missing, over or printed wrongly is set aside, and the sender is t
   assert.match(await told(page), /with steps left to do/);
   await press(page, "#no", "delivered");
   await page.locator("#quarantine").click();
-  await page.getByText("The packs with another print are in quarantine.").waitFor();
+  await page.getByText("The packs with a different print are in quarantine.").waitFor();
   await press(page, "#tell", "ask");
   await picture(page, "goods-en-tell");
   await press(page, "#yes", "delivered");

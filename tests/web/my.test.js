@@ -158,7 +158,7 @@ test("a code outlives a lost connection, and its time ends", { timeout: 60_000 }
   await screen(phone, "medicines");
   await phone.clock.fastForward("12:00:00");
   await screen(phone, "welcome");
-  assert.equal(await phone.locator("h1").innerText(), "Your time on this page is over");
+  assert.equal(await phone.locator("h1").innerText(), "Your session has ended");
   assert.doesNotMatch(await kept(phone), /Franklin|medproof-my/);
   await phone.context().close();
 });

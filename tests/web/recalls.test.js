@@ -39,7 +39,7 @@ test("a recall says what is here, and its packs go into quarantine and back to t
     await scan(page, packs[0]);
     await page.getByText("Scanned: 1").waitFor();
     await page.locator("#next").click();
-    await page.locator("#problem h2", { hasText: "All of these packs are of another medicine or batch" }).waitFor();
+    await page.locator("#problem h2", { hasText: "All of these packs belong to a different medicine or batch" }).waitFor();
     await scan(page, code);
     await page.getByText("Scanned: 2").waitFor();
     await press(page, "#next", "ask");
@@ -82,7 +82,7 @@ test("quality assurance recalls its own medicine after it was told what that rea
   assert.equal(await page.locator("#end").count(), 0, "only the authority lifts a recall");
   await page.context().close();
   const authority = await arrive(browser, node, "regulator");
-  for (const [state, question] of [["In quarantine", /^Lift the recall of Ibuprofen/], [undefined, /^Let this go: Ibuprofen/]]) {
+  for (const [state, question] of [["In quarantine", /^Lift the recall of Ibuprofen/], [undefined, /^Release Ibuprofen/]]) {
     await press(authority, "#way-recalls", "recalls");
     await authority.locator(".found button", { hasText: "WARD7" }).click();
     await screen(authority, "recall");

@@ -33,7 +33,7 @@ test("a patient is entered once, and nothing typed is lost with the language", {
   await fill(page, { family: "Noether", given: "Emmy", born: "20990323", phone: "0100 200300" });
   await page.locator("#gender-female").check();
   await page.locator(submit).click();
-  await page.getByText("This day has not come yet.").first().waitFor();
+  await page.getByText("This date is in the future.").first().waitFor();
   await page.locator("#born").fill("18820323");
   await page.locator("header .language").click();
   await page.getByText("登记新患者").first().waitFor();
@@ -45,7 +45,7 @@ test("a patient is entered once, and nothing typed is lost with the language", {
   await begin();
   await fill(page, { family: "noether", given: "Emmy", born: "1882-03-23" });
   await page.locator(submit).click();
-  await page.locator("#doubles", { hasText: "Is it one of these?" }).waitFor();
+  await page.locator("#doubles", { hasText: "Is it one of these patients?" }).waitFor();
   await picture(page, "console-en-patient-double");
   await press(page, "#doubles li button", "patient");
   await begin();

@@ -51,7 +51,7 @@ test("each check has its outcome, the record its time and age", { timeout: 60_00
 
 test("a seller is proved by its domain, in the page's language, and the page says that it is on another host", { timeout: 60_000 }, async () => {
   for (const [language, proved, elsewhere] of [
-    ["en", /Proved: Example Pharmacy \(.*\), admitted to the register, states shop\.example as its own domain\. As of /, "This page is 127.0.0.1, not shop.example."],
+    ["en", /Proved: Example Pharmacy \(.*\), admitted to the register, lists shop\.example as its domain\. As of /, "This page is 127.0.0.1, not shop.example."],
     ["zh", /已证明：示例药房（.*）为登记系统准入成员，其登记的域名包括 shop\.example。截至/, "本页面是 127.0.0.1，不是 shop.example。"],
   ]) {
     const page = await shop(here, language);
@@ -68,7 +68,7 @@ test("a seller is proved by its domain, in the page's language, and the page say
 
 test("a shop on its own host has a tick at its name, and nothing said of another host", { timeout: 60_000 }, async () => {
   const page = await shop(here, "en", { host: "shop.localhost", change: (html) => html.replace(/seller="[^"]*"/, 'seller="shop.localhost"') });
-  assert.match(await sellerLine(page), /Proved: Example Pharmacy \(.*\), admitted to the register, states shop\.localhost as its own domain\. As of [^.]*\.$/);
+  assert.match(await sellerLine(page), /Proved: Example Pharmacy \(.*\), admitted to the register, lists shop\.localhost as its domain\. As of [^.]*\.$/);
   assert.match(await page.locator("medproof-verify [part=seller] dd").getAttribute("style"), /--ok/);
   assert.deepEqual([page.refused, foreign(page, here)], [[], []]);
 });
@@ -147,7 +147,7 @@ test("a code of another product than the page sells gets no tick, and the card s
   const trace = { code: "81234560000000000001", product: "81234567890123456789" };
   assert.deepEqual(await answerTo(page, trace), ["unknown", "This medicine is not in this register"]);
   assert.deepEqual(await answerTo(page, { ...trace, code: "81999990000000000001" }), ["bad", other]);
-  const unusable = ["cannot-tell", "Could not be checked: this page is not set up rightly"];
+  const unusable = ["cannot-tell", "Could not be checked: this page is not set up correctly"];
   for (const product of ["", "9504000000012", "amoxicillin", "<b>1</b>"]) assert.deepEqual(await answerTo(page, { product }), unusable, product);
   // Without a pack's code the page asks about its product.
   assert.deepEqual(await answerTo(page, { code: "", product: "9504000000011" }), ["warn", "This product is registered. No pack was checked"]);
@@ -191,18 +191,18 @@ test("without a trust file there is no answer, and nobody is asked for one", { t
 
 test("an address that is none is told apart from a file that was changed", { timeout: 60_000 }, async () => {
   const page = await shop(here, "en", { change: (html) => html.replace(/nodes="[^"]*"/, 'nodes="javascript:alert(1)"') });
-  assert.equal(await title(page), "Could not be checked: this page is not set up rightly");
+  assert.equal(await title(page), "Could not be checked: this page is not set up correctly");
 });
 
 test("a purpose that is none, or missing, is not taken for another", { timeout: 60_000 }, async () => {
   const under = async (purpose) => title(await shop(here, "en", { change: (html) => html.replace(/purpose="[^"]*"/, `purpose="${purpose}"`) }));
-  assert.equal(await under("customer"), "Could not be checked: this page is not set up rightly");
-  assert.equal(await under(""), "Could not be checked: this page is not set up rightly");
+  assert.equal(await under("customer"), "Could not be checked: this page is not set up correctly");
+  assert.equal(await under(""), "Could not be checked: this page is not set up correctly");
   assert.equal(await under(" Buyer"), await under("buyer"));
   assert.notEqual(await under("holder"), await under("buyer"));
   // A pack that was given to somebody else must not look right to whoever is offered it.
   const without = await shop(here, "en", { outcome: "dispensed", change: (html) => html.replace(/purpose="[^"]*"/, "") });
-  assert.equal(await title(without), "Could not be checked: this page is not set up rightly");
+  assert.equal(await title(without), "Could not be checked: this page is not set up correctly");
   assert.match(await without.locator("medproof-verify .card").textContent(), /“purpose”/);
   await picture(without, "no-purpose");
 });

@@ -35,11 +35,11 @@ test("what is given out while the line is cut waits, and is not given out twice"
   await picture(page, "console-en-give-waits");
   await press(page, "#finish", "start");
   await press(page, "#way-waiting", "waiting");
-  assert.match(await told(page), /Packs and cases that wait: 1\s+Ibuprofen 200 mg[\s\S]+There is nothing to clear up/);
+  assert.match(await told(page), /Packs and cases waiting: 1\s+Ibuprofen 200 mg[\s\S]+There is nothing to clear up/);
   assert.equal(await scanPack(page, packs[0]), "This pack was given out");
   assert.equal(await page.locator("[id^=do-]").count(), 0);
   await press(page, "button.home", "start");
-  await page.getByText("Packs that wait for the ledger: 1").waitFor();
+  await page.getByText("Packs waiting for the ledger: 1").waitFor();
   await picture(page, "console-en-start-news");
   await page.context().close();
 });
@@ -56,7 +56,7 @@ test("what is set aside while the line is cut waits, and nobody gives it out", {
   await picture(page, "console-en-pack-aside");
   await press(page, "button.home", "start");
   await press(page, "#way-waiting", "waiting");
-  assert.match(await told(page), /Packs and cases that wait: 2[\s\S]+Quarantine/i);
+  assert.match(await told(page), /Packs and cases waiting: 2[\s\S]+Quarantine/i);
   await picture(page, "console-en-waiting");
   await page.context().close();
 });
@@ -76,7 +76,7 @@ test("what the ledger refuses afterwards leads to whoever has the pack", { timeo
   await until(async () => (await asked(node, "/v1/outbox")).waiting.length === 0);
   await press(page, "#finish", "start");
   await press(page, "#way-waiting", "waiting");
-  assert.match(await told(page), /Nothing waits/);
+  assert.match(await told(page), /Nothing is waiting/);
   await picture(page, "console-en-waiting-refused");
   await press(page, ".found button", "alert");
   assert.match(await told(page), /Why it was refused\s+The pack is in quarantine/);

@@ -7,8 +7,8 @@ const english = {
   noAnchor: "Could not be checked: no trust file",
   noAnchorDetail: "This page was set up without the file that says whom to trust. This says nothing about the medicine.",
   noAnchorNext: "Tell the owner of this page. Ask your pharmacist about the medicine.",
-  noAddress: "Could not be checked: this page is not set up rightly",
-  noAddressDetail: "Its “purpose”, “nodes” or “product” is missing or cannot be used. This says nothing about the medicine.",
+  noAddress: "Could not be checked: this page is not set up correctly",
+  noAddressDetail: "Its “purpose”, “nodes” or “product” is missing or invalid. This says nothing about the medicine.",
   noAddressNext: "Tell the owner of this page. Ask your pharmacist about the medicine.",
   otherProduct: "This is another product's code",
   otherProductDetail: "This page sells the product {sold}. The code belongs to {found}.",
@@ -19,14 +19,14 @@ const english = {
   shortDemo: "Demo",
   recordOf: "Each line was checked against the record of {time}. It was {age} old when it was checked.",
   seller: "Seller",
-  sellerProved: "Proved: {name} ({role}), admitted to the register, states {domain} as its own domain. As of {time}.",
+  sellerProved: "Proved: {name} ({role}), admitted to the register, lists {domain} as its domain. As of {time}.",
   sellerNotProved: "Not proved. {reason}. {advice}",
   sellerUnknown: "No server named a member with this domain",
   sellerNoAnswer: "No server gave an answer about the seller",
   sellerList: "Look the seller up in the official list of pharmacies.",
   sellerElsewhere: "This page is {here}, not {seller}.",
   seal: "Check on the server’s own page",
-  sealWhy: "A shop can draw a green tick without any check. The server’s own page is not this shop’s.",
+  sealWhy: "A shop can draw a green tick without any check. This shop does not control the server’s page.",
 };
 
 export type Words = Record<keyof typeof english, string>;

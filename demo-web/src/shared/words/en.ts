@@ -5,7 +5,7 @@ export const english = {
   ...card,
   language: "中文",
   skip: "Skip to the content",
-  home: "MedProof: to the start",
+  home: "MedProof: home",
   back: "Back",
   problem: "There is a problem",
 };
