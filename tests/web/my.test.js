@@ -257,7 +257,7 @@ test("a vaccination is shown to somebody without the rest, and a changed file is
   // What was never given is not offered to be shown. Whoever gets a file about it all the same is told.
   await other.context().unroute(/\/(v1|fhir)\//);
   const headers = { accept: "application/vnd.medproof.disclosure", authorization: `Bearer ${node.demo.tokens.nurse}` };
-  for (const [fields, expected] of [["vaccineCode,status", /^This was not given/], ["vaccineCode", /does not say whether it was given/]]) {
+  for (const [fields, expected] of [["vaccineCode,status", /^This was not given/], ["vaccineCode", /does not say whether it was actually given/]]) {
     const answer = await fetch(`${node.url}/fhir/Immunization/${refused}/$disclose?fields=${fields}`, { headers });
     await other.locator("#found").evaluate((found) => found.replaceChildren());
     assert.match(await check(Buffer.from(await answer.arrayBuffer())), expected);

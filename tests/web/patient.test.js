@@ -253,7 +253,7 @@ test("typing is helped: digits that are wrong, missing or doubled, and what is s
   assert.equal(await page.evaluate(() => document.activeElement?.className), "summary");
   const code = gtin();
   const wrong = code.slice(0, -1) + ((Number(code.at(-1)) + 1) % 10);
-  for (const [typed, help] of [[wrong, /digit .* is wrong/], [`(01)${code.slice(1)}`, /has 13 digits; 14 are needed.*missing/], [`(01)${code}7`, /has 15 digits; 14 are needed.*twice/], [code, /check digit .* is right/]]) {
+  for (const [typed, help] of [[wrong, /digit .* is wrong/], [`(01)${code.slice(1)}`, /has 13 digits; 14 are needed.*missing/], [`(01)${code}7`, /has 15 digits; 14 are needed.*twice/], [code, /check digit .* is correct/]]) {
     await page.locator("#code").fill(typed);
     assert.match(await page.locator("#code ~ .told").innerText(), help, typed);
   }
