@@ -42,7 +42,8 @@ const VECTORS: &str =
     r#"--cfg curve25519_dalek_backend="fiat" -C target-feature=+simd128 -C llvm-args=-inline-threshold=50"#;
 
 /// As shipped, but with the curve's default arithmetic.
-const SERIAL: &str = r#"--cfg sha2_backend_soft="compact" -C llvm-args=-inline-threshold=10"#;
+const SERIAL: &str =
+    r#"--cfg sha2_backend_soft="compact" -C llvm-args=-inline-threshold=10 -C llvm-args=-inlinehint-threshold=2000"#;
 
 const VARIANTS: &[Variant] = &[
     Variant::new("as-shipped", "3", "'s'", "'z'"),
