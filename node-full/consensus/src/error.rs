@@ -16,8 +16,8 @@ pub enum Error {
     Chain(ChainError),
     /// Validators decided on a header with a certificate that clients would refuse.
     Certificate(CertificateError),
-    /// Validators decided on a block that this node does not have: its chain is older than its log. Started again, it
-    /// gets the block from them.
+    /// Validators decided on a block that this node does not have. If its chain is older than its log, it starts again
+    /// without the log and gets the block from them. Consensus ends with this error only if that does not help.
     MissingBlock,
     /// The write-ahead log failed or cannot be replayed. Starting again does not help, and may be unsafe: see to
     /// the disk first.

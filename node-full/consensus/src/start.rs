@@ -73,7 +73,8 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App
     Ok((engine, app))
 }
 
-/// Runs the engine to its end. The engine takes its key at its start, so it starts again when the key may vote again.
+/// Runs the engine to its end. The engine takes its key at its start, so it starts again when the key may vote again,
+/// and when its log names a block that a restored chain lacks.
 async fn supervise<C: Chain>(
     config: Config,
     (mut engine, mut app): (Engine, App<C>),
@@ -81,12 +82,20 @@ async fn supervise<C: Chain>(
     mut stopped: oneshot::Receiver<()>,
 ) -> Result<(), Error> {
     let chain = Arc::clone(&app.chain);
+    let mut log_forgotten_at = None;
     loop {
         match engine.run(app, &config, &mut stopped).await {
             Ok(End::Restart) if !stopped.is_terminated() => {}
             Ok(_) => return Ok(()),
             Err(Error::MissingBlock) => {
-                return Err(forget_log(&config.folder).map_or_else(Error::Disk, |()| Error::MissingBlock));
+                released(&config).await?;
+                forget_log(&config.folder).map_err(Error::Disk)?;
+                // A second time at one height, the log was not the cause.
+                let height = chain.next().await?.height;
+                if log_forgotten_at.replace(height) == Some(height) || stopped.is_terminated() {
+                    return Err(Error::MissingBlock);
+                }
+                tracing::warn!("the consensus log names a block that is not here: this node fetches it from its peers");
             }
             Err(error) => return Err(error),
         }

@@ -122,11 +122,10 @@ async fn a_log_that_names_a_lost_block_is_given_up() {
     nodes[1].chain = nodes[1].chain.older_by(1);
     let mut second = nodes[1].start().await;
     assert_eq!(second.role(), Role::Validator);
-    let ended = tokio::time::timeout(LIMIT, second.ended()).await.expect("ends");
-    assert!(matches!(ended, Err(Error::MissingBlock)), "{ended:?}");
-    let second = nodes[1].start().await;
-    assert_eq!(second.role(), Role::LostLog(Height(newest)));
-    nodes[1].chain.reach(newest, LIMIT).await;
+    tokio::select! {
+        ended = second.ended() => panic!("it has to go on by itself: {ended:?}"),
+        () = nodes[1].chain.reach(newest, LIMIT) => {}
+    }
     votes_again(&nodes, first, second).await;
 }
 
