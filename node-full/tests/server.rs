@@ -11,13 +11,9 @@ use std::{fs, net::SocketAddr, os::unix::fs::PermissionsExt, sync::Arc, time::Du
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
-    task::JoinHandle,
-    time::timeout,
+    time::{Instant, timeout},
 };
 use tokio_rustls::{TlsConnector, rustls};
-
-/// Ends a test that hangs. It is no bound on speed: the machine may be busy.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 fn api(listen: [u8; 4]) -> Api {
     Api { listen: SocketAddr::from((listen, 0)), ..Api::default() }
@@ -82,16 +78,17 @@ async fn slow_callers_are_cut_off_and_others_do_not_notice() {
     let alone = Alone::new(&Quotas::default()).await;
     let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
+    let started = Instant::now();
     let mut slow: Vec<_> =
         (0..300).map(|_| tokio::spawn(async move { exchange(address, "GET /v1/anchor HT").await })).collect();
     let body = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
     slow.push(tokio::spawn(async move { exchange(address, body).await }));
     tokio::time::sleep(Duration::from_millis(300)).await;
     for _ in 0..50 {
-        let answer = timeout(PATIENCE, exchange(address, &get("/v1/anchor"))).await.expect("answered");
+        let answer = timeout(Duration::from_secs(2), exchange(address, &get("/v1/anchor"))).await.expect("in time");
         assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
     }
-    assert!(!slow.iter().any(JoinHandle::is_finished), "the others had to wait until slow callers were cut off");
+    assert!(started.elapsed() < Duration::from_secs(9), "the others noticed");
     // Nor does it help to send too much, bit by bit.
     let head =
         "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100000000\r\n\r\n";
@@ -139,7 +136,8 @@ async fn under_load_everybody_gets_one_of_three_answers_and_afterwards_all_is_we
         tokio::spawn(async move {
             let mut statuses = Vec::new();
             for _ in 0..25 {
-                let answer = timeout(PATIENCE, exchange(address, &get("/v1/anchor"))).await.expect("answered");
+                let answer =
+                    timeout(Duration::from_secs(2), exchange(address, &get("/v1/anchor"))).await.expect("in time");
                 statuses.push(answer.get(9..12).unwrap_or_default().to_owned());
             }
             statuses
