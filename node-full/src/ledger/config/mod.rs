@@ -278,6 +278,21 @@ mod tests {
     }
 
     #[test]
+    fn a_wrong_value_is_told_with_its_line() {
+        let place = tempfile::tempdir().expect("a folder");
+        let folder = Folder::new(place.path());
+        for (text, line) in [
+            ("store = 1", 1),
+            ("# 配置\r\n[store]\r\n\r\ncache_mib = \"64\"\r\n", 4),
+            ("[api]\nbehind_proxy = true\nlisten = 127.0.0.1:7410\n", 3),
+        ] {
+            folder::write_public(&folder.config(), text.as_bytes()).expect("written");
+            let told = Config::load(&folder).expect_err("a wrong value").to_string();
+            assert!(told.contains(&format!("line {line}: ")), "{told}");
+        }
+    }
+
+    #[test]
     fn a_lane_that_others_take_is_refused() {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path());
