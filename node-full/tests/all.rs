@@ -57,6 +57,7 @@ mod strangers;
 mod subscriptions;
 mod testnet;
 mod three_times;
+mod timeouts;
 mod trades;
 mod validators;
 mod verification;

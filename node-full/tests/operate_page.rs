@@ -45,6 +45,7 @@ fn every_field_of_the_configuration_is_in_the_guide() {
     (config.api.tls_certificate, config.api.tls_key) = (Some("a".into()), Some("b".into()));
     (config.api.web_dir, config.api.android_app) = (Some("c".into()), Some("d".into()));
     config.api.webhook_hosts = vec!["e".into()];
+    config.api.timeouts.body_s = 1.try_into().expect("seconds");
     let mut expected = BTreeSet::new();
     fields(&toml::Table::try_from(config).expect("a table"), "", &mut expected);
     assert!(expected.len() > 12, "{expected:?}");

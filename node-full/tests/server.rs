@@ -15,12 +15,12 @@ use tokio::{
 };
 use tokio_rustls::{TlsConnector, rustls};
 
-fn api(listen: [u8; 4]) -> Api {
+pub(crate) fn api(listen: [u8; 4]) -> Api {
     Api { listen: SocketAddr::from((listen, 0)), ..Api::default() }
 }
 
 /// Sends bytes and reads until the other side closes.
-async fn exchange(address: SocketAddr, sent: &str) -> String {
+pub(crate) async fn exchange(address: SocketAddr, sent: &str) -> String {
     let mut stream = TcpStream::connect(address).await.expect("connected");
     stream.write_all(sent.as_bytes()).await.expect("sent");
     let mut text = Vec::new();

@@ -117,7 +117,7 @@ async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<Serving>> {
     if config.listen.ip().is_loopback() && config.tls_certificate.is_none() {
         return Ok(None);
     }
-    let local = Api { listen: (Ipv4Addr::LOCALHOST, 0).into(), ..Api::default() };
+    let local = Api { listen: (Ipv4Addr::LOCALHOST, 0).into(), timeouts: config.timeouts, ..Api::default() };
     Ok(Some(serve(app.router(), &local).await?))
 }
 

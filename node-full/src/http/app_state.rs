@@ -50,6 +50,7 @@ impl AppState {
             running: Semaphore::new(MOST_RUNNING),
             memory: Memory::new(MEMORY_BYTES),
             open_memory: Memory::new(OPEN_MEMORY_BYTES),
+            body_time: node.config().api.timeouts.body_s.duration(),
             replay: Replay::new(Arc::clone(&services.rows)),
             audit: Arc::clone(&services.audit),
             metrics: Metrics::default(),

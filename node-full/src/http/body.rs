@@ -41,16 +41,16 @@ impl Memory {
     }
 }
 
-/// The same request with its body read, of at most `limit_bytes`.
+/// The same request with its body read, of at most `limit_bytes` and within `time`.
 ///
 /// Of a longer one nothing is kept.
-pub async fn read(request: Request, limit_bytes: usize, memory: &Memory) -> Result<Request, Problem> {
+pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: &Memory) -> Result<Request, Problem> {
     let too_large = || Problem::new(Code::RequestTooLarge).with("most", limit_bytes);
     let stated = request.headers().get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
     if stated.is_some_and(|stated: usize| stated > limit_bytes) {
         // Who waits for a word before sending is told at once.
         if !request.headers().contains_key(header::EXPECT) && limit_bytes > 0 {
-            skip(request.into_body()).await;
+            let _ = timeout(time, skip(request.into_body())).await;
         }
         return Err(too_large());
     }
@@ -58,7 +58,7 @@ pub async fn read(request: Request, limit_bytes: usize, memory: &Memory) -> Resu
         return without_body(request);
     }
     let (mut parts, body) = request.into_parts();
-    let collected = timeout(BODY_TIME, collect(body, limit_bytes, memory)).await;
+    let collected = timeout(time, collect(body, limit_bytes, memory)).await;
     let (bytes, held) = collected.map_err(|_| Problem::new(Code::RequestSlow))??.ok_or_else(too_large)?;
     parts.extensions.insert(held);
     parts.extensions.insert(Digest(Sha256::digest(&bytes).into()));
@@ -89,16 +89,13 @@ async fn collect(mut body: Body, limit_bytes: usize, memory: &Memory) -> Result<
 /// Reads on and keeps nothing: most programs send all of a body before they look at the answer, and would see no more than a
 /// broken connection. Who sends slowly is not waited for.
 async fn skip(mut body: Body) {
-    let read_on = async {
-        let mut left = MOST_SKIPPED;
-        while let Ok(Some(Ok(frame))) = timeout(SILENCE, body.frame()).await {
-            left = left.saturating_sub(frame.data_ref().map_or(0, Bytes::len));
-            if left == 0 {
-                break;
-            }
+    let mut left = MOST_SKIPPED;
+    while let Ok(Some(Ok(frame))) = timeout(SILENCE, body.frame()).await {
+        left = left.saturating_sub(frame.data_ref().map_or(0, Bytes::len));
+        if left == 0 {
+            break;
         }
-    };
-    let _ = timeout(BODY_TIME, read_on).await;
+    }
 }
 
 /// A call that takes no body must not bring one, or the next call on the connection would be read from it.
@@ -106,9 +103,6 @@ fn without_body(request: Request) -> Result<Request, Problem> {
     let is_empty = axum::body::HttpBody::is_end_stream(request.body());
     if is_empty { Ok(request) } else { Err(Problem::new(Code::RequestTooLarge).with("most", 0)) }
 }
-
-/// How long a body may take.
-const BODY_TIME: Duration = Duration::from_secs(15);
 
 /// So much of a body that is too long is read all the same, as long as it comes.
 const MOST_SKIPPED: usize = 256 << 20;
@@ -143,7 +137,7 @@ mod tests {
     #[tokio::test]
     async fn memory_is_for_what_was_sent_and_until_it_is_answered() {
         let memory = Memory::new(4 * PAGE_BYTES);
-        let read = async |request| read(request, 4 * PAGE_BYTES, &memory).await;
+        let read = async |request| read(request, 4 * PAGE_BYTES, Duration::from_secs(15), &memory).await;
         {
             let mut silent = Box::pin(read(unfinished(0, 4)));
             let mut slow = Box::pin(read(unfinished(1, 4)));

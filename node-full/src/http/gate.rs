@@ -49,6 +49,8 @@ pub struct Gate {
     pub memory: Memory,
     /// The same for calls without a token: those who state lengths and send nothing keep nobody else out.
     pub open_memory: Memory,
+    /// How long a body may take.
+    pub body_time: Duration,
     /// Answers that were given, for those who ask again.
     pub replay: Replay,
     /// Who did what.
@@ -140,7 +142,7 @@ async fn admit(
     gate.limits.check(row.rate, &Key::of(caller.as_ref(), origin.address))?;
     request.extensions_mut().insert(origin);
     let memory = if caller.is_some() { &gate.memory } else { &gate.open_memory };
-    let request = body::read(request, row.body_limit_bytes, memory).await?;
+    let request = body::read(request, row.body_limit_bytes, gate.body_time, memory).await?;
     Ok((row, caller, request))
 }
 

@@ -45,20 +45,21 @@ pub async fn serve(router: Router, config: &Api) -> Result<Serving> {
     let handle = Handle::new();
     let server = axum_server::from_tcp(listener).map_err(listen)?.handle(handle.clone());
     let service = router.into_make_service_with_connect_info::<SocketAddr>();
-    let places = Places::new();
+    let guarded = Guarded::new(Places::new(), config.timeouts.write_s.duration());
+    let header_time = config.timeouts.header_s.duration();
     let task = match tls {
         Some(tls) => {
             let mut server = server.map(|_| {
                 RustlsAcceptor::new(axum_server::tls_rustls::RustlsConfig::from_config(Arc::new(tls)))
-                    .handshake_timeout(HEADER_TIME)
-                    .acceptor(Guarded::new(places))
+                    .handshake_timeout(header_time)
+                    .acceptor(guarded)
             });
-            limit(server.http_builder());
+            limit(server.http_builder(), header_time);
             tokio::spawn(server.serve(service))
         }
         None => {
-            let mut server: Server<SocketAddr, Guarded> = server.map(|_| Guarded::new(places));
-            limit(server.http_builder());
+            let mut server: Server<SocketAddr, Guarded> = server.map(|_| guarded);
+            limit(server.http_builder(), header_time);
             tokio::spawn(server.serve(service))
         }
     };
@@ -79,11 +80,11 @@ impl Serving {
     }
 }
 
-fn limit(builder: &mut hyper_util::server::conn::auto::Builder<TokioExecutor>) {
+fn limit(builder: &mut hyper_util::server::conn::auto::Builder<TokioExecutor>, header_time: Duration) {
     builder
         .http1()
         .timer(TokioTimer::new())
-        .header_read_timeout(HEADER_TIME)
+        .header_read_timeout(header_time)
         .max_headers(MAX_HEADERS)
         .max_buf_size(MAX_HEADER_BYTES)
         .keep_alive(true);
@@ -115,9 +116,6 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>> {
     let chain: std::result::Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
     chain.map_err(|cause| Fault::contents(path, cause))
 }
-
-/// How long a caller may take for the header of a call, and between calls.
-const HEADER_TIME: Duration = Duration::from_secs(10);
 
 /// How long calls may still run when the node stops.
 const STOP_TIME: Duration = Duration::from_secs(10);

@@ -23,12 +23,16 @@ pub(super) struct Places(Arc<Mutex<HashMap<IpAddr, usize>>>);
 
 /// Gives connections a place, or refuses them.
 #[derive(Clone, Debug)]
-pub(super) struct Guarded(Places);
+pub(super) struct Guarded {
+    places: Places,
+    write_time: Duration,
+}
 
-/// A connection with its place. A caller who takes nothing of an answer for [`WRITE_TIME`] is cut off.
+/// A connection with its place. A caller who takes nothing of an answer for `write_time` is cut off.
 #[derive(Debug)]
 pub(super) struct Placed {
     stream: TcpStream,
+    write_time: Duration,
     stuck: Option<Pin<Box<Sleep>>>,
     _place: Place,
 }
@@ -72,9 +76,9 @@ impl Drop for Place {
 }
 
 impl Guarded {
-    /// Gives out `places`.
-    pub(super) const fn new(places: Places) -> Self {
-        Self(places)
+    /// Gives out `places`. An answer may lie for `write_time` without a byte of it being taken.
+    pub(super) const fn new(places: Places, write_time: Duration) -> Self {
+        Self { places, write_time }
     }
 }
 
@@ -87,7 +91,10 @@ impl<S> Accept<TcpStream, S> for Guarded {
         let placed = || {
             let address = caller(stream.peer_addr()?.ip());
             stream.set_nodelay(true)?;
-            Ok((Placed { _place: self.0.take(address)?, stream, stuck: None }, service))
+            Ok((
+                Placed { _place: self.places.take(address)?, stream, write_time: self.write_time, stuck: None },
+                service,
+            ))
         };
         std::future::ready(placed())
     }
@@ -125,7 +132,7 @@ impl AsyncWrite for Placed {
 
 impl Placed {
     fn wait<T>(&mut self, context: &mut Context<'_>) -> Poll<io::Result<T>> {
-        let stuck = self.stuck.get_or_insert_with(|| Box::pin(sleep(WRITE_TIME)));
+        let stuck = self.stuck.get_or_insert_with(|| Box::pin(sleep(self.write_time)));
         match stuck.as_mut().poll(context) {
             Poll::Ready(()) => Poll::Ready(Err(io::ErrorKind::TimedOut.into())),
             Poll::Pending => Poll::Pending,
@@ -148,6 +155,3 @@ const MAX_CONNECTIONS: usize = 4_096;
 
 /// The most connections from one caller.
 const MAX_OF_ADDRESS: usize = 128;
-
-/// How long an answer may lie without a byte of it being taken.
-const WRITE_TIME: Duration = Duration::from_secs(20);

@@ -57,7 +57,7 @@ impl Call<'_> {
             return Ok(receipt);
         }
         let role = role(kind)?;
-        let sent = services.sent.send(&services.node, (self.caller.member, role), &body, PATIENCE).await;
+        let sent = services.sent.send(&services.node, (self.caller.member, role), &body, patience(services)).await;
         // An earlier try, from before a restart, may have got there meanwhile.
         if sent.is_err()
             && let Some((_, receipt)) = self.sent_before(services)?
@@ -89,8 +89,10 @@ pub(crate) fn placed(services: &Services, index: LeafIndex) -> Result<(Event, Re
     Ok((event, receipt))
 }
 
-/// How long a call waits for the ledger: less than those who call wait for the node.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+/// How long a call waits for the ledger.
+pub(crate) fn patience(services: &Services) -> Duration {
+    services.node.config().api.timeouts.change_s.duration()
+}
 
 /// When it is worth asking again.
 pub(crate) const RETRY_S: u64 = 10;

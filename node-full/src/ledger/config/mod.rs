@@ -1,8 +1,10 @@
 //! `config.toml`: what an operator may set. Every field has a default.
 
 mod servers;
+mod timeouts;
 
 pub use servers::{Objects, Postgres, ServerRole};
+pub use timeouts::{Seconds, Timeouts};
 
 use crate::{
     api::{
@@ -87,6 +89,9 @@ pub struct Api {
     pub webhook_hosts: Vec<String>,
     /// How many calls a minute one caller may make.
     pub limits: Quotas,
+    /// How long each part of a call may take.
+    #[serde(skip_serializing_if = "Timeouts::is_default")]
+    pub timeouts: Timeouts,
 }
 
 /// How many calls a minute one caller may make.
@@ -215,6 +220,7 @@ impl Default for Api {
             android_app: None,
             webhook_hosts: Vec::new(),
             limits: Quotas::default(),
+            timeouts: Timeouts::default(),
         }
     }
 }

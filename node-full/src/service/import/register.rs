@@ -4,7 +4,7 @@ use super::{plan::Plan, step::Step};
 use crate::{
     api::{code::Code, problem::Problem},
     service::{
-        call::{Call, PATIENCE, RETRY_S},
+        call::{Call, RETRY_S, patience},
         services::Services,
     },
 };
@@ -52,7 +52,7 @@ async fn send(services: &Services, call: &Call<'_>, step: Step) -> (u32, Result<
         body.idempotency = idempotency(member, &Sha256::digest(body.to_bytes()).into(), b"import");
         let kind = body.kind();
         let role = call.role(services, kind, None)?;
-        let sent = services.sent.send(&services.node, (member, role), &body, PATIENCE).await;
+        let sent = services.sent.send(&services.node, (member, role), &body, patience(services)).await;
         let receipt = sent.map_err(|fault| match fault.code() {
             Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(fault).retry_after_s(RETRY_S),
             _ => Problem::from(fault).of_kind(kind),

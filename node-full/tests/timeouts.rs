@@ -1,0 +1,110 @@
+//! `[api.timeouts]`: each setting ends a wait before its default would.
+
+use crate::{
+    http_alone::{Alone, GTIN},
+    server::{api, exchange},
+};
+use axum::{Router, body::Body, routing::get};
+use futures_util::stream;
+use medproof_node::{
+    http::server,
+    ledger::{
+        config::{Api, Config, Seconds, Timeouts},
+        folder::Folder,
+    },
+    service::access::{Purpose, Staff},
+};
+use std::{convert::Infallible, fs};
+use tokio::{
+    io::AsyncWriteExt,
+    net::TcpStream,
+    sync::{mpsc, oneshot},
+    time::timeout,
+};
+
+fn one_second() -> Seconds {
+    1.try_into().unwrap()
+}
+
+/// What `wait` gives; a failure if it lasts until the default would end it.
+async fn before<T>(default: Seconds, wait: impl Future<Output = T>) -> T {
+    timeout(default.duration().mul_f32(0.9), wait).await.expect("the setting has no effect")
+}
+
+async fn node_with(timeouts: Timeouts) -> Alone {
+    let alone = Alone::stocked(1).await;
+    Config { api: Api { timeouts, ..Api::default() }, ..Config::default() }.save(alone.node.folder()).unwrap();
+    alone.reopened().await
+}
+
+async fn serve(router: Router, timeouts: Timeouts) -> server::Serving {
+    server::serve(router, &Api { timeouts, ..api([127, 0, 0, 1]) }).await.unwrap()
+}
+
+#[test]
+fn a_timeout_is_from_1_to_255_seconds_and_is_saved_only_if_set() {
+    let place = tempfile::tempdir().unwrap();
+    let folder = Folder::new(place.path());
+    Config::default().save(&folder).unwrap();
+    assert!(!fs::read_to_string(folder.config()).unwrap().contains("timeouts"));
+    let load = |seconds: i64| {
+        fs::write(folder.config(), format!("[api.timeouts]\nbody_s = {seconds}\n")).unwrap();
+        let Timeouts { header_s, body_s, write_s, change_s } = Config::load(&folder)?.api.timeouts;
+        Ok([header_s, body_s, write_s, change_s].map(|seconds| seconds.duration().as_secs()))
+    };
+    assert_eq!([load(1), load(255)], [Ok([10, 1, 20, 20]), Ok([10, 255, 20, 20])]);
+    for seconds in [-1, 0, 256, 15_000] {
+        let fault: medproof_node::api::fault::Fault = load(seconds).unwrap_err();
+        let told = fault.to_string();
+        assert!(told.contains("line 2: a timeout is from 1 to 255 seconds"), "{told}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_caller_who_does_not_end_the_header_is_disconnected() {
+    let default = Timeouts::default();
+    let serving = serve(Router::new(), Timeouts { header_s: one_second(), ..default }).await;
+    assert_eq!(before(default.header_s, exchange(serving.address(), "GET / HT")).await, "");
+    serving.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_caller_who_does_not_end_the_body_is_told_so() {
+    let default = Timeouts::default();
+    let alone = node_with(Timeouts { body_s: one_second(), ..default }).await;
+    let serving = serve(alone.router.clone(), default).await;
+    let call = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
+    let answer = before(default.body_s, exchange(serving.address(), call)).await;
+    assert!(answer.starts_with("HTTP/1.1 408") && answer.contains("request.slow"), "{answer}");
+    serving.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_caller_who_takes_no_answer_is_disconnected() {
+    let (answers, mut begun) = mpsc::unbounded_channel();
+    let endless = async move || {
+        let (held, ended) = oneshot::channel::<()>();
+        answers.send(ended).unwrap();
+        Body::from_stream(stream::repeat_with(move || {
+            let _held = &held;
+            Ok::<_, Infallible>(vec![0; 1 << 16])
+        }))
+    };
+    let default = Timeouts::default();
+    let serving = serve(Router::new().route("/", get(endless)), Timeouts { write_s: one_second(), ..default }).await;
+    let mut caller = TcpStream::connect(serving.address()).await.unwrap();
+    caller.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
+    let ended = begun.recv().await.unwrap();
+    before(default.write_s, ended).await.expect_err("the server drops the answer");
+    serving.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_change_that_no_block_takes_is_answered() {
+    let default = Timeouts::default();
+    let alone = node_with(Timeouts { change_s: one_second(), ..default }).await;
+    let token = alone.token(&[Staff::Pharmacist], Purpose::Treat);
+    let scans = format!(r#"["]d201{GTIN}21S00000"]"#);
+    let answer = before(default.change_s, alone.call("POST", "/v1/packs/put-away", Some(&token), &scans)).await;
+    assert_eq!((answer.status.as_u16(), answer.code().as_str()), (503, "node.quorum"));
+}
