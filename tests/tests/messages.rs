@@ -93,7 +93,7 @@ const GENERAL: [&str; 47] = [
 ];
 
 /// Which placeholders a client can fill, by the beginning of the key; others take none.
-const PLACEHOLDERS: [(&str, &[&str]); 44] = [
+const PLACEHOLDERS: [(&str, &[&str]); 45] = [
     ("access.limit", &["most", "seconds"]),
     ("access.login-account", &["name"]),
     ("access.login-service", &["cause"]),
@@ -132,6 +132,7 @@ const PLACEHOLDERS: [(&str, &[&str]); 44] = [
     ("cli.anchor.", &["day"]),
     ("cli.capture.fault", &["expected", "found"]),
     ("cli.demo", &["console"]),
+    ("cli.run.everywhere", &["port"]),
     ("cli.testnet.", &["name"]),
     ("cli.import.", &["known", "lots", "packs", "products", "refused"]),
     ("cli.patient.invited", &["code"]),

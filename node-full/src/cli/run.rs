@@ -27,7 +27,12 @@ use medproof_node::{
 };
 use medproof_store::{Mark, write_newest};
 use serde_json::json;
-use std::{io::IsTerminal, net::Ipv4Addr, path::PathBuf, sync::Arc};
+use std::{
+    io::IsTerminal,
+    net::{Ipv4Addr, SocketAddr},
+    path::PathBuf,
+    sync::Arc,
+};
 use tokio::{
     signal::unix::{Signal, SignalKind, signal},
     task::JoinHandle,
@@ -139,7 +144,7 @@ fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local)
     if context.output.is_json() {
         println!("{}", json!(run));
     } else {
-        println!("{}", context.output.tell(&Told::new("cli.run").with("address", &run.api)));
+        println!("{}", context.output.tell(&running(&run.api, serving.address())));
         if !node.is_alone() {
             println!(
                 "{}",
@@ -148,6 +153,14 @@ fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local)
         }
     }
     Ok(())
+}
+
+/// Where people find the interface at `url`. They cannot open `0.0.0.0`, which means every address.
+fn running(url: &str, address: SocketAddr) -> Told {
+    if address.ip().is_unspecified() {
+        return Told::new("cli.run.everywhere").with("port", address.port());
+    }
+    Told::new("cli.run").with("address", url)
 }
 
 /// Why consensus ended before anybody asked it to.
@@ -212,5 +225,24 @@ pub(super) fn write_log(context: &Context, config: &Config) {
         log.json().init();
     } else {
         log.init();
+    }
+}
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::{super::output::Output, running};
+    use medproof_node::api::messages::Language;
+
+    #[test]
+    fn nobody_is_told_to_open_the_address_that_means_every_address() {
+        let told = |address: &str| {
+            let told = running(&format!("https://{address}"), address.parse().expect("an address"));
+            Output::new(false, Language::English).detail(&told)
+        };
+        assert_eq!(told("127.0.0.1:7410"), "Its interface is at https://127.0.0.1:7410.");
+        for address in ["0.0.0.0:7410", "[::]:7410"] {
+            assert_eq!(told(address), "Its interface is on port 7410 of every address of this machine.");
+        }
     }
 }
