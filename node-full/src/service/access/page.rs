@@ -73,7 +73,7 @@ const HEAD: &str = "\
 # API permissions
 
 The node refuses every call that is not in these tables. They come from `node-full/src/service/access/table.rs`;
-`MEDPROOF_WRITE_PAGES=1 cargo test -p medproof-node` writes this page again.
+`MEDPROOF_WRITE_PAGES=1 cargo test -p medproof-node access::page` writes this page again.
 
 A token must have one of the row's *staff* roles and one of its *purposes*. Its member must have one of the row's
 *member* roles on the ledger. The rules in [EVENTS.md](EVENTS.md) then decide what the member may do to a pack.
