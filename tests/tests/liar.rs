@@ -2,7 +2,7 @@
 
 use medproof_core::plain::{Client, Policy, Seller};
 use medproof_core::{encoding::Message, verdict::Overall};
-use medproof_tests::liar::{ANSWERS, Behaviour, OUTCOMES, SEVERAL, World, ask, respond, settle};
+use medproof_tests::liar::{ANSWERS, Behaviour, OUTCOMES, Running, SEVERAL, World, ask, respond, settle};
 use medproof_tests::stock::product_code;
 
 const NOW_MS: u64 = 1_795_000_000_000;
@@ -151,6 +151,35 @@ fn the_world_goes_on_and_its_history_with_it() {
         let query = format!("from={}&size={}", client.height(), client.history_size());
         let update = respond(&world, Behaviour::Honest, "v1/updates", &query, &[]).body;
         assert!(client.advance(&update, now).expect("an honest update").newer);
+    }
+}
+
+#[test]
+fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
+    let world = World::new(NOW_MS);
+    // The first block is due 15 s after the start.
+    for arrival in [[Behaviour::Fork, Behaviour::Honest], [Behaviour::Honest, Behaviour::Fork]] {
+        for (first_ms, gap_ms) in [(14_999, 1), (14_000, 1_499), (15_000, 1), (600_000, 1_499)] {
+            let mut running = Running::new(world.clone());
+            let updates = [(arrival[0], first_ms), (arrival[1], first_ms + gap_ms)].map(|(behaviour, after_ms)| {
+                respond(&running.at(NOW_MS + after_ms), behaviour, "v1/updates", "", &[]).body
+            });
+            let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
+            let now = NOW_MS + first_ms + gap_ms;
+            client.advance(&updates[0], now).expect("the first header");
+            let second = client.advance(&updates[1], now).map(drop).map_err(|problem| problem.code);
+            assert_eq!(second, Err("trust.fork"), "{arrival:?} at {first_ms}");
+        }
+    }
+}
+
+#[test]
+fn the_world_stays_fresh_with_pauses_and_without() {
+    for (step_ms, oldest_ms) in [(3_000, 20_000), (500, 240_000)] {
+        let mut running = Running::new(World::new(NOW_MS));
+        for now in (NOW_MS..NOW_MS + 360_000).step_by(step_ms) {
+            assert!(running.at(now).age_ms(now) < oldest_ms, "every {step_ms} ms");
+        }
     }
 }
 

@@ -19,7 +19,7 @@ use medproof_core::{
     state::{Path, Prefix},
 };
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::{borrow::Cow, collections::BTreeSet};
 
 /// A response: status, media type, body, and how many bytes more its length promises.
 #[derive(Clone, Debug)]
@@ -188,7 +188,7 @@ impl Node<'_> {
     fn bucket(&self, bits: &str, hex: &str, product: &str) -> Option<Answer> {
         let bits: u8 = bits.parse().ok()?;
         let prefix = prefix(bits, hex)?;
-        let mut ledger = self.ledger().clone();
+        let mut ledger = Cow::Borrowed(self.ledger());
         let number = (1..=PRODUCTS).find(|n| product == format!("1:{}", product_code(*n).code()));
         let Some(number) = number.filter(|n| *n != 2) else {
             return Some(Answer::problem(403, "proof.bucket", json!({})));
@@ -198,7 +198,7 @@ impl Node<'_> {
             return Some(Answer::problem(422, "proof.bucket-size", json!({ "bits": bits.saturating_add(4) })));
         }
         if self.behaviour == Behaviour::Incomplete {
-            leaves.iter().for_each(|path| ledger.remove(path));
+            leaves.iter().for_each(|path| ledger.to_mut().remove(path));
         }
         let block = self.block();
         let bucket =

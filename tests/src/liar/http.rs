@@ -1,6 +1,6 @@
 //! As much of HTTP/1.1 as a client needs to be lied to: one request for each connection.
 
-use super::{Answer, Behaviour, World, respond};
+use super::{Answer, Behaviour, Running, World, respond};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
@@ -12,7 +12,7 @@ const MOST_BYTES: u64 = 2 << 20;
 
 /// Answers every connection until the process ends.
 pub fn serve(listener: &TcpListener, world: World) {
-    let world = Arc::new(Mutex::new(world));
+    let world = Arc::new(Mutex::new(Running::new(world)));
     for stream in listener.incoming().filter_map(Result::ok) {
         let world = Arc::clone(&world);
         thread::spawn(move || {
@@ -27,7 +27,7 @@ pub fn now_ms() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
 }
 
-fn converse(mut stream: TcpStream, world: &Mutex<World>) -> std::io::Result<()> {
+fn converse(mut stream: TcpStream, world: &Mutex<Running>) -> std::io::Result<()> {
     stream.set_read_timeout(Some(Duration::from_secs(10)))?;
     let mut reader = BufReader::new(stream.try_clone()?.take(MOST_BYTES));
     let mut first = String::new();
@@ -44,12 +44,8 @@ fn converse(mut stream: TcpStream, world: &Mutex<World>) -> std::io::Result<()> 
         return stream.write_all(b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
     };
     thread::sleep(behaviour.delay());
-    let answer = {
-        let mut world = world.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
-        world.go_on(now_ms());
-        world.clone()
-    };
-    send(&mut stream, &respond(&answer, behaviour, rest, query, &body))
+    let world = world.lock().unwrap_or_else(std::sync::PoisonError::into_inner).at(now_ms());
+    send(&mut stream, &respond(&world, behaviour, rest, query, &body))
 }
 
 /// The length of the body that follows the headers.

@@ -8,6 +8,7 @@ mod behaviour;
 mod http;
 mod outcomes;
 mod recall;
+mod running;
 mod world;
 
 pub use answers::{Answer, respond};
@@ -15,4 +16,5 @@ pub use behaviour::Behaviour;
 pub use http::{now_ms, serve};
 pub use outcomes::{ANSWERS, KEPT, OUTCOMES, Outcome, SEVERAL, Several, ask, describe, settle};
 pub use recall::Order;
+pub use running::Running;
 pub use world::{Moment, World};

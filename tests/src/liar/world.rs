@@ -108,9 +108,14 @@ impl World {
         Self { anchor, now: Moment { ledger, block }, old, other, forked, rosy, recall }
     }
 
+    /// How old the newest block is, in ms.
+    pub fn age_ms(&self, now_ms: u64) -> u64 {
+        now_ms.saturating_sub(self.now.block.header.time().0)
+    }
+
     /// Makes a block of each chain if the newest is too old.
     pub fn go_on(&mut self, now_ms: u64) {
-        if now_ms.saturating_sub(self.now.block.header.time().0) < HEARTBEAT_MS {
+        if self.age_ms(now_ms) < HEARTBEAT_MS {
             return;
         }
         self.forked = fork_of(&self.now.ledger, now_ms);
