@@ -139,7 +139,7 @@ async fn the_newest_ledger_goes_on_where_it_was() {
 /// The node does not start to sign, and the fault says why in both languages.
 async fn assert_refuses(data: &Folder, code: &str) {
     let fault = run(data).await.map(|_| ()).expect_err("refused");
-    assert_eq!(fault.code().as_str(), code);
+    assert_eq!(fault.code().as_str(), code, "{fault:?}");
     for language in [medproof_node::api::messages::Language::English, medproof_node::api::messages::Language::Chinese] {
         let message = medproof_node::api::messages::find(code, language).expect("a message");
         assert!(!message.next.is_empty());

@@ -26,6 +26,7 @@
 #[cfg(test)]
 extern crate self as medproof_consensus;
 
+mod actors;
 mod app;
 mod candidates;
 mod chain;

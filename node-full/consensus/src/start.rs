@@ -1,6 +1,7 @@
 //! Starting the engine, and what is held of it then.
 
 use crate::{
+    actors::Actors,
     app::{App, Shared},
     chain::Chain,
     config::{Config, EngineConfig, NodeName},
@@ -16,8 +17,8 @@ use crate::{
 };
 use arc_malachitebft_app::types::Keypair;
 use arc_malachitebft_app_channel::{
-    Channels, ConsensusContext, EngineHandle, NetworkContext, NetworkIdentity, RequestContext, Signer, SyncContext,
-    WalContext, start_engine,
+    Channels, ConsensusContext, NetworkContext, NetworkIdentity, RequestContext, Signer, SyncContext, WalContext,
+    start_engine,
 };
 use medproof_core::keys::PublicKey;
 use std::{
@@ -50,7 +51,11 @@ pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Handle
     let (running, link) = watch::channel(engine.running());
     let (stop, stopped) = oneshot::channel();
     let (name, listen) = (config.node_name(), config.listen);
-    let task = tokio::spawn(supervise(config, (engine, app), running, stopped));
+    let task = tokio::spawn(async move {
+        let end = supervise(&config, (engine, app), running, stopped).await;
+        closed(&config, CLOSE_PATIENCE).await;
+        end
+    });
     Ok(Handle { name, link: Link(link), listen, stop: Some(stop), task, has_ended: false })
 }
 
@@ -76,7 +81,7 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App
 /// Runs the engine to its end. The engine takes its key at its start, so it starts again when the key may vote again,
 /// and when its log names a block that a restored chain lacks.
 async fn supervise<C: Chain>(
-    config: Config,
+    config: &Config,
     (mut engine, mut app): (Engine, App<C>),
     running: watch::Sender<Running>,
     mut stopped: oneshot::Receiver<()>,
@@ -84,11 +89,11 @@ async fn supervise<C: Chain>(
     let chain = Arc::clone(&app.chain);
     let mut log_forgotten_at = None;
     loop {
-        match engine.run(app, &config, &mut stopped).await {
+        match engine.run(app, config, &mut stopped).await {
             Ok(End::Restart) if !stopped.is_terminated() => {}
             Ok(_) => return Ok(()),
             Err(Error::MissingBlock) => {
-                released(&config).await?;
+                released(config).await?;
                 forget_log(&config.folder).map_err(Error::Disk)?;
                 // A second time at one height, the log was not the cause.
                 let height = chain.next().await?.height;
@@ -99,8 +104,8 @@ async fn supervise<C: Chain>(
             }
             Err(error) => return Err(error),
         }
-        released(&config).await?;
-        (engine, app) = launch(&config, Arc::clone(&chain)).await?;
+        released(config).await?;
+        (engine, app) = launch(config, Arc::clone(&chain)).await?;
         running.send_replace(engine.running());
     }
 }
@@ -147,7 +152,7 @@ impl Handle {
         result.unwrap_or_else(|error| Err(Error::Engine(error.to_string())))
     }
 
-    /// Stops consensus, and returns when its files are closed.
+    /// Stops consensus, and returns when its files and its port are closed.
     pub async fn stop(mut self) -> Result<(), Error> {
         drop(self.stop.take());
         self.ended().await
@@ -163,7 +168,7 @@ impl Drop for Handle {
 /// The engine's actors and channels. Dropped, it kills them.
 struct Engine {
     channels: Channels<Ledger>,
-    handle: EngineHandle,
+    actors: Actors,
     role: Role,
     restart: Arc<Notify>,
     signer: Option<Guarded>,
@@ -208,7 +213,7 @@ impl Engine {
             RequestContext::new(16),
         );
         let (channels, handle) = started.await.map_err(|error| Error::Engine(error.to_string()))?;
-        Ok(Self { channels, handle, role, restart: Arc::default(), signer })
+        Ok(Self { channels, actors: Actors::new(handle)?, role, restart: Arc::default(), signer })
     }
 
     fn running(&self) -> Running {
@@ -232,7 +237,7 @@ impl Engine {
             result = self.answer(&mut app, config, stopped) => result,
             () = restart.notified() => Ok(End::Restart),
         };
-        let _ = self.handle.actor.kill_and_wait(None).await;
+        self.actors.end(CLOSE_PATIENCE).await;
         drop(app);
         self.signing_state_closed().await;
         result
@@ -281,16 +286,11 @@ impl Engine {
         if let Some(error) = self.signer.as_ref().and_then(Guarded::take_failure) {
             return Error::Signing(error);
         }
-        match tokio::time::timeout(Duration::from_secs(1), &mut self.handle.handle).await {
-            Ok(_) => Error::Engine("one of its actors failed".to_owned()),
-            Err(_) => Error::WriteAheadLog,
+        if self.actors.go_down(Duration::from_secs(1)).await {
+            Error::Engine("one of its actors failed".to_owned())
+        } else {
+            Error::WriteAheadLog
         }
-    }
-}
-
-impl Drop for Engine {
-    fn drop(&mut self) {
-        self.handle.actor.kill();
     }
 }
 
@@ -301,16 +301,20 @@ async fn may_vote_again(role: Role, config: &Config, chain: &impl Chain) -> Resu
     Ok(standing.next.height >= voted && outlook(&config.folder, validator, &standing)? == Role::Validator)
 }
 
-/// Returns when the engine that has ended has let go of its port and its log.
+/// Returns when another engine can start in the place of the one that has ended.
 async fn released(config: &Config) -> Result<(), Error> {
+    closed(config, START_PATIENCE).await;
+    free_place(config.listen).map(|_| ()).map_err(Error::Listen)
+}
+
+/// Returns when the engine has let go of its port and its log, or after `patience`. It closes the log after its end, on a
+/// thread that nobody can wait for.
+async fn closed(config: &Config, patience: Duration) {
     let start = Instant::now();
     let is_locked = |is_voting| File::open(wal_path(config, is_voting)).is_ok_and(|log| log.try_lock().is_err());
-    while (is_locked(true) || is_locked(false) || free_place(config.listen).is_err())
-        && start.elapsed() < START_PATIENCE
-    {
+    while (is_locked(true) || is_locked(false) || free_place(config.listen).is_err()) && start.elapsed() < patience {
         tokio::time::sleep(SETTLE).await;
     }
-    free_place(config.listen).map(|_| ()).map_err(Error::Listen)
 }
 
 /// The address, with a free port in place of 0. The engine does not say that it could not listen, so it is tried
@@ -336,5 +340,5 @@ const CLAIM_PATIENCE: Duration = Duration::from_secs(10);
 /// How long the engine may take to come to rest.
 const SETTLE: Duration = Duration::from_millis(50);
 
-/// How long the engine's parts may take to let go of the key.
+/// How long the engine's parts may take to let go of the key, or of the log and the port.
 const CLOSE_PATIENCE: Duration = Duration::from_secs(2);

@@ -266,6 +266,37 @@ async fn a_write_ahead_log_that_cannot_grow_ends_consensus() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_stopped_node_has_let_go_of_its_log_and_its_port() {
+    let (validator, mut follower) = (alone(), alone());
+    follower.config.validator = None;
+    for (node, log) in [(validator, "consensus.wal"), (follower, "follower.wal")] {
+        for round in 0..20 {
+            let handle = node.start().await;
+            let listen = handle.listen();
+            handle.stop().await.expect("stops");
+            std::net::TcpListener::bind(listen).unwrap_or_else(|error| panic!("{listen} in round {round}: {error}"));
+            let log = fs::File::open(node.config.folder.join(log)).expect("a log");
+            log.try_lock().unwrap_or_else(|error| panic!("{log:?} in round {round}: {error}"));
+            log.unlock().expect("unlocked");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_engine_starts_again_while_no_peer_does_anything() {
+    let node = alone();
+    let handle = node.start().await;
+    for _ in 0..3 {
+        node.chain.reach(node.chain.height() + 2, LIMIT).await;
+        handle.link().restart();
+        // The old engine may still finish a block.
+        node.chain.reach(node.chain.height() + 20, LIMIT).await;
+    }
+    handle.stop().await.expect("stops");
+    node.chain.verify();
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_address_that_is_taken_is_said_so() {
     let mut node = alone();
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();

@@ -1,0 +1,44 @@
+//! Ending the engine's actors.
+
+use crate::{engine::context::Ledger, error::Error};
+use arc_malachitebft_app::engine::network::{NetworkMsg, NetworkRef};
+use arc_malachitebft_app_channel::EngineHandle;
+use std::time::Duration;
+
+/// The actors of one engine. Dropped, it kills them.
+pub(crate) struct Actors {
+    supervisor: EngineHandle,
+    network: NetworkRef<Ledger>,
+}
+
+impl Actors {
+    pub(crate) fn new(supervisor: EngineHandle) -> Result<Self, Error> {
+        let mut children = supervisor.actor.get_children().into_iter();
+        let Some(network) = children.find(|child| child.is_message_type_of::<NetworkMsg<Ledger>>() == Some(true))
+        else {
+            supervisor.actor.kill();
+            return Err(Error::Engine("its network has ended".to_owned()));
+        };
+        Ok(Self { supervisor, network: network.into() })
+    }
+
+    /// Kills all but the network, which gets `patience` to close. Killed, it would keep its port and its connections until some
+    /// peer does something.
+    pub(crate) async fn end(&self, patience: Duration) {
+        self.network.unlink(self.supervisor.actor.get_cell());
+        let _ = self.supervisor.actor.kill_and_wait(None).await;
+        let _ = self.network.stop_and_wait(None, Some(patience)).await;
+    }
+
+    /// Whether the supervisor ends within `patience`.
+    pub(crate) async fn go_down(&mut self, patience: Duration) -> bool {
+        tokio::time::timeout(patience, &mut self.supervisor.handle).await.is_ok()
+    }
+}
+
+impl Drop for Actors {
+    fn drop(&mut self) {
+        self.supervisor.actor.kill();
+        self.network.kill();
+    }
+}
