@@ -113,6 +113,8 @@
         <configuration>
           <!-- The whole heap is there from the start, so that a test can see what grows beside it. -->
           <argLine>-Xms256m -Xmx256m -XX:+AlwaysPreTouch</argLine>
+          <!-- Two classes at a time, each in a process of its own: the two longest use one core each. -->
+          <forkCount>2</forkCount>
           <trimStackTrace>true</trimStackTrace>
           <systemPropertyVariables>
             <medproof.checkout>${medproof.checkout}</medproof.checkout>

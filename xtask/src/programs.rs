@@ -13,6 +13,17 @@ pub(crate) const GLUE: &str = "medproof-glue";
 /// The scripted lying node.
 pub(crate) const LIAR: &str = "liar";
 
+/// What writes the test vectors.
+pub(crate) const VECTORS: &str = "vectors";
+
+/// What asks every client about the scans of bug reports.
+pub(crate) const SCANS: &str = "scans";
+
+/// Builds those that stages run, so that no stage has to wait for cargo's lock while clippy holds it.
+pub(crate) fn build_all() -> Result {
+    [VECTORS, NODE, LIAR, SCANS].into_iter().try_for_each(|name| build(name).map(drop))
+}
+
 /// Builds the program `name`; answers where it is. Once a run: cargo would wait for a build beside it, only to find nothing
 /// to do.
 ///

@@ -20,9 +20,8 @@ pub(crate) fn side_by_side<'a, T: Send>(
         }
         done
     };
-    let cores = thread::available_parallelism().map_or(1, usize::from);
     let mut done = thread::scope(|scope| {
-        let workers: Vec<_> = (0..cores).map(|_| scope.spawn(worker)).collect();
+        let workers: Vec<_> = (0..cores()).map(|_| scope.spawn(worker)).collect();
         workers.into_iter().filter_map(|worker| worker.join().ok()).flatten().collect::<Vec<_>>()
     });
     done.sort_by_key(|(number, ..)| *number);
@@ -30,6 +29,11 @@ pub(crate) fn side_by_side<'a, T: Send>(
         return Err("a worker panicked".into());
     }
     done.into_iter().map(|(_, item, end)| Ok((item, end?))).collect()
+}
+
+/// How many cores this process may use.
+pub(crate) fn cores() -> usize {
+    thread::available_parallelism().map_or(1, usize::from)
 }
 
 /// Does `first`, and `second` with the processor time that `first` leaves. A failure is answered when both are over.

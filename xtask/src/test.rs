@@ -1,13 +1,13 @@
 //! `cargo xtask test`: every check that a change must pass.
 
 use crate::setup::{self, Part};
-use crate::side_by_side::in_spare_time;
+use crate::side_by_side::{cores, in_spare_time};
 use crate::stage::{Outcome, Run, Stage};
 use crate::{
     Result, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install, lint, miri,
-    npm, place, reproduce, size, vectors, web, witness,
+    npm, place, programs, reproduce, size, vectors, web, witness,
 };
-use std::process::Command;
+use std::{env, process::Command};
 
 /// The stages that take seconds. They come first.
 const QUICK: &[Stage] = &[
@@ -24,7 +24,7 @@ const QUICK: &[Stage] = &[
 /// The first ones wait much for nodes and browsers. That leaves processor time to build ahead for the later ones.
 const STAGES: &[Stage] = &[
     Stage::new("tests", &[&setup::SERVERS], tests),
-    Stage::new("vectors", &[], vectors::stage),
+    Stage::new("vectors", &[], vectors::stage).ahead(programs::build_all),
     Stage::new("witness", &[], witness::stage).ahead(witness::build),
     Stage::new("vectors-node", WASM, vectors_node).ahead(|| size::build_with_messages().map(drop)),
     Stage::new("bench-node", &[&setup::SERVERS], bench::node_stage).ahead(|| compile(bench::short_node())),
@@ -139,9 +139,16 @@ fn clippy() -> Command {
     cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])
 }
 
+/// Two tests for each core: those of the node spend more than half of their time waiting for blocks and timeouts.
 fn tests(run: &mut Run) -> Result<Outcome> {
-    run.cargo(&["test", "--workspace", "--all-features", "--no-fail-fast"])
+    let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast"]);
+    if env::var_os(THREADS).is_none() {
+        test.env(THREADS, (2 * cores()).to_string());
+    }
+    run.check(&mut test)
 }
+
+const THREADS: &str = "RUST_TEST_THREADS";
 
 fn core_plain() -> Command {
     cargo(&["test", "--package", "medproof-core", "--no-default-features", "--no-fail-fast"])

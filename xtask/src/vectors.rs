@@ -20,7 +20,7 @@ pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
 }
 
 fn write_to(folder: &Path) -> Result {
-    command::run(command::program(&programs::build("vectors")?.display().to_string()).arg(folder))
+    command::run(command::program(&programs::build(programs::VECTORS)?.display().to_string()).arg(folder))
 }
 
 /// Writes the vectors elsewhere and compares them with the committed ones.

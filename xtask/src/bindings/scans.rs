@@ -20,7 +20,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     }
     python::install()?;
     let consumer = npm::test::install()?;
-    let mut scans = command::program(&programs::build("scans")?.display().to_string());
+    let mut scans = command::program(&programs::build(programs::SCANS)?.display().to_string());
     scans.env("MEDPROOF_NODE", programs::build(programs::NODE)?);
     scans.env("MEDPROOF_NPM", consumer).env("MEDPROOF_PYTHON", setup::package_python().get_program());
     run.check(scans.current_dir(tests))
