@@ -1,12 +1,12 @@
 //! The machine beside its figures: a time without it says little.
 
-use crate::command;
+use crate::{command, side_by_side::cores};
 use std::fs;
 
 /// Prints processor, load and compilers.
 pub(crate) fn print() {
     let processor = line_of("/proc/cpuinfo", "model name").unwrap_or_else(|| std::env::consts::ARCH.into());
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let cores = cores();
     println!("machine: {processor}, {cores} cores");
     if let Ok(load) = fs::read_to_string("/proc/loadavg") {
         let averages: Vec<&str> = load.split(' ').take(3).collect();
