@@ -57,7 +57,7 @@ pub(crate) fn in_spare_time<A, B: Send>(
 fn give_way() {
     let link = std::fs::read_link("/proc/thread-self").unwrap_or_default();
     if let Some(thread) = link.file_name() {
-        command::succeeds(command::program("renice").args(["-n", "10", "-p"]).arg(thread));
+        command::succeeds(command::program("renice").args(["-n", "15", "-p"]).arg(thread));
     }
 }
 
@@ -73,7 +73,7 @@ mod tests {
         let before = niceness().ok();
         let both = in_spare_time(niceness, niceness).ok();
         assert_eq!(both.map(|(first, _)| first), before);
-        assert!(both.is_some_and(|(first, second)| second >= first.max(10)), "{both:?}");
+        assert!(both.is_some_and(|(first, second)| second >= first.max(15)), "{both:?}");
         assert!(in_spare_time(niceness, || Err::<(), _>("no".into())).is_err());
     }
 
