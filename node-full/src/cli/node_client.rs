@@ -52,9 +52,9 @@ impl NodeClient {
 
     /// The node at `api`, called with `token`.
     pub(crate) fn with(api: String, token: String, language: Language) -> Self {
-        // The call carries a token and stays on this machine: no proxy of the environment sees it.
+        // The call carries a token and stays on this machine: neither a proxy nor the target of a redirect sees it.
         let agent = Agent::config_builder().http_status_as_error(false).timeout_global(Some(PATIENCE)).proxy(None);
-        Self { agent: agent.build().into(), api, token, language: language.tag(), attempt: None }
+        Self { agent: agent.max_redirects(0).build().into(), api, token, language: language.tag(), attempt: None }
     }
 
     /// A JSON answer to a question.

@@ -5,23 +5,44 @@ use crate::{
     ledger::folder,
 };
 use std::{
+    net::IpAddr,
     path::{Path, PathBuf},
     sync::Arc,
     time::Duration,
 };
 use ureq::{
-    Agent,
+    Agent, Body, Proxy, RequestExt, SendBody,
+    http::{Request, Response, Uri},
+    middleware::MiddlewareNext,
     tls::{Certificate, PemItem, RootCerts, TlsConfig, parse_pem},
 };
+use url::{Host, Url};
 
-/// Who calls, and waits so long for an answer. `authorities` is a PEM file with those who vouch for the server; without it
-/// whoever the machine trusts does.
-pub(crate) fn agent(authorities: Option<&Path>, patience: Duration) -> Result<Agent> {
+/// Builds an HTTP client that follows no redirect and calls only [safe](is_safe) URLs. It uses the proxy of the environment,
+/// except for loopback hosts. `authorities` is a PEM file with CA certificates; the default is the machine's own.
+pub(crate) fn agent(authorities: Option<&Path>, timeout: Duration) -> Result<Agent> {
+    agent_with_proxy(authorities, timeout, Proxy::try_from_env())
+}
+
+fn agent_with_proxy(authorities: Option<&Path>, timeout: Duration, proxy: Option<Proxy>) -> Result<Agent> {
     let tls = TlsConfig::builder()
         .root_certs(RootCerts::Specific(Arc::new(certificates(authorities)?)))
         .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()));
-    let agent = Agent::config_builder().tls_config(tls.build()).timeout_global(Some(patience)).max_redirects(0);
-    Ok(agent.build().into())
+    let agent = Agent::config_builder().tls_config(tls.build()).timeout_global(Some(timeout)).max_redirects(0);
+    Ok(agent.proxy(proxy).middleware(route).build().into())
+}
+
+/// Refuses unsafe URLs before connecting. Sends loopback calls directly: a proxy would read them, and reach its own machine.
+fn route(request: Request<SendBody<'_>>, next: MiddlewareNext<'_>) -> std::result::Result<Response<Body>, ureq::Error> {
+    let host = request.uri().host().unwrap_or_default().to_owned();
+    if !is_safe(&request.uri().to_string()) {
+        return Err(ureq::Error::RequireHttpsOnly(host));
+    }
+    if !is_loopback(&host) {
+        return next.handle(request);
+    }
+    let direct = request.middleware_config().ok_or(ureq::Error::RequireHttpsOnly(host))?.proxy(None);
+    next.handle(direct.build())
 }
 
 pub(super) fn certificates(authorities: Option<&Path>) -> Result<Vec<Certificate<'static>>> {
@@ -41,13 +62,148 @@ pub(super) fn secret(path: &Path) -> Result<String> {
     Ok(text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())
 }
 
-/// Whether nobody on the way reads what is sent there.
+/// Returns true for HTTPS URLs, and for HTTP URLs with a loopback host.
 pub(crate) fn is_safe(address: &str) -> bool {
-    let is_here =
-        ["http://127.0.0.1:", "http://localhost:", "http://[::1]:"].iter().any(|here| address.starts_with(here));
-    address.starts_with("https://") || is_here
+    safe_uri(address).is_some()
+}
+
+/// Parses a [safe](is_safe) URL as the HTTP client will.
+///
+/// The client's parser is lenient, and browsers follow some of these URLs too. So a URL counts only if the WHATWG parser finds
+/// the same scheme, host and port in it.
+pub(crate) fn safe_uri(address: &str) -> Option<Uri> {
+    let (url, uri) = (Url::parse(address).ok()?, address.parse::<Uri>().ok()?);
+    let (authority, host) = (uri.authority()?, uri.host()?);
+    let (is_protected, default_port) = match url.scheme() {
+        "https" => (true, 443),
+        "http" => (is_loopback(host) && !authority.as_str().contains('@'), 80),
+        _ => return None,
+    };
+    let is_same_host = match url.host()? {
+        Host::Domain(name) => name.eq_ignore_ascii_case(host),
+        Host::Ipv4(ip) => ip_address(host) == Some(ip.into()),
+        Host::Ipv6(ip) => ip_address(host) == Some(ip.into()),
+    };
+    let is_same_port = url.port_or_known_default() == Some(uri.port_u16().unwrap_or(default_port));
+    (is_protected && is_same_host && is_same_port && uri.scheme_str() == Some(url.scheme())).then_some(uri)
+}
+
+/// Returns true for `localhost` and for loopback IP addresses, with or without brackets.
+pub(crate) fn is_loopback(host: &str) -> bool {
+    host.eq_ignore_ascii_case("localhost") || ip_address(host).is_some_and(|ip| ip.is_loopback())
+}
+
+fn ip_address(host: &str) -> Option<IpAddr> {
+    host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(host).parse().ok()
 }
 
 /// Where machines keep the authorities that they trust: Debian and Alpine, Red Hat, SUSE.
 const MACHINES: [&str; 3] =
     ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use std::{
+        io::{BufRead, BufReader, Write},
+        net::{SocketAddr, TcpListener},
+        sync::mpsc::{Receiver, channel},
+        thread,
+    };
+
+    const TIMEOUT: Duration = Duration::from_secs(120);
+
+    /// Starts a server that answers one request with `status`. The channel gets the request line.
+    fn server(status: u16) -> (SocketAddr, Receiver<String>) {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let (address, (sender, requests)) = (listener.local_addr().expect("an address"), channel());
+        thread::spawn(move || {
+            let (mut stream, _) = listener.accept().expect("a connection");
+            let lines = BufReader::new(&stream).lines().map_while(std::result::Result::ok);
+            let head: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
+            sender.send(head.into_iter().next().unwrap_or_default()).expect("sent");
+            write!(stream, "HTTP/1.1 {status} Test\r\ncontent-length: 0\r\n\r\n").expect("written");
+        });
+        (address, requests)
+    }
+
+    /// Builds a client whose proxy is a test server that refuses to forward.
+    fn proxied() -> (Agent, Receiver<String>) {
+        let (address, requests) = server(403);
+        let proxy = Proxy::new(&format!("http://{address}")).expect("a proxy");
+        (agent_with_proxy(None, TIMEOUT, Some(proxy)).expect("a client"), requests)
+    }
+
+    #[test]
+    fn accepts_https_and_loopback_urls() {
+        for address in [
+            "https://erp.example",
+            "HTTPS://ERP.example:8443/hook?a=b@c",
+            "https://user:password@witness.example/",
+            "https://[2001:DB8:0::1]/",
+            "http://localhost",
+            "http://LOCALHOST:80/@other.example",
+            "http://127.0.0.1:7410/",
+            "http://127.0.0.2/",
+            "http://[::1]:7410/",
+        ] {
+            assert!(is_safe(address), "{address}");
+        }
+    }
+
+    #[test]
+    fn refuses_other_and_ambiguous_urls() {
+        for address in [
+            "http://other.example/",
+            "http://localhost:80@other.example",
+            "http://127.0.0.1:@other.example/",
+            "http://[::1]:80@other.example/",
+            "http://other.example@localhost:80/",
+            "http://localhost:80\\@other.example/",
+            "http://other.example#@localhost:80/",
+            "http://localhost:80.other.example/",
+            "http://localhost.other.example:80/",
+            "http://127.0.0.1.other.example/",
+            "http://local\thost:80/",
+            "http://%6cocalhost:80/",
+            "http://localhost:99999/",
+            "http://127.1:80/",
+            "http://0.0.0.0:80/",
+            "https://0x7f.1/",
+            "https://erp.example\\@other.example/",
+            "https:erp.example",
+            "https:///erp.example",
+            "https://",
+            " https://erp.example",
+            "ftp://localhost:21/",
+            "localhost:80",
+            "",
+        ] {
+            assert!(!is_safe(address), "{address}");
+        }
+    }
+
+    #[test]
+    fn loopback_calls_bypass_the_proxy() {
+        let (agent, proxy_requests) = proxied();
+        for host in ["127.0.0.1", "localhost"] {
+            let (address, requests) = server(204);
+            // Settings of a single request, as the witness and S3 clients have them, must not bring the proxy back.
+            let request = agent.get(format!("http://{host}:{}/a", address.port())).config().http_status_as_error(false);
+            assert_eq!(request.build().call().expect("an answer").status(), 204);
+            assert_eq!(requests.try_recv().as_deref(), Ok("GET /a HTTP/1.1"));
+        }
+        assert!(proxy_requests.try_recv().is_err());
+    }
+
+    #[test]
+    fn unsafe_calls_are_not_sent_and_others_use_the_proxy() {
+        let (agent, proxy_requests) = proxied();
+        let refused = agent.get("http://localhost:80@other.invalid/").call();
+        assert!(matches!(refused, Err(ureq::Error::RequireHttpsOnly(_))), "{refused:?}");
+        assert!(proxy_requests.try_recv().is_err());
+        assert!(agent.get("https://other.invalid/").call().is_err());
+        assert_eq!(proxy_requests.try_recv().as_deref(), Ok("CONNECT other.invalid:443 HTTP/1.1"));
+    }
+}

@@ -43,8 +43,8 @@ pub(super) fn open(place: &str, settings: &config::Objects) -> Result<Box<dyn Ob
         builder = builder.with_region(Some(&region).filter(|region| is_name(region)).ok_or_else(|| wrong(&region))?);
     }
     if let Some(endpoint) = or_env(&settings.endpoint, "AWS_ENDPOINT_URL") {
-        let host = endpoint.parse::<ureq::http::Uri>().ok().and_then(|uri| Some(uri.host()?.to_owned()));
-        let host = host.filter(|_| outgoing::is_safe(&endpoint)).ok_or_else(|| wrong(&endpoint))?;
+        let uri = outgoing::safe_uri(&endpoint).ok_or_else(|| wrong(&endpoint))?;
+        let host = uri.host().unwrap_or_default();
         builder =
             builder.with_virtual_hosted_style_request(host.starts_with(&format!("{bucket}."))).with_endpoint(endpoint);
     }

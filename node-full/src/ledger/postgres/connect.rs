@@ -38,7 +38,7 @@ fn parsed(url: &str) -> Result<Config> {
     let url = url.replace("sslmode=verify-full", "sslmode=require").replace("sslmode=verify-ca", "sslmode=require");
     let mut config: Config = url.parse()?;
     let is_here = |host: &Host| match host {
-        Host::Tcp(name) => name == "localhost" || name.parse().is_ok_and(|address: IpAddr| address.is_loopback()),
+        Host::Tcp(name) => outgoing::is_loopback(name),
         Host::Unix(_) => true,
     };
     if config.get_ssl_mode() == SslMode::Prefer {
@@ -60,6 +60,8 @@ mod tests {
         for (url, mode) in [
             ("postgresql://u@db.example/d", SslMode::Require),
             ("postgresql://u@localhost,db.example/d?sslmode=prefer", SslMode::Require),
+            ("postgresql://localhost:5432@db.example/d", SslMode::Require),
+            ("postgresql://u@localhost/d?host=db.example", SslMode::Require),
             ("host=localhost hostaddr=192.0.2.1", SslMode::Require),
             ("postgres://u@localhost/d?sslmode=verify-full", SslMode::Require),
             ("postgresql://u@db.example/d?sslmode=disable", SslMode::Disable),
