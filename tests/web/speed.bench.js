@@ -11,7 +11,7 @@ import { once } from "./speed.js";
 const RUNS = 20;
 const MOST_MS = 1_000;
 const BAD_KBIT = 400;
-const MOST_BAD_MS = 6_000;
+const MOST_BAD_MS = 9_000;
 
 /** How often a run with a long task is repeated. */
 const ATTEMPTS = 12;

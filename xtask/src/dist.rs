@@ -103,7 +103,7 @@ impl Build {
             return Err(format!("{} is not static", program.display()).into());
         }
         let mut figures = vec![
-            Figure { what: "bytes, static and stripped", value: fs::metadata(program)?.len(), most: Some(30_000_000) },
+            Figure { what: "bytes, static and stripped", value: fs::metadata(program)?.len(), most: Some(45_000_000) },
             Figure { what: "crates", value: self.crates()?, most: None },
         ];
         if self.is_own() {

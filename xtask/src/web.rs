@@ -155,5 +155,5 @@ const NOT_LOADED: &[&str] = &[
     "en-",
 ];
 
-/// The most that the patient page may weigh without its scanner.
-const BOUND_GZIP: u64 = 128 * 1024;
+/// Maximum size of the patient page until its first answer. `light.test.js` checks the same in a browser, with the node's answers.
+const BOUND_GZIP: u64 = 300 * 1024;

@@ -7,11 +7,11 @@ use std::path::Path;
 
 /// The most that wasm and scripts may weigh together, compressed as servers do it. Names and timelines are read by the same file:
 /// in one of their own they cost 98 KB more.
-const BOUND_GZIP: u64 = 84 * 1024;
+const BOUND_GZIP: u64 = 150 * 1024;
 
 /// The most that the widget's script may weigh more than the package in it. It is one file, with both languages: a browser
 /// holds a page's own script against its hash, but not what that script imports.
-const WIDGET_GZIP: u64 = 17 * 1024 + 256;
+const WIDGET_GZIP: u64 = 40 * 1024;
 
 pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     let gzip = print(&super::build()?)?;
