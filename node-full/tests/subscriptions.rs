@@ -8,6 +8,7 @@ use axum::{
     Router,
     extract::State,
     http::{HeaderMap, StatusCode},
+    response::{IntoResponse, Response},
     routing::post,
 };
 use futures_util::StreamExt;
@@ -28,14 +29,21 @@ use tokio_tungstenite::tungstenite::{Message, client::IntoClientRequest};
 /// Another system: refuses the first calls, then keeps what it gets with the signature.
 #[derive(Clone, Default)]
 struct Receiver {
-    refusals: Arc<Mutex<usize>>,
+    /// The statuses of the first answers, the last one first.
+    refusals: Arc<Mutex<Vec<u16>>>,
+    /// Larger bodies get 413.
+    max_bytes: usize,
     got: Arc<Mutex<Vec<(String, Value)>>>,
 }
 
 impl Receiver {
     /// Listens on this machine; the answer has its address.
     async fn listening(refusals: usize) -> (Self, String) {
-        let receiver = Self { refusals: Arc::new(Mutex::new(refusals)), got: Arc::default() };
+        Self::start(vec![503; refusals], usize::MAX).await
+    }
+
+    async fn start(refusals: Vec<u16>, max_bytes: usize) -> (Self, String) {
+        let receiver = Self { refusals: Arc::new(Mutex::new(refusals)), max_bytes, got: Arc::default() };
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = format!("http://{}/events", listener.local_addr().expect("an address"));
         let router = Router::new().route("/events", post(Self::take)).with_state(receiver.clone());
@@ -43,21 +51,22 @@ impl Receiver {
         (receiver, address)
     }
 
-    async fn take(State(receiver): State<Self>, headers: HeaderMap, body: String) -> StatusCode {
-        let mut refusals = receiver.refusals.lock().expect("unlocked");
-        if *refusals > 0 {
-            *refusals -= 1;
-            return StatusCode::SERVICE_UNAVAILABLE;
+    async fn take(State(receiver): State<Self>, headers: HeaderMap, body: String) -> Response {
+        if let Some(status) = receiver.refusals.lock().expect("unlocked").pop() {
+            return (StatusCode::from_u16(status).expect("a status"), [("location", "/moved")]).into_response();
+        }
+        if body.len() > receiver.max_bytes {
+            return StatusCode::PAYLOAD_TOO_LARGE.into_response();
         }
         let signature = headers.get("gs1-signature").map(|value| value.to_str().expect("text").to_owned());
         let document = serde_json::from_str(&body).expect("JSON");
         receiver.got.lock().expect("unlocked").push((signature.unwrap_or_default(), document));
-        StatusCode::OK
+        StatusCode::OK.into_response()
     }
 
     /// What it has, once there are so many documents.
     async fn documents(&self, count: usize) -> Vec<(String, Value)> {
-        for _ in 0..300 {
+        for _ in 0..2_400 {
             let got = self.got.lock().expect("unlocked").clone();
             if got.len() >= count {
                 return got;
@@ -102,6 +111,28 @@ impl Member {
         assert_eq!(job["success"], true, "{job}");
     }
 
+    /// Captures an event that is padded with `len_bytes` of extension data.
+    async fn capture_padded(&self, serial: &str, len_bytes: usize) {
+        let mut event =
+            object("OBSERVE", "storing", "in_progress", &[format!("https://id.gs1.org/01/{GTIN}/21/{serial}")]);
+        event["https://erp.example/note"] = "x".repeat(len_bytes).into();
+        let job = self.alone.captured_by(&self.token, &document(&[event]), "rollback").await;
+        assert_eq!(job["success"], true, "{job}");
+    }
+
+    /// Waits until a subscription shows `field`, and returns it.
+    async fn subscription_with(&self, subscription: &Value, field: &str) -> Value {
+        let place = format!("{PLACE}/{}", subscription["subscriptionID"].as_str().expect("an ID"));
+        for _ in 0..2_400 {
+            let shown = self.alone.call("GET", &place, Some(&self.token), "").await.json();
+            if !shown[field].is_null() {
+                return shown;
+            }
+            sleep(Duration::from_millis(50)).await;
+        }
+        panic!("no {field} in {place}");
+    }
+
     async fn subscribe(&self, wish: Value) -> Value {
         let (status, subscription) = self.post(PLACE, &wish).await;
         assert_eq!(status, 201, "{subscription}");
@@ -139,6 +170,49 @@ async fn a_system_gets_each_new_event_however_often_it_was_away() {
     member.capture("storing", "A4").await;
     sleep(Duration::from_millis(2_500)).await;
     assert_eq!(receiver.documents(2).await.len(), 2, "nothing comes any more");
+    keeping.abort();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_2xx_status_counts_as_delivered() {
+    let member = Member::new().await;
+    let mut subscribers = Vec::new();
+    for status in [300, 301, 302, 303, 304, 307, 308, 404, 413] {
+        let (receiver, dest) = Receiver::start(vec![status], usize::MAX).await;
+        subscribers.push((status, receiver, member.subscribe(json!({ "dest": dest, "stream": true })).await));
+    }
+    let (_moved, dest) = Receiver::start(vec![308; 100], usize::MAX).await;
+    let stuck = member.subscribe(json!({ "dest": dest, "stream": true })).await;
+    member.capture("storing", "D1").await;
+    let keeping = tokio::spawn(Arc::clone(&member.alone.app.subscriptions).keep());
+    for (status, receiver, subscription) in subscribers {
+        assert_eq!(serials(&receiver.documents(1).await[0].1), ["D1"], "{status}");
+        let shown = member.subscription_with(&subscription, "lastNotifiedAt").await;
+        assert!(shown["lastError"].is_null() && shown["skippedEvents"].is_null(), "{shown}");
+    }
+    let shown = member.subscription_with(&stuck, "lastError").await;
+    assert_eq!((&shown["lastError"], &shown["lastNotifiedAt"]), (&json!("HTTP 308"), &Value::Null));
+    keeping.abort();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone() {
+    let member = Member::new().await;
+    // One event of 3,000 bytes fits, two do not.
+    let (receiver, dest) = Receiver::start(Vec::new(), 6_000).await;
+    let subscription = member.subscribe(json!({ "dest": dest, "stream": true })).await;
+    for (serial, len_bytes) in [("E1", 3_000), ("E2", 3_000), ("HUGE", 9_000), ("E3", 3_000), ("E4", 3_000)] {
+        member.capture_padded(serial, len_bytes).await;
+    }
+    let keeping = tokio::spawn(Arc::clone(&member.alone.app.subscriptions).keep());
+    let delivered: Vec<_> = receiver.documents(4).await.iter().flat_map(|(_, document)| serials(document)).collect();
+    assert_eq!(delivered, ["E1", "E2", "E3", "E4"]);
+    let shown = member.subscription_with(&subscription, "skippedEvents").await;
+    assert_eq!(shown["skippedEvents"]["count"], 1);
+    let id = shown["skippedEvents"]["eventIDs"][0].as_str().expect("an ID");
+    let path = format!("/epcis/events/{}", medproof_node::http::path_segment(id));
+    let skipped = member.alone.call("GET", &path, Some(&member.token), "").await;
+    assert!(skipped.status == 200 && skipped.text().contains("/21/HUGE"), "{}", skipped.text());
     keeping.abort();
 }
 
@@ -185,6 +259,8 @@ async fn who_asks_for_what_cannot_be_is_told_why() {
     for (wish, code) in [
         (json!({ "dest": "https://other.example/", "stream": true }), "request.webhook"),
         (json!({ "dest": "http://127.0.0.1@other.example/", "stream": true }), "request.webhook"),
+        (json!({ "dest": "http://127.0.0.1:80@other.example/", "stream": true }), "request.webhook"),
+        (json!({ "dest": "http://other.example@127.0.0.1:80/", "stream": true }), "request.webhook"),
         (json!({ "dest": "file:///etc/passwd", "stream": true }), "request.webhook"),
         (json!({ "dest": here }), "request.schedule"),
         (json!({ "dest": here, "stream": true, "schedule": { "hour": "1" } }), "request.schedule"),

@@ -136,5 +136,12 @@ fn shown(subscription: &Subscription) -> Value {
     if let Some(notified_ms) = subscription.notified_ms {
         answer::set(&mut shown, "lastNotifiedAt", moment(notified_ms));
     }
+    if let Some(error) = &subscription.last_error {
+        answer::set(&mut shown, "lastError", error.as_str());
+    }
+    if subscription.skipped_count > 0 {
+        let skipped = json!({ "count": subscription.skipped_count, "eventIDs": subscription.skipped_ids });
+        answer::set(&mut shown, "skippedEvents", skipped);
+    }
     shown
 }

@@ -4,10 +4,12 @@
 //! |---|---|---|
 //! | epcis-subscription | member u32 ‖ its name | [`Subscription`] as JSON |
 //!
-//! What was sent counts as told only when the receiver took it. So after a failure events come again, and none is left out.
+//! Only a 2xx status counts as delivered. After any other answer the events are sent again. The one exception is an event that
+//! the receiver keeps refusing as too large: it is skipped, and listed in the subscription.
 
 mod news;
 mod schedule;
+mod webhook;
 
 pub use news::{Followed, Place, When};
 pub use schedule::Schedule;
@@ -28,17 +30,15 @@ use crate::{
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_epcis::{answer::EpcFormat, query::Query};
-use ring::hmac;
+use news::{Batch, MAX_BATCH_BYTES};
 use serde::{Deserialize, Serialize};
 use std::{
-    cell::Cell,
     collections::HashMap,
-    fmt,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 use tokio::{task::spawn_blocking, time::MissedTickBehavior};
-use ureq::{Agent, http::Uri};
+use webhook::{DeliveryError, Webhook};
 
 /// The subscriptions of the members that this node works for.
 pub struct Subscriptions {
@@ -63,6 +63,18 @@ pub struct Subscription {
     #[serde(default)]
     pub(crate) epc_format: Option<String>,
     place: Place,
+    /// The cause of the last failure, until an attempt succeeds.
+    #[serde(default)]
+    pub(crate) last_error: Option<String>,
+    /// Number of times that the receiver refused the next event alone as too large.
+    #[serde(default)]
+    too_large_tries: u32,
+    /// Number of events that were skipped as too large.
+    #[serde(default)]
+    pub(crate) skipped_count: u64,
+    /// The IDs of the newest of them, oldest first.
+    #[serde(default)]
+    pub(crate) skipped_ids: Vec<String>,
 }
 
 /// What somebody wants who subscribes.
@@ -89,6 +101,22 @@ impl Subscription {
     pub(crate) const fn when(&self) -> &When {
         self.place.when()
     }
+
+    /// Counts a 413 for a batch that cannot be split. Returns true if its event is now recorded as skipped.
+    fn skip_if_hopeless(&mut self, batch: &Batch) -> bool {
+        let [event_id] = batch.event_ids.as_slice() else { return false };
+        self.too_large_tries += 1;
+        if self.too_large_tries < MAX_TOO_LARGE_TRIES {
+            return false;
+        }
+        tracing::error!(subscription = self.id, ?event_id, "skipped an event that is too large for the subscriber");
+        self.skipped_count += 1;
+        self.skipped_ids.push(event_id.clone());
+        if self.skipped_ids.len() > MAX_SKIPPED_IDS {
+            self.skipped_ids.remove(0);
+        }
+        true
+    }
 }
 
 impl Subscriptions {
@@ -113,6 +141,10 @@ impl Subscriptions {
             notified_ms: None,
             epc_format: wanted.epc_format,
             place: place.ok_or_else(|| Fault::new(Code::RequestSchedule))?,
+            last_error: None,
+            too_large_tries: 0,
+            skipped_count: 0,
+            skipped_ids: Vec::new(),
         };
         let _held = self.hold();
         if self.all(member)?.len() >= MOST {
@@ -175,13 +207,21 @@ impl Subscriptions {
     }
 
     fn attempt(&self, key: Vec<u8>, member: MemberId, mut subscription: Subscription) {
+        let start = subscription.place.clone();
         let done = self.tell(member, &mut subscription);
+        if let Err(cause) = &done {
+            subscription.last_error = Some(cause.to_string());
+            if let Err(fault) = self.write(member, &subscription) {
+                tracing::error!(%fault, "a subscription could not be saved");
+            }
+        }
         let mut tries = self.tries();
         match done {
             Ok(()) => _ = tries.remove(&key),
             Err(cause) => {
                 let last = tries.entry(key).or_insert_with(Try::new);
-                last.failures += 1;
+                // A receiver that took events since the last failure starts with the shortest pause again.
+                last.failures = if subscription.place == start { last.failures + 1 } else { 1 };
                 last.is_running = false;
                 last.next = Instant::now() + pause(last.failures);
                 tracing::warn!(subscription = subscription.id, %cause, "a subscriber was not reached");
@@ -189,7 +229,7 @@ impl Subscriptions {
         }
     }
 
-    fn tell(&self, member: MemberId, subscription: &mut Subscription) -> std::result::Result<(), Unsent> {
+    fn tell(&self, member: MemberId, subscription: &mut Subscription) -> std::result::Result<(), DeliveryError> {
         let Some(named) = named_queries::find(&*self.rows, member, &subscription.query)? else {
             return Ok(self.end(member, &subscription.id)?);
         };
@@ -197,21 +237,41 @@ impl Subscriptions {
         if !self.may_send_to(&subscription.dest) {
             return Err(Fault::new(Code::RequestWebhook).into());
         }
-        let (query, agent) = (parsed(&named)?, outgoing::agent(None, ANSWER)?);
-        let Subscription { id, dest, signature_token, .. } = subscription.clone();
+        let (query, id) = (parsed(&named)?, subscription.id.clone());
         let format = subscription.epc_format.as_deref().and_then(EpcFormat::of_header).unwrap_or_default();
         let followed = Followed { member, name: &named.name, query: &query, subscription: Some(&id), format };
-        let (mut place, now) = (subscription.place.clone(), self.node.clock().now());
-        let notified = Cell::new(subscription.notified_ms);
-        let send = |document: String| {
-            post(&agent, &dest, signature_token.as_deref(), &document)?;
-            notified.set(Some(self.node.clock().now().0));
-            Ok(())
-        };
-        place.tell(&*self.rows, followed, now, send, |place| {
-            (subscription.place, subscription.notified_ms) = (place.clone(), notified.get());
-            Ok(self.write(member, subscription)?)
-        })
+        self.deliver(followed, subscription)
+    }
+
+    /// Sends all new events in order, and saves the position after each batch. A 413 halves the size of the batches.
+    fn deliver(
+        &self,
+        followed: Followed<'_>,
+        subscription: &mut Subscription,
+    ) -> std::result::Result<(), DeliveryError> {
+        let webhook = Webhook::new(&subscription.dest, subscription.signature_token.as_deref())?;
+        let (now, mut max_bytes) = (self.node.clock().now(), MAX_BATCH_BYTES);
+        loop {
+            let mut place = subscription.place.clone();
+            let batch = place.next_batch(&*self.rows, followed, now, max_bytes)?;
+            match batch.document.as_deref().map(|document| webhook.post(document)) {
+                None => {}
+                Some(Ok(())) => subscription.notified_ms = Some(self.node.clock().now().0),
+                Some(Err(cause)) if cause.suggests_smaller_batch() && batch.event_ids.len() > 1 => {
+                    max_bytes = batch.len_bytes / 2;
+                    continue;
+                }
+                Some(Err(DeliveryError::TooLarge)) if subscription.skip_if_hopeless(&batch) => {}
+                Some(Err(cause)) => return Err(cause),
+            }
+            if place != subscription.place {
+                (subscription.place, subscription.last_error, subscription.too_large_tries) = (place, None, 0);
+                self.write(followed.member, subscription)?;
+            }
+            if batch.is_end {
+                return Ok(());
+            }
+        }
     }
 
     /// Writes one that has not been ended.
@@ -225,11 +285,11 @@ impl Subscriptions {
 
     /// Whether the administrator lets the node send to this address.
     fn may_send_to(&self, dest: &str) -> bool {
-        let Ok(address) = dest.parse::<Uri>() else { return false };
+        let Some(address) = outgoing::safe_uri(dest) else { return false };
         let is_plain = address.authority().is_some_and(|authority| !authority.as_str().contains('@'));
         let allowed = &self.node.config().api.webhook_hosts;
         let host = address.host().unwrap_or_default();
-        outgoing::is_safe(dest) && is_plain && allowed.iter().any(|allowed| allowed.eq_ignore_ascii_case(host))
+        is_plain && allowed.iter().any(|allowed| allowed.eq_ignore_ascii_case(host))
     }
 
     fn tries(&self) -> MutexGuard<'_, HashMap<Vec<u8>, Try>> {
@@ -245,43 +305,6 @@ impl Try {
     fn new() -> Self {
         Self { is_running: false, failures: 0, next: Instant::now() }
     }
-}
-
-/// Why a receiver was not told.
-#[derive(Debug)]
-enum Unsent {
-    Fault(Fault),
-    Receiver(Box<ureq::Error>),
-}
-
-impl fmt::Display for Unsent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Fault(fault) => fault.fmt(f),
-            Self::Receiver(cause) => cause.fmt(f),
-        }
-    }
-}
-
-impl From<Fault> for Unsent {
-    fn from(fault: Fault) -> Self {
-        Self::Fault(fault)
-    }
-}
-
-/// Sends a document. The receiver knows by the signature from whom it comes.
-fn post(agent: &Agent, dest: &str, token: Option<&str>, document: &str) -> std::result::Result<(), Unsent> {
-    let mut call = agent.post(dest).header("content-type", "application/json");
-    if let Some(token) = token {
-        call = call.header("gs1-signature", signature(token, document));
-    }
-    call.send(document).map(|_| ()).map_err(|cause| Unsent::Receiver(Box::new(cause)))
-}
-
-/// HMAC-SHA-256 of a body by the subscriber's own word, in hexadecimal digits.
-fn signature(token: &str, document: &str) -> String {
-    let key = hmac::Key::new(hmac::HMAC_SHA256, token.as_bytes());
-    to_hex(hmac::sign(&key, document.as_bytes()).as_ref())
 }
 
 /// How long a receiver is left alone that could not be reached so many times.
@@ -325,20 +348,17 @@ const MOST: usize = 100;
 /// How often the node looks for what is new.
 pub(crate) const TICK: Duration = Duration::from_secs(1);
 
-/// How long a receiver may take for its answer.
-const ANSWER: Duration = Duration::from_secs(10);
+/// Number of 413 answers to a single event before it is skipped. A receiver may give one by mistake, during a deployment.
+const MAX_TOO_LARGE_TRIES: u32 = 3;
+
+/// Maximum number of skipped events that a subscription lists. The log names all of them.
+const MAX_SKIPPED_IDS: usize = 1_000;
 
 const LONGEST_PAUSE: Duration = Duration::from_secs(600);
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn signatures_are_those_of_rfc_4231() {
-        let expected = "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
-        assert_eq!(signature("Jefe", "what do ya want for nothing?"), expected);
-    }
 
     #[test]
     fn who_cannot_be_reached_is_left_alone_for_longer() {

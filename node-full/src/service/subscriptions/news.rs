@@ -53,6 +53,18 @@ pub struct Followed<'a> {
     pub format: EpcFormat,
 }
 
+/// The result of one step through the new events.
+pub(super) struct Batch {
+    /// The document to send, if there is one.
+    pub(super) document: Option<String>,
+    /// The IDs of its events.
+    pub(super) event_ids: Vec<String>,
+    /// The size of its events, without the envelope.
+    pub(super) len_bytes: usize,
+    /// True if no more events are waiting.
+    pub(super) is_end: bool,
+}
+
 impl Place {
     /// A place from `now` on, or from the time `since` on. Nothing where the schedule names no time. With `tells_nothing_new`
     /// somebody with a schedule is told that there is nothing, too.
@@ -116,42 +128,55 @@ impl Place {
 
     /// The next document, if there is one among the next arrivals, and whether this was all for now.
     pub fn step(&mut self, rows: &dyn Rows, followed: Followed<'_>, now: UnixMillis) -> Result<(Option<String>, bool)> {
-        let (mut document, next) = self.part(rows, followed, now)?;
-        let is_end = next == self.next;
+        let batch = self.next_batch(rows, followed, now, MAX_BATCH_BYTES)?;
+        Ok((batch.document, batch.is_end))
+    }
+
+    /// Moves past the next batch, which has at most `max_bytes` of events, or a single larger event.
+    pub(super) fn next_batch(
+        &mut self,
+        rows: &dyn Rows,
+        followed: Followed<'_>,
+        now: UnixMillis,
+        max_bytes: usize,
+    ) -> Result<Batch> {
+        let (mut batch, next) = self.part(rows, followed, now, max_bytes)?;
         self.next = next;
-        self.is_told |= document.is_some();
-        if is_end && matches!(self.when, When::Schedule(_)) {
+        self.is_told |= batch.document.is_some();
+        if batch.is_end && matches!(self.when, When::Schedule(_)) {
             if !self.is_told && self.tells_nothing_new {
-                document = Some(written(&[], followed, now)?);
+                batch.document = Some(written(&[], followed, now)?);
             }
             self.is_told = false;
             self.wait(now);
         }
-        Ok((document, is_end))
+        Ok(batch)
     }
 
     /// The next events that the query asks for, if there are any among the next arrivals, and where the part behind them begins.
-    fn part(&self, rows: &dyn Rows, followed: Followed<'_>, now: UnixMillis) -> Result<(Option<String>, u64)> {
+    fn part(&self, rows: &dyn Rows, followed: Followed<'_>, now: UnixMillis, max_bytes: usize) -> Result<(Batch, u64)> {
         let (mut found, mut len_bytes, mut next) = (Vec::new(), 0, self.next);
         for (number, key) in arrived(rows, followed.member, self.next, AT_ONCE)? {
+            if let Some(kept) = kept(rows, followed.member, &key)? {
+                let is_too_old = self.earlier.is_some_and(|(since, end)| number < end && kept.record_ms < since);
+                let context = kept.context()?;
+                if !is_too_old && kept.fits(&context, followed.query)? {
+                    if !found.is_empty() && len_bytes + kept.bytes.len() > max_bytes {
+                        break;
+                    }
+                    len_bytes += kept.bytes.len();
+                    found.push((kept.recorded(), kept, context));
+                }
+            }
             next = number + 1;
-            let Some(kept) = kept(rows, followed.member, &key)? else { continue };
-            let is_too_old = self.earlier.is_some_and(|(since, end)| number < end && kept.record_ms < since);
-            let context = kept.context()?;
-            if !is_too_old && kept.fits(&context, followed.query)? {
-                len_bytes += kept.bytes.len();
-                found.push((kept.recorded(), kept, context));
-            }
-            if len_bytes > MOST_BYTES {
-                break;
-            }
         }
         let events: Vec<_> = found
             .iter()
             .map(|(record_time, kept, context)| StoredEvent { bytes: &kept.bytes, context, record_time })
             .collect();
         let document = if events.is_empty() { None } else { Some(written(&events, followed, now)?) };
-        Ok((document, next))
+        let event_ids = found.iter().map(|(_, kept, _)| kept.id.clone()).collect();
+        Ok((Batch { document, event_ids, len_bytes, is_end: next == self.next }, next))
     }
 
     /// Waits for the next time of the schedule; says whether there is one.
@@ -174,5 +199,5 @@ fn written(events: &[StoredEvent<'_>], followed: Followed<'_>, now: UnixMillis) 
 /// Events that are looked at for one document.
 const AT_ONCE: usize = 500;
 
-/// A document ends with the event that brings it to so many bytes.
-const MOST_BYTES: usize = 1 << 20;
+/// Maximum size of the events in one document, unless a single event is larger.
+pub(super) const MAX_BATCH_BYTES: usize = 1 << 20;
