@@ -51,6 +51,38 @@ async fn a_returned_pack_is_verified_by_what_is_printed_on_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn only_the_literal_fields_of_a_request_are_verified() {
+    let alone = with_gln().await;
+    let no_match = json!({ "verified": false, "verificationFailureReason": "No_match_GTIN_Serial" });
+    for (gtin, lot, serial) in [
+        // From a scanner, these could be read in several ways.
+        ("04012345678901", "X", "A4012345678901"),
+        (GTIN, "L1", "A4012345678901"),
+        (GTIN, "L1", "S0000017300531"),
+        (GTIN, "L1", "S0000010L1"),
+        (GTIN, "L121S00000", "A1"),
+        (GTIN, "l1", "s00000"),
+    ] {
+        let path = format!("/verify/gtin/{gtin}/lot/{lot}/ser/{serial}?exp=300531&{ASKS}&corrUUID={UUID}");
+        let (status, answer) = asked(&alone, &path).await;
+        assert_eq!((status, &answer["data"]), (200, &no_match), "{path}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_with_an_old_state_does_not_verify() {
+    let alone = Alone::made_before(1).await;
+    alone.stock(GTIN, 1).await;
+    let member = Member { site: 614_141_000_005, ..Member::default() };
+    Config { member, ..Config::default() }.save(alone.node.folder()).expect("written");
+    // Without consensus, no newer block comes.
+    let alone = alone.reopened().await;
+    let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000?exp=300531&{ASKS}&corrUUID={UUID}");
+    let (status, answer) = asked(&alone, &path).await;
+    assert_eq!((status, answer["type"].as_str()), (503, Some("node.outdated")), "{answer}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_lacks_something_is_told_what() {
     let alone = with_gln().await;
     let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000");

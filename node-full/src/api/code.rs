@@ -192,6 +192,7 @@ codes! {
     NodePostgresBehind = "node.postgres.behind" => SERVICE_UNAVAILABLE,
     NodePostgresDiffers = "node.postgres.differs" => SERVICE_UNAVAILABLE,
     NodePostgresOther = "node.postgres.other" => SERVICE_UNAVAILABLE,
+    NodeOutdated = "node.outdated" => SERVICE_UNAVAILABLE,
     NodeQuorum = "node.quorum" => SERVICE_UNAVAILABLE,
     NodeRandom = "node.random" => INTERNAL_SERVER_ERROR,
     NodeRulesNewer = "node.rules-newer" => INTERNAL_SERVER_ERROR,

@@ -67,7 +67,8 @@ pub(super) async fn node(State(app): State<Shared>, asked: Asked) -> Result<Resp
     }))
 }
 
-fn is_late(app: &AppState, age_ms: u64) -> Result<bool, Problem> {
+/// Returns true if the next block is overdue when the newest one has this age.
+pub(super) fn is_late(app: &AppState, age_ms: u64) -> Result<bool, Problem> {
     let parameters = app.node.ledger().parameters(&app.node.view())?;
     Ok(age_ms > u64::from(parameters.heartbeat_ms) * HEARTBEATS + SLACK_MS)
 }

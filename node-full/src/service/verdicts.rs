@@ -46,15 +46,10 @@ pub(crate) fn verdicts(
     Ok(Verdicts { verdicts, contents: json!(many.contents), height: proof.header().height().0 })
 }
 
-/// The codes of what there is to say about one scan, as whoever takes the pack in sees it.
-pub(crate) fn reasons(
-    anchor: &Anchor,
-    scan: &str,
-    proof: &Proof,
-    now: UnixMillis,
-) -> Result<Vec<&'static str>, Problem> {
-    let many = settled(anchor, &[scan.to_owned()], proof, "receiver", now)?;
-    Ok(many.settled.into_iter().flat_map(|settled| settled.verdict.reasons).collect())
+/// Judges one scan for the purpose `receiver`.
+pub(crate) fn for_receiver(anchor: &Anchor, scan: &str, proof: &Proof, now: UnixMillis) -> Result<Settled, Problem> {
+    let mut many = settled(anchor, &[scan.to_owned()], proof, "receiver", now)?;
+    many.settled.pop().ok_or_else(|| Problem::new(Code::NodeState))
 }
 
 /// The node asks itself as a client that has nothing but the anchor.

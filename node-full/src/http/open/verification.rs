@@ -14,6 +14,7 @@ use crate::{
         answer,
         app_state::{AppState, Shared},
         ask::Asked,
+        health,
     },
     service::verdicts,
 };
@@ -25,6 +26,8 @@ use axum::{
 use medproof_core::{
     header::UnixMillis,
     identity::{Lot, Serial},
+    plain::Settled,
+    scan::{self, Mode, Reading},
     verdict::codes::{vrs_additional_info, vrs_failure_reason},
 };
 
@@ -48,21 +51,43 @@ pub(in crate::http) async fn verify(
     let lot = Lot::new(&lot).map_err(|_| parameter("lot"))?;
     let serial = Serial::new(&serial).map_err(|_| parameter("ser"))?;
     // As a scanner reads it from the pack.
-    let scan = format!("]d201{code}17{expiry}10{}\u{1d}21{}", lot.as_str(), serial.as_str());
+    let scan = exact_code(format!("]d201{code}17{expiry}10{}\u{1d}21{}", lot.as_str(), serial.as_str()));
     let (anchor, now) = (app.node.anchors().in_use(), app.gate.clock.now());
     let proof = proof::prove(&app, &asked, &[&scan], Some(anchor.header().height()))?;
-    let reasons = verdicts::reasons(&anchor, &scan, &proof, now)?;
-    let failure = vrs_failure_reason(&reasons);
+    let settled = verdicts::for_receiver(&anchor, &scan, &proof, now)?;
+    // An old state may lack the pack, or its recall. On a chain with a long heartbeat it is current until a block is overdue.
+    let axes = &settled.verdict.axes;
+    if axes.freshness != Some("fresh") && health::is_late(&app, axes.age_ms.unwrap_or(0))? {
+        return Err(Problem::new(Code::NodeOutdated));
+    }
     Ok(private(&Verification {
         verification_timestamp: written(now),
         responder_gln,
         corr_uuid: corr_uuid.to_owned(),
-        data: Verified {
-            verified: failure.is_none(),
-            verification_failure_reason: failure.map(str::to_owned),
-            additional_info: vrs_additional_info(&reasons).map(str::to_owned),
-        },
+        data: verified(&settled, &lot, &serial),
     }))
+}
+
+/// Rewrites a scan so that it has only its literal reading. A request names its fields, so no scanner's fault needs repair.
+fn exact_code(scan: String) -> String {
+    let readings = scan::parse(&scan, Mode::Tolerant).plausible();
+    readings.iter().find(|reading| reading.repairs.is_empty()).and_then(Reading::code).unwrap_or(scan)
+}
+
+/// Says yes only if the proof shows this very pack, with this lot and expiry.
+fn verified(Settled { verdict, reading, .. }: &Settled, lot: &Lot, serial: &Serial) -> Verified {
+    let axes = &verdict.axes;
+    let is_requested_pack = reading.as_ref().is_some_and(|reading| {
+        (reading.lot.as_deref(), reading.serial.as_deref()) == (Some(lot.as_str()), Some(serial.as_str()))
+    });
+    let is_proved = (axes.trust, axes.identifier, axes.level) == ("quorum", "registered", Some("pack"));
+    let verified = is_requested_pack && is_proved && (axes.lot, axes.expiry) == ("match", "match");
+    let failure = (!verified).then(|| vrs_failure_reason(&verdict.reasons).unwrap_or("No_reason_provided"));
+    Verified {
+        verified,
+        verification_failure_reason: failure.map(str::to_owned),
+        additional_info: vrs_additional_info(&verdict.reasons).map(str::to_owned),
+    }
 }
 
 fn own_gln(app: &AppState) -> Result<String, Problem> {
