@@ -1,6 +1,6 @@
 //! The checks of `medproof doctor` that concern other nodes: the same genesis, and a connection to each.
 
-use super::{Context, run_file::RunFile, status};
+use super::{Context, output::Failure, run_file::RunFile, status};
 use medproof_consensus::Peer;
 use medproof_node::{
     api::{
@@ -30,8 +30,15 @@ use std::{
 pub(super) fn checks(context: &Context, run: Option<&RunFile>) -> Vec<(&'static str, Result)> {
     let data = &context.folder;
     let (Ok(config), Ok(_)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
-    let network = run.and_then(|_| status::network(context).ok());
     let mut checks = vec![("genesis", genesis(data))];
+    let network = match run.map(|_| status::network(context)) {
+        // A node that runs but does not answer is not well.
+        Some(Err(Failure::Fault(fault))) if fault.code() == Code::CliUnreachable => {
+            checks.push(("api", Err(fault)));
+            None
+        }
+        answer => answer.and_then(std::result::Result::ok),
+    };
     match peers(data, &config) {
         Err(fault) => checks.push(("peers", Err(fault))),
         Ok(peers) if peers.is_empty() => checks.push(("peers", needs_nobody(data, network.as_ref()))),
@@ -78,7 +85,8 @@ fn own_address(data: &Folder, listen: SocketAddr, peers: &[Peer], is_running: bo
 
 fn is_hidden(listen: SocketAddr, peers: &[Peer]) -> bool {
     let is_here = |place: &str| {
-        place.starts_with("localhost:") || place.parse::<SocketAddr>().is_ok_and(|place| place.ip().is_loopback())
+        place.rsplit_once(':').is_some_and(|(host, _)| host == "localhost")
+            || place.parse::<SocketAddr>().is_ok_and(|place| place.ip().is_loopback())
     };
     listen.ip().is_loopback() && !peers.iter().all(|peer| is_here(peer.place()))
 }

@@ -5,8 +5,8 @@ use super::{
     node_client::{NodeClient, typed},
     output::{Answer, Failure, Output, Result, Told},
 };
-use medproof_node::api::network::{NetworkHealth, PeerHealth};
-use serde_json::json;
+use medproof_node::api::network::{Finding, NetworkHealth, PeerHealth};
+use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
 
 pub(super) fn perform(context: &Context) -> Result<Answer> {
@@ -23,9 +23,21 @@ pub(super) fn perform(context: &Context) -> Result<Answer> {
 pub(super) fn network(context: &Context) -> Result<NetworkHealth> {
     match NodeClient::new(context)?.get("/health/ready", &[]) {
         Ok(answer) => typed(answer.get("network").unwrap_or(&answer)),
-        Err(Failure::Refused(problem)) => problem.get("network").map(typed).unwrap_or(Err(Failure::Refused(problem))),
+        Err(Failure::Refused(problem)) => of_unready_node(problem),
         Err(failure) => Err(failure),
     }
+}
+
+/// Reads the network from the refusal of a node that is not ready. Such a node always has a finding.
+fn of_unready_node(problem: Value) -> Result<NetworkHealth> {
+    let Some(network) = problem.get("network") else { return Err(Failure::Refused(problem)) };
+    let mut network: NetworkHealth = typed(network)?;
+    if network.findings.is_empty() {
+        let text = |name| problem.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+        let name = network.nodes.iter().find(|node| node.own).map(|node| node.name.clone()).unwrap_or_default();
+        network.findings.push(Finding { code: text("type"), name, detail: text("title"), next: text("next") });
+    }
+    Ok(network)
 }
 
 fn table(output: &Output, nodes: &[PeerHealth]) -> Vec<String> {
@@ -50,4 +62,17 @@ fn cells(node: &PeerHealth) -> Vec<String> {
         node.rules_version.map(|version| version.to_string()),
     ];
     cells.map(|cell| cell.unwrap_or_else(|| "-".into())).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_is_not_ready_is_never_well() {
+        let network = json!({ "quorum": true, "nodes": [], "findings": [] });
+        let found = of_unready_node(json!({ "type": "node.not-ready", "title": "Not ready", "network": network }));
+        let codes = found.ok().map(|network| network.findings.into_iter().map(|finding| finding.code).collect());
+        assert_eq!(codes, Some(vec!["node.not-ready".to_owned()]));
+    }
 }
