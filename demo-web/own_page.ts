@@ -11,11 +11,11 @@ export const BUILD = {
   modulePreload: false,
 } as const;
 
-/** A page with a folder and an address of its own: whoever scans a pack loads nothing of it. The sentences are those of `pinnedFiles`. */
-export const ownPage = (name: string, ...sentences: Parameters<typeof pinnedFiles>): UserConfig => ({
+/** A page with a folder and an address of its own: whoever scans a pack loads nothing of it. */
+export const ownPage = (name: string): UserConfig => ({
   root: `src/${name}`,
   base: "./",
   publicDir: false,
-  plugins: [pinnedFiles(...sentences)],
+  plugins: [pinnedFiles()],
   build: BUILD,
 });

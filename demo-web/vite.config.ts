@@ -9,9 +9,6 @@ import { savedPage } from "./saved_page.ts";
 /** A service worker keeps its name: it is what the next build is compared with. */
 const FIXED: Record<string, string> = { sw: "[name].js" };
 
-/** The widget's line about a seller is not on the page. Page and worker name the same files. */
-const files = () => pinnedFiles(/^seller\./);
-
 /** What draws QR codes is as large as all else together, and few need it. */
 const isSaved = (file: string) => file !== "index.html" && !file.includes("zxing_writer");
 
@@ -45,8 +42,8 @@ function atOnce(id: string, build: { getModuleInfo(id: string): { importers: str
 
 export default defineConfig({
   base: "./",
-  plugins: [plainImports(), iconWithin(), files(), classicScript("kept.js", "src/saved/kept.ts"), savedPage("sw.js", isSaved)],
-  worker: { format: "es", plugins: () => [files()] },
+  plugins: [plainImports(), iconWithin(), pinnedFiles(), classicScript("kept.js", "src/saved/kept.ts"), savedPage("sw.js", isSaved)],
+  worker: { format: "es", plugins: () => [pinnedFiles()] },
   build: {
     ...BUILD,
     rollupOptions: {

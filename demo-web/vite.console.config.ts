@@ -1,3 +1,3 @@
 import { ownPage } from "./own_page.ts";
 
-export default ownPage("console", /^seller\./, /^rules\./);
+export default ownPage("console");

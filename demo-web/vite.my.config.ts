@@ -1,3 +1,3 @@
 import { ownPage } from "./own_page.ts";
 
-export default ownPage("my", /^(seller|event-kind|repair)\./);
+export default ownPage("my");

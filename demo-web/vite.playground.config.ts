@@ -1,3 +1,3 @@
 import { ownPage } from "./own_page.ts";
 
-export default ownPage("playground", /^seller\./);
+export default ownPage("playground");
