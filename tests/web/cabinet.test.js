@@ -36,7 +36,9 @@ test("packs that are kept: shown again, checked again, with notices of what beca
   await page.locator(".packs > li").nth(2).waitFor();
   assert.equal(await page.locator(".packs > li").count(), 3);
   assert.deepEqual((await page.locator(".badge.bad").allInnerTexts()).sort(), ["Expired", "Recalled"]);
-  assert.deepEqual(await classes(page), ["bad", "bad", "ok"], "what needs attention stands first");
+  // What was kept while buying is at home by now, and nothing is recorded about its being given out.
+  await page.locator(".packs > li.warn").waitFor();
+  assert.deepEqual(await classes(page), ["bad", "bad", "warn"], "what needs attention stands first");
   const last = page.locator(".packs > li").last();
   await last.locator("button[aria-label^=Label]").click();
   await page.locator("#label").fill("  <b>Mum’s</b>   {medicine} ");
@@ -86,7 +88,7 @@ async function stored(page, change) {
   }), change);
   await home(page);
   await page.locator("#way-cabinet").click();
-  await page.locator(".packs > li").waitFor();
+  await page.locator(".packs > li", { hasNotText: "Checking for recalls" }).waitFor();
   return [await page.locator(".packs > li").getAttribute("class"), await page.locator(".packs .status").innerText()];
 }
 
@@ -94,14 +96,17 @@ test("kept packs look as bad as they are, and old answers old", { timeout: 60_00
   const page = await visit(browser, node.url);
   const { ok } = node.demo.outcomes;
   await keep(page, ok.scan, "holder");
+  await page.context().route("**/v1/**", (route) => route.abort());
   const [now, hour, day] = [Date.now(), 3_600_000, 86_400_000];
   const fresh = { overall: "ok", timeMs: now, purpose: "buyer", expiryDay: Math.floor(now / day) + 100 };
   const stale = ["cannot-tell", says("freshness.stale")];
+  const unchecked = ["cannot-tell", "Could not be checked just now"];
   for (const [change, shown] of [
-    [{}, ["ok", says("overall.ok.buyer")]],
+    [{}, unchecked],
+    [{ checkedMs: now + day }, unchecked],
     [{ overall: "warn", purpose: "holder" }, ["warn", says("overall.warn.holder")]],
     [{ overall: "unknown" }, ["unknown", says("overall.unknown.buyer")]],
-    [{ timeMs: now - 3 * hour }, ["ok", says("overall.ok.buyer")]],
+    [{ timeMs: now - 3 * hour }, unchecked],
     [{ timeMs: now - 25 * hour }, stale],
     [{ timeMs: now - 3 * hour, purpose: "dispenser" }, stale],
     [{ expiryDay: Math.floor(now / day) - 1 }, ["bad", says("overall.do-not-use.buyer")]],

@@ -180,6 +180,50 @@ test("what could not be checked is no good news", { timeout: 60_000 }, async () 
   await phone.context().close();
 });
 
+test("the list is checked again each time it is shown, and nothing is green meanwhile", { timeout: 120_000 }, async () => {
+  const [[first], [second]] = [await newLot(node, gtin, "LOT-C", 1), await newLot(node, gtin, "LOT-D", 1)];
+  const patient = await newPatient(node, "Meitner");
+  await asked(node, "/v1/packs/dispense", [first, second], node.demo.tokens.nurse);
+  for (const code of [first, second]) await enterPack(node, patient, `(01)${gtin}(21)${code.slice(21, 41)}`, new Date().toISOString());
+  const phone = await visit(browser, await linkFor(patient));
+  await screen(phone, "medicines");
+  assert.deepEqual(await looksOf(phone, "#given"), ["ok", "ok"]);
+  await phone.locator("#way-accesses").click();
+  await screen(phone, "accesses");
+  await recall(node, gtin, "LOT-C");
+  await phone.goBack();
+  await screen(phone, "medicines");
+  assert.equal(await phone.locator("#urgent > li").count(), 1);
+
+  // The tab comes back to the front.
+  await recall(node, gtin, "LOT-D");
+  const greenWhilePending = await phone.evaluate(() => {
+    document.dispatchEvent(new Event("visibilitychange"));
+    return document.querySelectorAll(".ok").length;
+  });
+  assert.equal(greenWhilePending, 0);
+  await phone.locator("#urgent > li").nth(1).waitFor();
+  await phone.context().close();
+});
+
+test("a record that is not completed is not shown as given", { timeout: 120_000 }, async () => {
+  const patient = await newPatient(node, "Hodgkin");
+  const id = await entered(node, { resourceType: "MedicationDispense", status: "on-hold", medicationCodeableConcept: { text: "Ibuprofen" }, subject: { reference: `Patient/${patient}` } });
+  const headers = { accept: "application/vnd.medproof.disclosure", authorization: `Bearer ${node.demo.tokens.nurse}` };
+  const buffer = Buffer.from(await (await fetch(`${node.url}/fhir/MedicationDispense/${id}/$disclose?fields=status`, { headers })).arrayBuffer());
+  const page = await visit(browser, `${node.url}/my/`);
+  await page.locator("#way-check").click();
+  // The ledger learns of a record a moment after it was entered.
+  do {
+    await page.locator("#found").evaluate((found) => found.replaceChildren());
+    await page.locator("#file").setInputFiles({ name: "medproof.mpdisc", mimeType: "application/octet-stream", buffer });
+    await page.locator("#found h2").waitFor();
+    await page.waitForTimeout(500);
+  } while (await page.locator("#found .cannot-tell").count());
+  assert.equal(await page.locator("#found .head").getAttribute("class"), "head warn");
+  await page.context().close();
+});
+
 test("the node knows who asks about many packs, and is asked first about those that could not be checked", { timeout: 60_000 }, async () => {
   const patient = await newPatient(node, "Euler");
   for (let count = 1; count <= 51; count += 1) await enterPack(node, patient, `(01)${gtin}(21)NEVER-MADE-${count}`, "2026-12-01");

@@ -161,13 +161,15 @@ test("an installed page checks kept packs once a day while it is closed, and not
   assert.deepEqual(await first(page, (registration) => registration.periodicSync.getTags()), ["kept"]);
   await page.locator("#way-cabinet").click();
   await page.locator("#notify").waitFor();
+  await page.locator(".packs > li.bad").waitFor();
   await inspect(page, "en", "cabinet", { site: "installed" });
   await allow("notifications");
   await page.locator("#notify").click();
   await page.getByText("It notifies you if you must no longer use one").waitFor();
   // Of the same origin, and no page.
   await page.goto(`${page.server.url}/sw.js`);
-  await remember(page, { checkedMs: Date.now() - 30 * HOUR_MS });
+  // Opening the list has checked the pack.
+  await remember(page, { overall: "ok", reasons: [], news: null, askedMs: 0, checkedMs: Date.now() - 30 * HOUR_MS });
   await day();
   const notified = await first(page, async (registration) => (await registration.getNotifications()).flatMap(({ title, body }) => [title, body]));
   assert.deepEqual(notified, ["My medicines", "A medicine that you keep must no longer be used. Open the page to see which."]);

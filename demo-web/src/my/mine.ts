@@ -9,8 +9,6 @@ export class Mine {
   readonly patient: string;
   readonly #node: Calls;
   #records: Promise<Records> | undefined;
-  #packs: Promise<Map<string, Today>> | undefined;
-  #askedMs = 0;
   /** Packs that could not be checked: they are asked about first. */
   #missed: string[] = [];
 
@@ -27,28 +25,21 @@ export class Mine {
     return this.#records;
   }
 
-  /** What the register says about the packs now, or said a moment ago. */
+  /** Asks the register about the packs. The answer is never cached: a recall may have come since. */
   async packs(): Promise<Map<string, Today>> {
     const { medicines } = await this.records();
-    if (!this.#packs || Date.now() - this.#askedMs > LONGEST_MS) {
-      this.#askedMs = Date.now();
-      // A node answers about so many in a minute.
-      const scans = [...new Set([...this.#missed, ...medicines.map(scanIn).filter((scan) => scan !== null)])];
-      this.#packs = today(scans).catch(() => new Map<string, Today>()).then((packs) => {
-        this.#missed = scans.filter((scan) => !packs.has(scan));
-        return packs;
-      });
-    }
-    return this.#packs;
+    // A node answers about so many in a minute.
+    const scans = [...new Set([...this.#missed, ...medicines.map(scanIn).filter((scan) => scan !== null)])];
+    const packs = await today(scans).catch(() => new Map<string, Today>());
+    this.#missed = scans.filter((scan) => !packs.has(scan));
+    return packs;
   }
 
   /** What is asked for next is asked anew. */
   renew(): void {
-    [this.#records, this.#packs] = [undefined, undefined];
+    this.#records = undefined;
   }
 }
-
-const LONGEST_MS = 60_000;
 
 /** Without what never happened. */
 const given = ({ patient, medicines, vaccines }: Records): Records =>

@@ -33,6 +33,7 @@ export class Page implements App {
     // A page that a browser keeps for its Back button would keep the patient, too.
     addEventListener("pagehide", () => document.body.replaceChildren());
     addEventListener("pageshow", ({ persisted }) => persisted && (forgetVisit(), location.reload()));
+    document.addEventListener("visibilitychange", () => !document.hidden && showsVerdicts() && void this.#show(false));
   }
 
   get language(): string {
@@ -130,6 +131,8 @@ export class Page implements App {
   }
 
   async #show(isMoved = true): Promise<void> {
+    // Old verdicts do not stay on the screen while new ones are fetched.
+    if (this.#mine && showsVerdicts() && WITH_VERDICTS.includes(this.#asked()[0])) this.#wait();
     await this.#busy.show(() => this.#drawn(), ([name, shown]) => this.#draw(name, shown), isMoved);
   }
 
@@ -173,6 +176,11 @@ export class Page implements App {
     void tellDemo(this.catalogue(), trusted());
   }
 }
+
+/** Screens that ask the register each time they are drawn. */
+const WITH_VERDICTS = ["medicines", "medicine"];
+
+const showsVerdicts = (): boolean => WITH_VERDICTS.includes(document.body.dataset["screen"] ?? "");
 
 /** Screens before which there is none. */
 const FIRST = ["medicines", "welcome", "waiting"];

@@ -18,6 +18,11 @@ export function statusOf({ overall, purpose, timeMs, expiryDay }: Pack, nowMs: n
   return isOld ? "freshness.stale" : `overall.${overall}.${purpose}`;
 }
 
+/** Returns true if a node has confirmed the stored answer at or after `sinceMs`. */
+export function isConfirmed({ checkedMs }: Pack, sinceMs: number): boolean {
+  return sinceMs <= checkedMs && checkedMs <= Date.now();
+}
+
 /** Whether the last day of use is near, or over. */
 export function isSoonOver({ expiryDay }: Pack, nowMs: number): boolean {
   return expiryDay !== null && daysLeft(expiryDay, nowMs) <= SOON_DAYS;
@@ -54,17 +59,26 @@ export async function renew(packs: Packs, pack: Pack, answer: Answer | null): Pr
 }
 
 /** Asks about every kept pack about which nobody asked lately; whether anything is known better now. `ask` names no pack to a node. */
-export async function renewAll(packs: Packs, ask: (scan: string, purpose: Purpose) => Promise<Answer>): Promise<boolean> {
+export async function renewAll(packs: Packs, ask: Ask): Promise<boolean> {
+  return renewEach(packs, (await packs.kept()).filter((pack) => isDue(pack, Date.now())), ask);
+}
+
+/** Asks about the given packs in order, and calls `onRenewed` for each new answer. Returns true if there was one. */
+export async function renewEach(packs: Packs, due: Pack[], ask: Ask, onRenewed?: () => void): Promise<boolean> {
   let isRenewed = false;
-  for (const pack of (await packs.kept()).filter((pack) => isDue(pack, Date.now()))) {
+  for (const pack of due) {
     const answer = await ask(pack.code ?? pack.scan, keptFor(pack));
     // The others would wait as long for nothing.
     if (!isReached(answer)) break;
     await packs.renew(pack.id, { askedMs: Date.now() });
-    isRenewed = (await renew(packs, pack, answer)) || isRenewed;
+    if (!(await renew(packs, pack, answer))) continue;
+    isRenewed = true;
+    onRenewed?.();
   }
   return isRenewed;
 }
+
+type Ask = (scan: string, purpose: Purpose) => Promise<Answer>;
 
 /** A clock that was set back makes no pack wait for ever. */
 function isDue({ checkedMs, askedMs = 0 }: Pack, nowMs: number): boolean {
@@ -93,7 +107,7 @@ const SOON_DAYS = 30;
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 /** How long an answer is new enough for nobody to ask again by itself. */
-export const AGAIN_MS = 4 * 3_600_000;
+export const AGAIN_MS = 5 * 60_000;
 
 /** How old a saved answer may be. */
 const LONGEST_MS = { holder: 86_400_000, buyer: 86_400_000, dispenser: 900_000, receiver: 900_000 };

@@ -1,4 +1,4 @@
-import { type Catalogue, age, day, sentence } from "@medproof/verify/explain";
+import { type Catalogue, type Sentence, age, day, sentence } from "@medproof/verify/explain";
 import { element, shape } from "../shared/dom.js";
 import { button, form, pairs, textField } from "../shared/fields.js";
 import { filled } from "../shared/language.js";
@@ -6,6 +6,7 @@ import { type App, NO_PACK } from "./app.js";
 import { isSoonOver, keptFor, statusOf } from "./kept.js";
 import { nameOf } from "./news.js";
 import { type Pack, daysLeft, isRecalled } from "./packs.js";
+import type { Confirmation } from "./recheck.js";
 import { sharing } from "./share.js";
 import { keptWords } from "./words/kept/index.js";
 
@@ -13,10 +14,10 @@ import { keptWords } from "./words/kept/index.js";
 type Changed = (what: string, pack: Pack) => void;
 
 /** A kept pack: what it is, what is known about it, and what can be done with it. */
-export function keptCard(app: App, catalogue: Catalogue, pack: Pack, changed: Changed): HTMLElement {
+export function keptCard(app: App, catalogue: Catalogue, pack: Pack, confirmation: Confirmation, changed: Changed): HTMLElement {
   const { language, packs } = app;
   const text = keptWords(app);
-  const overall = sentence(catalogue, statusOf(pack, Date.now()));
+  const overall = shownStatus(app, catalogue, pack, confirmation);
   const medicine = nameOf(app, pack);
   const more = element("div", {});
   const act = (label: string, work: () => void) => {
@@ -25,12 +26,13 @@ export function keptCard(app: App, catalogue: Catalogue, pack: Pack, changed: Ch
     return made;
   };
   const remove = () => void packs.renew(pack.id, { isKept: false }).then(() => changed(text.cabinetRemoved, pack));
-  return element("li", { class: overall.severity },
+  return element("li", { class: overall.severity, "data-id": pack.id },
     element("div", { class: "head" }, shape(overall.severity),
-      element("div", {}, element("h2", { tabindex: "-1" }, medicine), element("p", { class: "status" }, overall.title), ...badges(app, pack))),
+      element("div", {}, element("h2", { tabindex: "-1" }, medicine), element("p", { class: "status" }, overall.title), ...badges(app, pack),
+        confirmation === "failed" && overall.severity !== "bad" && element("p", { class: "hint" }, text.cabinetUncheckedNext))),
     pairs([text.codeProduct, pack.product], [text.codeSerial, pack.serial], [text.codeLot, pack.lot],
       [text.codeExpiry, pack.expiryDay === null ? null : day(language, pack.expiryDay)]),
-    element("p", { class: "hint" }, filled(text.cabinetChecked, { age: age(catalogue, BigInt(Math.max(0, Date.now() - pack.checkedMs))) })),
+    element("p", { class: "hint age" }, filled(text.cabinetChecked, { age: age(catalogue, BigInt(Math.max(0, Date.now() - pack.checkedMs))) })),
     pack.proof ? null : element("p", { class: "hint" }, text.cabinetBare),
     element("div", { class: "ways" },
       act(text.cabinetOpen, () => open(app, pack)),
@@ -38,6 +40,23 @@ export function keptCard(app: App, catalogue: Catalogue, pack: Pack, changed: Ch
       act(text.label, () => more.replaceChildren(...(more.querySelector("form") ? [] : [labelForm(app, pack, changed)]))),
       act(text.cabinetRemove, remove)),
     more);
+}
+
+/** Copies the status of `fresh` into `card`, and leaves its buttons, forms and focus alone. */
+export function updateStatus(card: Element, fresh: Element): void {
+  card.className = fresh.className;
+  card.querySelector(".head > svg")?.replaceWith(...fresh.querySelectorAll(".head > svg"));
+  card.querySelector(".age")?.replaceWith(...fresh.querySelectorAll(".age"));
+  for (const line of card.querySelectorAll(".head p")) line.remove();
+  card.querySelector("h2")?.after(...fresh.querySelectorAll(".head p"));
+}
+
+/** Returns the stored status, except that a good answer shows only once it is confirmed. */
+function shownStatus(app: App, catalogue: Catalogue, pack: Pack, confirmation: Confirmation): Pick<Sentence, "title" | "severity"> {
+  const stored = sentence(catalogue, statusOf(pack, Date.now()));
+  if (stored.severity !== "ok" || confirmation === "confirmed") return stored;
+  const text = keptWords(app);
+  return { title: confirmation === "pending" ? text.cabinetPending : text.cabinetUnchecked, severity: "cannot-tell" };
 }
 
 function open(app: App, pack: Pack): void {

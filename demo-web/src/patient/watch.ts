@@ -1,6 +1,6 @@
 import type { App } from "./app.js";
 import { checkDaily } from "./daily.js";
-import { AGAIN_MS, renewAll } from "./kept.js";
+import { renewAll } from "./kept.js";
 import { namesOf } from "./medicine.js";
 import type { Pack } from "./packs.js";
 
@@ -19,7 +19,7 @@ export function watch(app: App): void {
     void run();
   });
   addEventListener("online", () => void run());
-  setInterval(() => void run(), AGAIN_MS);
+  setInterval(() => void run(), INTERVAL_MS);
   void run();
   void checkDaily(app);
 }
@@ -43,3 +43,6 @@ async function learnNames(app: App): Promise<boolean> {
 function tell({ news }: App): void {
   news.dispatchEvent(new Event("renewed"));
 }
+
+/** Time between checks while the page stays open on another screen than the list. */
+const INTERVAL_MS = 3_600_000;

@@ -2,6 +2,7 @@
 
 import { load } from "@medproof/verify";
 import { Checker } from "@medproof/verify/flow";
+import { privateLookup } from "../patient/check/private_lookup.js";
 import { renewAll } from "../patient/kept.js";
 import { Packs } from "../patient/packs.js";
 import { once } from "../shared/once.js";
@@ -19,11 +20,14 @@ const checkKept: CheckKept = async (anchor) => {
   if (!told) return;
   const before = await warned(packs);
   const { url, integrity } = MEDPROOF_WASM;
-  const checker = once(async () => {
-    const verifier = await load(fetch(new URL(url, self.registration.scope), { integrity, credentials: "omit" }));
-    return new Checker({ verifier, anchor: new Uint8Array(await (await anchor()).arrayBuffer()), nodes: told.nodes, lookup: "bucket-only" });
+  const started = once(async () => ({
+    verifier: await load(fetch(new URL(url, self.registration.scope), { integrity, credentials: "omit" })),
+    anchor: new Uint8Array(await (await anchor()).arrayBuffer()),
+  }));
+  await renewAll(packs, async (scan, purpose) => {
+    const parts = await started();
+    return new Checker({ ...parts, nodes: told.nodes, lookup: privateLookup(parts.verifier, scan) }).check(scan, purpose);
   });
-  await renewAll(packs, async (scan, purpose) => (await checker()).check(scan, purpose));
   const isNew = (await warned(packs)).some((id) => !before.includes(id));
   if (!isNew || Notification.permission !== "granted") return;
   const icon = new URL("icon.svg", self.registration.scope).href;

@@ -25,8 +25,8 @@ export function check(app: App): Shown {
 /** What the file says is shown only where the ledger bears it out. */
 function result({ text, language }: App, { fields }: ShownFile, outcome: Outcome): HTMLElement[] {
   const status = fields.find(([path]) => path === "status")?.[1];
-  const committed = status === undefined ? { look: "warn", title: text.checkGood, next: text.checkUnsure }
-    : wasGiven({ status }) ? { look: "ok", title: text.checkGood, next: text.checkGoodNext }
+  const committed = status === "completed" ? { look: "ok", title: text.checkGood, next: text.checkGoodNext }
+    : status === undefined || wasGiven({ status }) ? { look: "warn", title: text.checkGood, next: text.checkUnsure }
     : { look: "bad", title: text.checkNotGiven, next: text.checkNotGivenNext };
   const { look, title, next } = { committed, other: { look: "bad", title: text.checkBad, next: text.checkBadNext },
     absent: { look: "cannot-tell", title: text.checkAbsent, next: text.checkAbsentNext } }[outcome];

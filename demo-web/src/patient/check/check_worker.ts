@@ -5,6 +5,7 @@ import { Checker, IndexedStorage } from "@medproof/verify/flow";
 import files from "medproof:files";
 import type { Asked, Given, Start, Told } from "./calls.js";
 import { GiveWay } from "./give_way.js";
+import { privateLookup } from "./private_lookup.js";
 
 const started = (async () => {
   const start = await new Promise<Start>((resolve) => addEventListener("message", ({ data }) => resolve(data as Start), { once: true }));
@@ -50,7 +51,7 @@ const calls = {
   /** As `check`, for a pack about which nobody asked just now: no node may learn which one it is, and nobody waits for it. */
   async quietly(...[scan, purpose]: Parameters<Checker["check"]>) {
     const { verifier, storage, anchor, nodes } = await started;
-    return way.last((request) => new Checker({ verifier, storage, anchor, nodes, lookup: "bucket-only", fetch: request }).check(scan, purpose));
+    return way.last((request) => new Checker({ verifier, storage, anchor, nodes, lookup: privateLookup(verifier, scan), fetch: request }).check(scan, purpose));
   },
   async carried(...[scan, purpose, proof]: Parameters<Checker["checkCarried"]>) {
     const { checker } = await started;

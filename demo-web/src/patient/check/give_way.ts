@@ -16,7 +16,8 @@ export class GiveWay {
   async last<Result>(work: (request: typeof fetch) => Promise<Result>): Promise<Result> {
     for (;;) {
       await this.#asked;
-      this.#stop = new AbortController();
+      // Several may run at once, and one abort must stop them all.
+      if (this.#stop.signal.aborted) this.#stop = new AbortController();
       const { signal } = this.#stop;
       const result = await work((input, init) => fetch(input, { ...init, signal: either(signal, init?.signal) }));
       if (!signal.aborted) return result;

@@ -5,54 +5,86 @@ import { filled } from "../../shared/language.js";
 import { aloud, hush } from "../aloud.js";
 import type { App, Shown } from "../app.js";
 import { dailyView } from "../daily.js";
-import { byUrgency, keptFor, renew } from "../kept.js";
-import { keptCard } from "../kept_card.js";
+import { AGAIN_MS, byUrgency, keptFor, renew, renewEach } from "../kept.js";
+import { keptCard, updateStatus } from "../kept_card.js";
 import { lasting } from "../lasting.js";
 import { newsBox } from "../news.js";
 import type { Pack } from "../packs.js";
+import { Recheck } from "../recheck.js";
 import { keptWords } from "../words/kept/index.js";
 
-/** The packs that a person keeps, with what is known about each, and how old that is. */
+/** The packs that a person keeps. Opening the list checks them all again, and none is green until its new answer is there. */
 export async function cabinet(app: App): Promise<Shown> {
   const text = keptWords(app);
   const list = element("ul", { class: "packs" });
   const news = element("div", { role: "status" });
   const told = element("p", { class: "told", role: "status", tabindex: "-1" });
   const asOf = element("p", { class: "printed" });
-  const fillList = async () => {
-    const kept = byUrgency(await app.packs.kept(), Date.now());
-    news.replaceChildren(...newsBox(app, kept, button(text.newsSeen, "plain", () => void see(app, kept).then(fillList), "news-seen")));
+  const renewed = () => void fillList(false);
+  const checks = new Recheck(renewed);
+  const changed = (what: string, { id }: Pack) => void fillList(true).then((kept) => {
+    told.textContent = what;
+    // What had the focus is gone.
+    const card = list.children[kept.findIndex((pack) => pack.id === id)];
+    (card?.querySelector("h2") ?? told).focus();
+  });
+  const fillList = async (isForced: boolean) => {
     const catalogue = await app.catalogue();
-    const changed = (what: string, { id }: Pack) => void fillList().then((kept) => {
-      told.textContent = what;
-      // What had the focus is gone.
-      const card = list.children[kept.findIndex((pack) => pack.id === id)];
-      (card?.querySelector("h2") ?? told).focus();
-    });
+    const kept = byUrgency(await app.packs.kept(), Date.now());
+    const box = newsBox(app, kept, button(text.newsSeen, "plain", () => void see(app, kept).then(renewed), "news-seen"));
+    // Unchanged news is not read out again, and its button keeps the focus.
+    if ((box[0]?.textContent ?? "") !== news.textContent) news.replaceChildren(...box);
     // On paper "an hour ago" says nothing by itself.
     asOf.textContent = moment(app.language, BigInt(Date.now()));
-    list.replaceChildren(...kept.map((pack) => keptCard(app, catalogue, pack, changed)));
+    const cards = kept.map((pack) => keptCard(app, catalogue, pack, checks.stateOf(pack), changed));
+    if (isForced || !isInUse(list)) list.replaceChildren(...cards);
+    else updateInPlace(list, cards);
     return kept;
   };
-  const kept = await fillList();
+  const kept = await fillList(true);
   const lines = () => [...list.querySelectorAll("h2, .status, .badge")].map((line) => line.textContent ?? "");
   const ways = element("div", { class: "ways", id: "for-all" },
-    button(text.cabinetAll, "main", () => void recheck(app, told, fillList), "recheck-all"),
+    button(text.cabinetAll, "main", () => void checks.run(() => recheck(app, told, renewed)), "recheck-all"),
     button(text.print, "plain", () => print(), "print"),
     aloud(app, lines));
-  // Nobody loses the button that they are about to press, or what they type.
-  const isInUse = () => list.contains(document.activeElement) || list.querySelector("form");
-  const renewed = () => isInUse() ? list.addEventListener("focusout", () => setTimeout(renewed), { once: true }) : void fillList();
+  const open = new AbortController();
   return {
     title: text.cabinetTitle,
     content: [news, element("p", {}, kept.length ? text.cabinetIntro : text.cabinetEmpty), asOf,
       ...(kept.length > 0 ? [ways, told, list, dailyView(app), lasting(app)] : [told])],
-    enter: () => app.news.addEventListener("renewed", renewed),
+    enter: () => {
+      app.news.addEventListener("renewed", renewed, { signal: open.signal });
+      keepChecking(app, checks, open.signal);
+    },
     leave: () => {
-      app.news.removeEventListener("renewed", renewed);
+      open.abort();
       hush();
     },
   };
+}
+
+/** Checks every pack now, and again whenever the list comes back into view, the connection returns or the answers age. */
+function keepChecking({ packs, check, news }: App, checks: Recheck, signal: AbortSignal): void {
+  const announce = () => void news.dispatchEvent(new Event("renewed"));
+  const run = () => void checks.run(async () => renewEach(packs, await packs.kept(), check.quietly, announce));
+  const runIfVisible = () => document.hidden || run();
+  document.addEventListener("visibilitychange", runIfVisible, { signal });
+  addEventListener("online", runIfVisible, { signal });
+  const timer = setInterval(runIfVisible, AGAIN_MS);
+  signal.addEventListener("abort", () => clearInterval(timer));
+  run();
+}
+
+/** Nobody loses the button that they are about to press, or what they type or show. */
+const isInUse = (list: HTMLElement): boolean => list.contains(document.activeElement) || list.querySelector("form, .sharing") !== null;
+
+/** Updates the status of each card without moving it. */
+function updateInPlace(list: HTMLElement, cards: HTMLElement[]): void {
+  for (const card of list.querySelectorAll<HTMLElement>(":scope > li")) {
+    const fresh = cards.find(({ dataset }) => dataset["id"] === card.dataset["id"]);
+    if (fresh) updateStatus(card, fresh);
+    else card.remove();
+  }
 }
 
 /** A person has seen what became of their packs. */
@@ -61,7 +93,7 @@ async function see({ packs }: App, kept: Pack[]): Promise<void> {
 }
 
 /** Asks about every kept pack. What no node answers stays as it was, with its age. */
-async function recheck(app: App, told: HTMLElement, redraw: () => Promise<unknown>): Promise<void> {
+async function recheck(app: App, told: HTMLElement, redraw: () => void): Promise<void> {
   app.session.answer = null;
   const kept = await app.packs.kept();
   let done = 0;
@@ -69,7 +101,7 @@ async function recheck(app: App, told: HTMLElement, redraw: () => Promise<unknow
     const answer = await app.check.check(pack.scan, keptFor(pack), pack.proof).catch(() => null);
     if (await renew(app.packs, pack, answer)) done += 1;
     told.textContent = filled(keptWords(app).cabinetAsked, { done, count: kept.length });
+    redraw();
   }
-  await redraw();
   if (done < kept.length) told.append(element("br"), keptWords(app).cabinetUnasked);
 }
