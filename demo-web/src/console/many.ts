@@ -13,5 +13,8 @@ export async function toMany(node: Calls, path: string, codes: string[]): Promis
     if (cause instanceof Refusal && cause.isFinal && cause.told.items) return cause.told.items;
     throw cause;
   });
-  return codes.flatMap((code, at) => (answers[at]?.type ? [{ code, why: answers[at] }] : []));
+  return codes.flatMap((code, at) => (isDone(answers[at]) ? [] : [{ code, why: answers[at] ?? {} }]));
 }
+
+/** Returns true if the ledger has the item (200), or the node keeps it for the ledger (202). */
+const isDone = (answer: Answered | undefined): boolean => answer?.status === 200 || answer?.status === 202;

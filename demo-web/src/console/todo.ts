@@ -25,12 +25,13 @@ type Check = Omit<Todo, "count"> & {
   find: (app: App, own: Promise<Holding[]>) => Promise<number>;
 };
 
-/** What there is to do, the worst first. What the node does not answer about is left out: its own screen says why. */
-export async function todos(app: App): Promise<Todo[]> {
+/** What there is to do, the worst first. `isIncomplete` is true if a check failed, so that something may be missing. */
+export async function todos(app: App): Promise<{ found: Todo[]; isIncomplete: boolean }> {
   const own = app.opens("stock") ? ownHoldings(app.node) : Promise.resolve([]);
-  const found = await Promise.all(CHECKS.filter(({ screen, needs = screen }) => app.opens(screen) && app.opens(needs)).map(async ({ find, ...todo }) =>
-    ({ ...todo, count: await find(app, own).catch(() => 0) })));
-  return found.filter(({ count }) => count > 0);
+  const results = await Promise.allSettled(CHECKS.filter(({ screen, needs = screen }) => app.opens(screen) && app.opens(needs)).map(async ({ find, ...todo }) =>
+    ({ ...todo, count: await find(app, own) })));
+  const found = results.flatMap((result) => (result.status === "fulfilled" && result.value.count > 0 ? [result.value] : []));
+  return { found, isIncomplete: results.some(({ status }) => status === "rejected") };
 }
 
 const CHECKS: (Check & { needs?: ScreenName })[] = [

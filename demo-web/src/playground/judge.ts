@@ -36,5 +36,6 @@ export function refusal({ axes, reasons }: Verdict): { check: Check; reason: str
     const [, check] = BY_REASON.find(([known]) => known.test(reason)) ?? [];
     if (check) return { check, reason };
   }
-  return null;
+  // A failure that no pattern knows is still a failure.
+  return axes.problem && { check: "checkContents", reason: axes.problem.code };
 }

@@ -16,7 +16,9 @@ export async function reached(app: App, { recalled }: About): Promise<Shown> {
   if (!recalled) throw new TypeError("something is recalled");
   const { text, node, rights, opens } = app;
   const own = opens("stock") ? (await ownHoldings(node)).filter((holding) => isOf(recalled, holding)) : [];
-  const lots = recalled.lot === undefined ? (await medicineOf(node, recalled.product))?.lots.map(({ lot }) => lot) ?? [] : [recalled.lot];
+  const lots = recalled.lot === undefined ? (await medicineOf(node, recalled.product))?.lots.map(({ lot }) => lot) : [recalled.lot];
+  // Without the batches nobody would be found, and that would read as "nobody was given it".
+  if (!lots) throw new TypeError("the recalled medicine was not found");
   const given = await givenTo(node, recalled.product, lots);
   const contacts = await Promise.all(given.map(({ patient }) => contactOf(node, patient, recalled)));
   const missing = element("h2", { "aria-live": "polite" });

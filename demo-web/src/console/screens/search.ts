@@ -1,6 +1,7 @@
 import { element } from "../../shared/dom.js";
 import { button } from "../../shared/fields.js";
 import { dayOf } from "../../shared/hospital/days.js";
+import { Refusal } from "../../shared/hospital/node.js";
 import { filled } from "../../shared/language.js";
 import type { About, App, Shown } from "../app.js";
 import { codeOf, medicineName } from "../names.js";
@@ -15,7 +16,7 @@ export async function search(app: App, { query = "" }: About): Promise<Shown> {
     opens("patients") ? patientsFound(app, query) : [],
     opens("medicines") ? medicinesWith(app, new URLSearchParams({ q: query })) : [],
     // A batch number has no spaces.
-    opens("medicines") && /^\S{1,20}$/.test(query) ? medicinesWith(app, new URLSearchParams({ lot: query })).catch(() => []) : [],
+    opens("medicines") && /^\S{1,20}$/.test(query) ? medicinesWith(app, new URLSearchParams({ lot: query })).catch(noLot) : [],
   ]);
   const isNothing = patients.length + medicines.length + batches.length === 0;
   return {
@@ -28,6 +29,12 @@ export async function search(app: App, { query = "" }: About): Promise<Shown> {
       ...part(text.medicinesTitle, medicines.map((medicine) => medicineLine(app, medicine))),
     ],
   };
+}
+
+/** Treats words that the node refuses as a batch number as no match. Any other failure must not look like one. */
+function noLot(cause: unknown): Medicine[] {
+  if (cause instanceof Refusal && cause.status === 400) return [];
+  throw cause;
 }
 
 const part = (title: string, lines: HTMLElement[]): HTMLElement[] => (lines.length === 0 ? [] : [element("h2", {}, title), element("ul", { class: "links found" }, ...lines)]);

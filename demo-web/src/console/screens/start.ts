@@ -15,7 +15,11 @@ export function start(app: App): Shown {
   const links = tasks(app);
   const maySearch = opens("search");
   const todo = element("div", { id: "todo" });
-  void todos(app).then((found) => found.length > 0 && todo.replaceChildren(element("h2", {}, text.todoTitle), element("ul", { class: "todo" }, ...found.map((one) => line(app, one)))));
+  void todos(app).then(({ found, isIncomplete }) => {
+    if (found.length > 0 || isIncomplete) todo.append(element("h2", {}, text.todoTitle));
+    if (isIncomplete) todo.append(element("p", { class: "notice warn", id: "todo-incomplete" }, text.todoIncomplete));
+    if (found.length > 0) todo.append(element("ul", { class: "todo" }, ...found.map((one) => line(app, one))));
+  });
   const take = (words: string) => app.work(async () => {
     if (opens("pack") && (await isCode(words))) go("pack", { scan: words });
     else go("search", { query: words });

@@ -75,6 +75,7 @@ export const english = {
   startLeave: "Sign out",
   menu: "All tasks",
   todoTitle: "To do",
+  todoIncomplete: "Not everything could be checked, so recalled packs or alerts may be missing here. Reload the page.",
   todoRecalled: "Recalled packs in your stock: {count}",
   todoAlerts: "New alerts to look at",
   todoOver: "Expired packs in your stock: {count}",

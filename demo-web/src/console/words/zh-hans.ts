@@ -76,6 +76,7 @@ export const chinese: ConsoleWords = {
   startLeave: "退出",
   menu: "全部任务",
   todoTitle: "待办",
+  todoIncomplete: "部分事项未能查询，已召回的药品或警示可能未列出。请刷新页面。",
   todoRecalled: "库存中已召回的药盒：{count}",
   todoAlerts: "有新的警示需要查看",
   todoOver: "库存中已过期的药盒：{count}",

@@ -10,8 +10,8 @@ export interface Told {
   items?: Answered[];
 }
 
-/** What became of one thing among many; it was done where it has no `type`. */
-export type Answered = Partial<Record<"type" | "title" | "detail" | "next", string>>;
+/** What became of one thing among many; it was done if its `status` is 200 or 202. */
+export type Answered = Partial<Record<"type" | "title" | "detail" | "next", string>> & { status?: number };
 
 /** Who the token says that somebody is. */
 export interface Me {
