@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import http.client
+import ipaddress
 import json
 import time
 import urllib.error
+import urllib.parse
 import urllib.request
 
 from medproof.medproof_mobile import Question, Reply
@@ -20,7 +22,7 @@ def send(question: Question, timeout_s: float) -> Reply:
     request = urllib.request.Request(question.url, question.body, headers)
     deadline = time.monotonic() + timeout_s
     try:
-        with OPENER.open(request, timeout=timeout_s) as answer:
+        with (DIRECT_OPENER if is_loopback(question.url) else OPENER).open(request, timeout=timeout_s) as answer:
             promised = answer.length or 0
             body = read_bounded(answer, question.most_bytes, deadline)
         if len(body) < promised:
@@ -33,6 +35,15 @@ def send(question: Question, timeout_s: float) -> Reply:
         return Reply.BROKEN(f"no answer: {type(broken).__name__}")
     except OSError as broken:
         return Reply.BROKEN(str(broken))
+
+
+def is_loopback(url: str) -> bool:
+    """Returns true if the URL's host is this machine, which a proxy would mistake for its own."""
+    try:
+        host = urllib.parse.urlsplit(url).hostname or ""
+        return host == "localhost" or ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return False
 
 
 def read_bounded(answer: http.client.HTTPResponse | urllib.error.HTTPError, most: int, deadline: float) -> bytes:
@@ -65,3 +76,4 @@ class NoRedirect(urllib.request.HTTPRedirectHandler):
 
 
 OPENER = urllib.request.build_opener(NoRedirect)
+DIRECT_OPENER = urllib.request.build_opener(NoRedirect, urllib.request.ProxyHandler({}))

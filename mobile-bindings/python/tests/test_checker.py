@@ -5,10 +5,13 @@ from __future__ import annotations
 import contextlib
 import io
 import json
+import os
 import tempfile
 import time
 import unittest
+import urllib.request
 from pathlib import Path
+from unittest import mock
 
 from server import Answer, serving, with_proof
 from vectors import Case, cases, client, data, policy
@@ -39,6 +42,13 @@ class Checking(unittest.TestCase):
         return Checker(
             anchor, nodes, self.memory, lookup=lookup, timeout_s=1, now_ms=lambda: now, order=lambda nodes: nodes
         )
+
+    def test_a_loopback_node_is_asked_without_the_proxy(self) -> None:
+        with serving(lambda _: (502, b"")) as (proxy, proxied), serving(with_proof(data(ACTIVE["proof"]))) as (node, _):
+            opener = urllib.request.build_opener(urllib.request.ProxyHandler({"http": proxy}))
+            with mock.patch("medproof.node.OPENER", opener), mock.patch.dict(os.environ, no_proxy=""):
+                outcome = self.checker(ACTIVE, node).check(ACTIVE["scan"], policy(ACTIVE).purpose)
+        self.assertEqual((outcome.node, proxied), (node, []))
 
     def test_an_honest_node_is_enough(self) -> None:
         with serving(with_proof(data(ACTIVE["proof"]))) as (node, asked):
