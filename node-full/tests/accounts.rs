@@ -8,7 +8,7 @@ use medproof_node::{
 };
 use serde_json::{Value, json};
 
-async fn post(alone: &Alone, path: &str, token: Option<&str>, body: Value) -> Answer {
+pub(crate) async fn post(alone: &Alone, path: &str, token: Option<&str>, body: Value) -> Answer {
     alone.call("POST", path, token, &body.to_string()).await
 }
 

@@ -175,6 +175,9 @@ fn about_accounts() -> Vec<Call> {
     vec![
         call("/v1/accounts", "", json!({ "name": "Ada", "staff": ["nurse"] })),
         Call { uri: "/v1/accounts/ada".into(), ..change },
+        Call { uri: "/v1/accounts/ada/unlink".into(), ..call("/v1/accounts/{name}/unlink", "", json!({})) },
+        call("/v1/api-keys", "", json!({ "name": "his", "staff": ["machine"] })),
+        Call { uri: "/v1/api-keys/his/revoke".into(), ..call("/v1/api-keys/{name}/revoke", "", json!({})) },
     ]
 }
 
@@ -283,8 +286,9 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         let after = state(&alone).await;
         let is_kept_here = matches!(call.row, "/v1/alerts/{id}" | "/v1/validators" | "/v1/parameters")
             || matches!(call.row, "/v1/wards" | "/v1/stock/levels")
+            || matches!(call.row, "/v1/accounts/{name}/unlink" | "/v1/api-keys/{name}/revoke")
             || call.row.starts_with("/epcis/queries");
-        let is_secret = call.row.starts_with("/v1/accounts");
+        let is_secret = matches!(call.row, "/v1/accounts" | "/v1/accounts/{name}" | "/v1/api-keys");
         let events = u64::from(!is_kept_here && !is_secret && !call.row.starts_with("/fhir"));
         assert_eq!(after.0 - before.0, events, "{}: events", call.uri);
         for _ in 0..2 {

@@ -93,11 +93,12 @@ const GENERAL: [&str; 47] = [
 ];
 
 /// Which placeholders a client can fill, by the beginning of the key; others take none.
-const PLACEHOLDERS: [(&str, &[&str]); 45] = [
+const PLACEHOLDERS: [(&str, &[&str]); 46] = [
     ("access.limit", &["most", "seconds"]),
     ("access.login-account", &["name"]),
     ("access.login-service", &["cause"]),
     ("access.login-wait", &["seconds"]),
+    ("account.key-name", &["most"]),
     ("account.name", &["most"]),
     ("account.password", &["least"]),
     ("age.", &["count"]),

@@ -74,6 +74,7 @@ codes! {
     AccessLoginAccount = "access.login-account" => FORBIDDEN,
     AccessLoginOver = "access.login-over" => BAD_REQUEST,
     AccessLoginService = "access.login-service" => BAD_GATEWAY,
+    AccessLoginSubject = "access.login-subject" => FORBIDDEN,
     AccessLoginWait = "access.login-wait" => TOO_MANY_REQUESTS,
     AccessLoopback = "access.loopback" => FORBIDDEN,
     AccessMemberOther = "access.member-other" => FORBIDDEN,
@@ -82,6 +83,9 @@ codes! {
     AccessPurpose = "access.purpose" => FORBIDDEN,
     AccessStaffRole = "access.staff-role" => FORBIDDEN,
     AccessToken = "access.token" => UNAUTHORIZED,
+    AccountKeyName = "account.key-name" => BAD_REQUEST,
+    AccountKeyStaff = "account.key-staff" => BAD_REQUEST,
+    AccountKeyTaken = "account.key-taken" => CONFLICT,
     AccountName = "account.name" => BAD_REQUEST,
     AccountPassword = "account.password" => BAD_REQUEST,
     AccountStaff = "account.staff" => BAD_REQUEST,
@@ -264,6 +268,7 @@ codes! {
     TokenIssuer = "token.issuer" => UNAUTHORIZED,
     TokenKey = "token.key" => UNAUTHORIZED,
     TokenMalformed = "token.malformed" => UNAUTHORIZED,
+    TokenRevoked = "token.revoked" => UNAUTHORIZED,
     TokenSignature = "token.signature" => UNAUTHORIZED,
 }
 

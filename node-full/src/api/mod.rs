@@ -4,6 +4,7 @@
 
 pub mod account;
 pub mod alert;
+pub mod api_key;
 pub mod chain;
 pub mod code;
 pub mod fault;

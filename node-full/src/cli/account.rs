@@ -11,7 +11,7 @@ use medproof_node::{
     http::path_segment,
     service::access::Staff,
 };
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// People who log in at the console.
 #[derive(Debug, Subcommand)]
@@ -28,6 +28,11 @@ pub(crate) enum Account {
     List,
     /// Make a new password for somebody, and print it.
     Password {
+        /// The account's name.
+        name: String,
+    },
+    /// Remove an account's link to a person at the login service.
+    Unlink {
         /// The account's name.
         name: String,
     },
@@ -54,6 +59,9 @@ impl Account {
                 Ok(Answer::lines(accounts.iter().map(line).collect(), found))
             }
             Self::Password { name } => change(&name, AccountUpdate { new_password: true, ..AccountUpdate::default() }),
+            Self::Unlink { name } => {
+                made(node.post(&format!("/v1/accounts/{}/unlink", path_segment(&name)), &[], &json!({}))?)
+            }
             Self::Close { name } => change(&name, AccountUpdate { closed: Some(true), ..AccountUpdate::default() }),
         }
     }
@@ -65,7 +73,7 @@ fn made(answer: Value) -> Result<Answer> {
     Ok(Answer::lines([Some(line(&account)), password].into_iter().flatten().collect(), answer))
 }
 
-fn names(staff: &[Staff]) -> Vec<String> {
+pub(super) fn names(staff: &[Staff]) -> Vec<String> {
     staff.iter().map(|role| role.name().to_owned()).collect()
 }
 

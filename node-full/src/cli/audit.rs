@@ -43,7 +43,7 @@ impl Audit {
 }
 
 fn export(context: &Context, out: PathBuf, from: u64) -> Result<Answer> {
-    let node = NodeClient::new(context)?;
+    let node = NodeClient::of_the_operator(context)?;
     let page = |from: u64| node.get_bytes("/v1/audit", &[("from", &from.to_string())], "text/plain");
     let (mut log, mut next) = (page(from)?, from);
     let mut entries = lines_behind_first(&log).len();
@@ -68,8 +68,12 @@ fn check(file: &std::path::Path) -> Result<Answer> {
     let text = String::from_utf8(folder::read(file)?).map_err(|cause| Fault::contents(file, cause))?;
     let verified = verify(&text).map_err(|error| fault(&error))?;
     let (count, head) = (verified.entries.len(), to_hex(&verified.head.0));
-    let told = Told::new("cli.audit.verify").with("count", count).with("head", &head);
-    Ok(Answer::told(told, json!({ "first": verified.first, "entries": count, "head": head })))
+    let told = match verified.withheld {
+        0 => Told::new("cli.audit.verify").with("head", &head),
+        withheld => Told::new("cli.audit.verify-partial").with("missing", withheld),
+    };
+    let view = json!({ "first": verified.first, "entries": count, "withheld": verified.withheld, "head": head });
+    Ok(Answer::told(told.with("count", count), view))
 }
 
 fn fault(error: &VerifyError) -> Fault {

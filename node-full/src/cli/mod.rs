@@ -6,7 +6,7 @@
 //!                       ├─ on nodes of its own         demo, scenario, testnet
 //!                       ├─ over HTTP, with a token      medicine, lot, pack, unit, capture, import, export, patient,
 //!                       │                             member, order, delivery, recall, query, prove, validator, parameters,
-//!                       │                             approval, audit, account, status, anchor
+//!                       │                             approval, audit, account, api_key, status, anchor
 //!                       └─ on files alone               verify, audit verify
 //! ```
 //!
@@ -22,6 +22,7 @@
 
 mod account;
 mod anchor;
+mod api_key;
 mod approval;
 mod attempt;
 mod audit;
@@ -145,6 +146,9 @@ enum Command {
     /// People who log in at the console.
     #[command(subcommand)]
     Account(account::Account),
+    /// API keys for programs.
+    #[command(subcommand)]
+    ApiKey(api_key::ApiKey),
     /// The member keys: those in the data folder, and what the ledger knows of them.
     #[command(subcommand)]
     Keys(keys::Keys),
@@ -231,6 +235,7 @@ impl Command {
             Self::Anchor(anchors) => anchors.perform(context),
             Self::Token(token) => token.perform(context),
             Self::Account(account) => account.perform(context),
+            Self::ApiKey(key) => key.perform(context),
             Self::Order(order) => order.perform(context),
             Self::Delivery(delivery) => delivery.perform(context),
             Self::Recall(recall) => recall.perform(context),

@@ -46,6 +46,12 @@ impl NodeClient {
         Ok(Self::of_command(context, run, token::of_the_authority(&context.folder)?))
     }
 
+    /// Connects as the node's operator, who reads the whole audit log.
+    pub(crate) fn of_the_operator(context: &Context) -> Result<Self> {
+        let run = RunFile::required(&context.folder)?;
+        Ok(Self::of_command(context, run, token::of_the_operator(&context.folder)?))
+    }
+
     fn of_command(context: &Context, run: RunFile, token: String) -> Self {
         Self { attempt: Some(Arc::clone(&context.attempt)), ..Self::with(run.local, token, context.output.language()) }
     }

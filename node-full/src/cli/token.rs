@@ -70,6 +70,13 @@ pub(super) fn of_the_authority(folder: &Folder) -> fault::Result<String> {
     issue(folder, &caller, 1)
 }
 
+/// Issues a short-lived token that reads the audit entries of all members.
+pub(super) fn of_the_operator(folder: &Folder) -> fault::Result<String> {
+    let caller =
+        Caller { subject: "cli".into(), member: own_member(folder)?, staff: vec![Staff::Auditor], purpose: None };
+    issuer_in(folder, &genesis_file::stored(folder)?)?.issue_for_operator(&caller, Clock::wall().now(), 1)
+}
+
 fn issue(folder: &Folder, caller: &Caller, hours: u8) -> fault::Result<String> {
     issuer_in(folder, &genesis_file::stored(folder)?)?.issue(caller, Clock::wall().now(), hours)
 }

@@ -17,10 +17,14 @@ use crate::{
         fault::{Fault, Result},
     },
     ledger::{genesis_file::Role, node::Node},
-    service::{services::Services, token::issuer},
+    service::{
+        access::Caller,
+        services::Services,
+        token::{Verifier, issuer},
+    },
 };
 use axum::Router;
-use medproof_core::identity::MemberId;
+use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_rules::Rule;
 use std::{ops::Deref, sync::Arc};
 use tokio::sync::Semaphore;
@@ -44,7 +48,7 @@ impl AppState {
         let services = Arc::new(Services::new(Arc::clone(&node))?);
         let gate = Gate {
             tokens: issuer(&node)?.verifier(),
-            directory: Arc::new(Members(Arc::clone(&node))),
+            directory: Arc::new(Members(Arc::clone(&services))),
             clock: node.clock().clone(),
             limits: Limits::new(&node.config().api.limits),
             running: Semaphore::new(MOST_RUNNING),
@@ -80,15 +84,19 @@ impl Deref for AppState {
     }
 }
 
-/// The members as the ledger has them.
-struct Members(Arc<Node>);
+/// The members as the ledger has them, with their sessions and API keys.
+struct Members(Arc<Services>);
 
 impl Directory for Members {
     fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
-        match self.0.roles(member) {
+        match self.0.node.roles(member) {
             Err(fault) if fault.code() == Code::Rule(Rule::MemberAbsent) => Ok(Vec::new()),
             roles => roles,
         }
+    }
+
+    fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+        self.0.accounts.authenticate(tokens, bearer, now)
     }
 }
 

@@ -11,7 +11,11 @@ use super::{
     replay::{self, Replay},
 };
 use crate::{
-    api::{code::Code, fault::Result, problem::Problem},
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+        problem::Problem,
+    },
     ledger::{clock::Clock, genesis_file::Role},
     service::{
         access::{self, Access, Caller, Endpoint, Verb},
@@ -25,7 +29,7 @@ use axum::{
     middleware::Next,
     response::{IntoResponse, Response},
 };
-use medproof_core::identity::MemberId;
+use medproof_core::{header::UnixMillis, identity::MemberId};
 use std::{
     net::{IpAddr, SocketAddr},
     sync::Arc,
@@ -62,6 +66,12 @@ pub struct Gate {
 }
 
 impl Gate {
+    /// Returns the caller whose token or API key is in `headers`, if it is valid right now.
+    pub(super) fn authenticate(&self, headers: &HeaderMap) -> Result<Caller> {
+        // Tokens follow the wall clock, whatever time a demonstration chain has.
+        self.directory.authenticate(&self.tokens, bearer(headers)?, Clock::wall().now())
+    }
+
     /// Forgets who has not called for long, and answers that are old, for as long as the node runs.
     pub async fn keep(self: Arc<Self>) {
         let mut tick = tokio::time::interval(IDLE_TIME);
@@ -82,6 +92,11 @@ pub trait Directory: Send + Sync + 'static {
     /// The roles of a member on the ledger; none if it is not there. Who is suspended or excluded may read what is its
     /// own, and the rules refuse whatever it sends, but for what the validators approved for a suspended one.
     fn roles(&self, member: MemberId) -> Result<Vec<Role>>;
+
+    /// Returns the holder of a bearer credential. The default knows no sessions or API keys, and checks only the token itself.
+    fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+        tokens.check(bearer, now)
+    }
 }
 
 /// The id of a call, as answers, logs and the audit log have it.
@@ -134,7 +149,7 @@ async fn admit(
     let caller = match authorize(gate, row, origin, request.headers()) {
         Ok(caller) => caller,
         Err((actor, problem)) => {
-            gate.limits.check(access::Rate::Report, &Key::of(None, origin.address))?;
+            count_refusal(gate, &problem, &Key::of(None, origin.address))?;
             gate.audit.refused(&actor, &action(row), problem.code());
             return Err(problem);
         }
@@ -143,7 +158,19 @@ async fn admit(
     request.extensions_mut().insert(origin);
     let memory = if caller.is_some() { &gate.memory } else { &gate.open_memory };
     let request = body::read(request, row.body_limit_bytes, gate.body_time, memory).await?;
+    // The sender decides how long the body takes, and its access may have ended meanwhile.
+    if row.body_limit_bytes > 0 && matches!(row.access, Access::Staff(_)) {
+        gate.authenticate(request.headers())?;
+    }
     Ok((row, caller, request))
+}
+
+/// Charges a refusal to its address. An ended token is no guess, and its page needs the 401 to show the login form.
+fn count_refusal(gate: &Gate, problem: &Problem, key: &Key) -> std::result::Result<(), Problem> {
+    if [Code::TokenExpired, Code::TokenRevoked].iter().any(|code| code.as_str() == problem.code()) {
+        return Ok(());
+    }
+    gate.limits.check_refused(key)
 }
 
 async fn enter(
@@ -211,11 +238,12 @@ fn authorize(
 ) -> std::result::Result<Option<Caller>, (String, Problem)> {
     match row.access {
         // Whoever shows a token is counted by it, and not with all behind one address.
-        Access::Open => Ok(caller(gate, headers).ok().filter(|_| row.rate == access::Rate::Query)),
+        Access::Open if row.rate == access::Rate::Query => Ok(gate.authenticate(headers).ok()),
+        Access::Open => Ok(None),
         Access::Loopback if origin.is_local => Ok(None),
         Access::Loopback => Err((String::new(), Problem::new(Code::AccessLoopback))),
         Access::Staff(_) => {
-            let caller = caller(gate, headers).map_err(|problem| (String::new(), problem))?;
+            let caller = gate.authenticate(headers).map_err(|fault| (String::new(), fault.into()))?;
             let allowed = gate.directory.roles(caller.member).map_err(Problem::from);
             let allowed = allowed.and_then(|roles| row.check(&caller, &roles).map_err(Problem::new));
             match allowed {
@@ -226,13 +254,12 @@ fn authorize(
     }
 }
 
-fn caller(gate: &Gate, headers: &HeaderMap) -> std::result::Result<Caller, Problem> {
+/// Returns the credential in the request's only `Authorization` header.
+pub(super) fn bearer(headers: &HeaderMap) -> Result<&str> {
     let mut found = headers.get_all(header::AUTHORIZATION).iter();
-    let value = found.next().ok_or(Problem::new(Code::AccessToken))?;
+    let value = found.next().ok_or_else(|| Fault::new(Code::AccessToken))?;
     let value = value.to_str().ok().filter(|_| found.next().is_none());
-    let value = value.ok_or(Problem::new(Code::TokenMalformed))?;
-    // Tokens follow the wall clock, whatever time a demonstration chain has.
-    Ok(gate.tokens.check(token::bearer(value)?, Clock::wall().now())?)
+    token::bearer(value.ok_or_else(|| Fault::new(Code::TokenMalformed))?)
 }
 
 /// From where the call comes: the peer, or whom the nearest proxy names.
@@ -250,7 +277,8 @@ fn has_query(request: &Request, name: &str) -> bool {
     query.split('&').any(|pair| pair.split('=').next() == Some(name))
 }
 
-fn actor(caller: &Caller) -> String {
+/// Names a caller as the audit log does: `subject@member`.
+pub(super) fn actor(caller: &Caller) -> String {
     format!("{}@{}", caller.subject, caller.member.0)
 }
 

@@ -33,6 +33,7 @@ pub struct Limits {
     change: Limiter,
     report: Limiter,
     exact: Limiter,
+    refused: Limiter,
 }
 
 type Limiter = DefaultKeyedRateLimiter<Key>;
@@ -65,6 +66,7 @@ impl Limits {
             change: limiter(quotas.change, quotas.change / 10),
             report: limiter(quotas.report, quotas.report / 2),
             exact: limiter(quotas.exact, quotas.exact),
+            refused: limiter(quotas.report, quotas.report / 2),
         }
     }
 
@@ -79,6 +81,11 @@ impl Limits {
         check(limiter, key, NonZeroU32::MIN)
     }
 
+    /// Counts one refused call. Refusals have their own quota, so they never block a call that is allowed.
+    pub(super) fn check_refused(&self, key: &Key) -> Result<(), Problem> {
+        check(&self.refused, key, NonZeroU32::MIN)
+    }
+
     /// Counts exact keys of a product whose serials can be guessed. Whoever has a token may ask as often as the
     /// token's quota says.
     pub fn check_exact(&self, key: &Key, keys: usize) -> Result<(), Problem> {
@@ -90,7 +97,7 @@ impl Limits {
 
     /// Forgets callers who have not called for so long that they have their whole quota again.
     pub fn forget_idle(&self) {
-        for limiter in [&self.light, &self.query, &self.change, &self.report, &self.exact] {
+        for limiter in [&self.light, &self.query, &self.change, &self.report, &self.exact, &self.refused] {
             limiter.retain_recent();
         }
     }

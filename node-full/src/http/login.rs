@@ -4,15 +4,13 @@ use super::{
     answer,
     app_state::{AppState, Shared},
     ask::{self, Asked},
+    gate::{self, Origin},
     limits::Key,
     replay::Passing,
 };
 use crate::{
     api::{
-        account::{
-            AccountUpdate, Accounts, Login, LoginWays, MadeAccount, NewAccount, NewPassword, OpenIdBegin, Renewal,
-            Session,
-        },
+        account::{AccountUpdate, Accounts, Login, LoginWays, NewAccount, NewPassword, OpenIdBegin, Renewal, Session},
         code::Code,
         fault::Fault,
         problem::Problem,
@@ -20,33 +18,38 @@ use crate::{
     ledger::clock::Clock,
     service::{
         access::Caller,
+        accounts::{Administrator, session_id},
         audit::{Decision, Entry},
-        token::issuer,
+        token::{Scope, issuer},
     },
 };
 use axum::{
+    Extension,
     body::Bytes,
     extract::{Path, State},
     http::StatusCode,
     response::{IntoResponse, Response},
 };
+use serde::Serialize;
 use tokio::task::block_in_place;
 
 type Answer = Result<Response, Problem>;
 
-/// Lets somebody in.
-pub(super) async fn enter(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
+/// Lets somebody in. Only failures count against the small quotas of the caller's address.
+pub(super) async fn enter(
+    State(app): State<Shared>,
+    Extension(origin): Extension<Origin>,
+    asked: Asked,
+    bytes: Bytes,
+) -> Answer {
     let login: Login = ask::json(&asked, &bytes)?;
     let entered = match &login {
-        Login::OpenId { code, state } => {
-            block_in_place(|| app.openid.name(code, state)).and_then(|name| app.accounts.enter_as(&name))
-        }
-        _ => app.accounts.enter(&login, from(&asked)).await,
+        Login::OpenId { code, state } => block_in_place(|| app.accounts.enter_as(app.openid.identify(code, state)?)),
+        _ => app.accounts.enter(&login, from(origin)).await,
     };
-    let entered = entered.map_err(|fault| refused(&app, &login, fault))?;
+    let entered = entered.map_err(|fault| refused(&app, &login, origin, fault))?;
     // Tokens follow the wall clock, whatever time a demonstration chain has.
-    let now_ms = Clock::wall().now().0;
-    let renewal = app.accounts.begin(&entered.caller, now_ms)?;
+    let renewal = app.accounts.begin(&entered, Clock::wall().now().0)?;
     block_in_place(|| app.audit.record(logged_in(&app, &entered.caller), Vec::new()))?;
     session(&app, &entered.caller, renewal, entered.is_initial)
 }
@@ -57,9 +60,14 @@ pub(super) async fn ways(State(app): State<Shared>) -> Answer {
 }
 
 /// Begins a login there.
-pub(super) async fn begin(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
+pub(super) async fn begin(
+    State(app): State<Shared>,
+    Extension(origin): Extension<Origin>,
+    asked: Asked,
+    bytes: Bytes,
+) -> Answer {
     let OpenIdBegin { back } = ask::json(&asked, &bytes)?;
-    Ok(answer::json(&block_in_place(|| app.openid.begin(back))?))
+    Ok(answer::json(&block_in_place(|| app.openid.begin(back, from(origin))).map_err(with_retry_after)?))
 }
 
 /// Renews a session, or ends it.
@@ -74,9 +82,14 @@ pub(super) async fn renew(State(app): State<Shared>, asked: Asked, bytes: Bytes)
 }
 
 /// Changes a password.
-pub(super) async fn password(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
+pub(super) async fn password(
+    State(app): State<Shared>,
+    Extension(origin): Extension<Origin>,
+    asked: Asked,
+    bytes: Bytes,
+) -> Answer {
     let new: NewPassword = ask::json(&asked, &bytes)?;
-    app.accounts.change_password(&new, from(&asked)).await?;
+    app.accounts.change_password(&new, from(origin)).await.map_err(with_retry_after)?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
@@ -88,19 +101,30 @@ pub(super) async fn list(State(app): State<Shared>, asked: Asked) -> Answer {
 /// Makes an account.
 pub(super) async fn add(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
     let new: NewAccount = ask::json(&asked, &bytes)?;
-    let made = app.accounts.add(asked.caller()?.member, &asked.call, new).await?;
+    let made = app.accounts.add(&administrator(&app, &asked)?, &asked.call, new).await?;
     Ok(told_once(StatusCode::CREATED, &made))
 }
 
 /// Changes an account.
 pub(super) async fn change(State(app): State<Shared>, Path(name): Path<String>, asked: Asked, bytes: Bytes) -> Answer {
     let update: AccountUpdate = ask::json(&asked, &bytes)?;
-    let made = app.accounts.change(asked.caller()?.member, &asked.call, &name, update).await?;
+    let made = app.accounts.change(&administrator(&app, &asked)?, &asked.call, &name, update).await?;
     Ok(told_once(StatusCode::OK, &made))
 }
 
-/// A password or a badge is in no answer that is kept.
-fn told_once(status: StatusCode, made: &MadeAccount) -> Response {
+/// Removes an account's link to a person at the OpenID provider.
+pub(super) async fn unlink(State(app): State<Shared>, Path(name): Path<String>, asked: Asked) -> Answer {
+    Ok(answer::json(&app.accounts.unlink(&administrator(&app, &asked)?, &name)?))
+}
+
+/// Returns the caller of a request that changes accounts or API keys.
+pub(super) fn administrator<'a>(app: &'a AppState, asked: &'a Asked) -> Result<Administrator<'a>, Problem> {
+    let reauthenticate = Box::new(|| app.gate.authenticate(&asked.headers).map(|_| ()));
+    Ok(Administrator { caller: asked.caller()?, reauthenticate })
+}
+
+/// Builds a response with a password, badge or API key, which must not be stored for repeated calls.
+pub(super) fn told_once(status: StatusCode, made: &impl Serialize) -> Response {
     let mut response = answer::with_status(status, made);
     response.extensions_mut().insert(Passing);
     response
@@ -108,28 +132,37 @@ fn told_once(status: StatusCode, made: &MadeAccount) -> Response {
 
 fn session(app: &AppState, caller: &Caller, renewal: String, is_initial: bool) -> Answer {
     let now = Clock::wall().now();
-    let token = block_in_place(|| issuer(&app.node)?.issue(caller, now, HOURS))?;
+    let scope = Scope { session: Some(session_id(&renewal)), is_operator: false };
+    let token = block_in_place(|| issuer(&app.node)?.issue_scoped(caller, scope, now, HOURS))?;
     let until_ms = now.0 + u64::from(HOURS) * 3_600_000;
     Ok(answer::json(&Session { token, until_ms, renewal, name: caller.subject.clone(), is_initial }))
 }
 
-/// Where somebody calls from.
-const fn from(asked: &Asked) -> u64 {
-    match asked.key {
+/// Returns the caller's address as a number. A token in the request must not buy another quota of guesses.
+fn from(origin: Origin) -> u64 {
+    match Key::of(None, origin.address) {
         Key::Token(key) | Key::Address(key) => key,
     }
 }
 
-fn refused(app: &AppState, login: &Login, fault: Fault) -> Problem {
-    let name = match login {
-        Login::Password { name, .. } => name.as_str(),
-        Login::Badge { .. } => "badge",
-        Login::OpenId { .. } => "",
+fn refused(app: &AppState, login: &Login, origin: Origin, fault: Fault) -> Problem {
+    let actor = match login {
+        // Some type the password where the name belongs: only names that there are get into the log.
+        Login::Password { name, .. } if app.accounts.member_of(name).is_some() => name.as_str(),
+        _ => "",
     };
-    // Some type the password where the name belongs: only names that there are get into the log.
-    let actor = if app.accounts.is_known(name) { name } else { "" };
     app.audit.refused(actor, ACTION, fault.code().as_str());
-    let is_early = fault.code() == Code::AccessLoginWait;
+    // A badge has too many bits to be guessed, so a correct one works even when wrong ones have used up the quota.
+    if matches!(login, Login::Badge { .. })
+        && let Err(limit) = app.gate.limits.check_refused(&Key::of(None, origin.address))
+    {
+        return limit;
+    }
+    with_retry_after(fault)
+}
+
+fn with_retry_after(fault: Fault) -> Problem {
+    let is_early = matches!(fault.code(), Code::AccessLoginWait | Code::AccessLimit);
     let seconds = fault.values().iter().find_map(|(_, value)| value.parse().ok()).filter(|_| is_early);
     let problem = Problem::from(fault);
     if let Some(seconds) = seconds { problem.retry_after_s(seconds) } else { problem }
@@ -138,7 +171,7 @@ fn refused(app: &AppState, login: &Login, fault: Fault) -> Problem {
 fn logged_in(app: &AppState, caller: &Caller) -> Entry {
     Entry {
         time_ms: app.node.clock().now().0,
-        actor: format!("{}@{}", caller.subject, caller.member.0),
+        actor: gate::actor(caller),
         action: ACTION.into(),
         decision: Decision::Done,
         code: String::new(),
@@ -147,7 +180,8 @@ fn logged_in(app: &AppState, caller: &Caller) -> Entry {
     }
 }
 
-const ACTION: &str = "POST /v1/login";
+/// The action of a login in the audit log.
+pub(super) const ACTION: &str = "POST /v1/login";
 
 /// How long a token lasts that nobody renews: as long as a session without work.
 const HOURS: u8 = 1;

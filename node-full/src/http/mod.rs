@@ -8,6 +8,7 @@
 
 pub mod android_app;
 mod answer;
+mod api_keys;
 mod app_state;
 mod ask;
 pub mod body;

@@ -1,6 +1,6 @@
 //! Which handler answers what.
 
-use super::{app_state::Shared, epcis, fhir, health, login, open, openapi, staff};
+use super::{api_keys, app_state::Shared, epcis, fhir, health, login, open, openapi, staff};
 use crate::service::access::DEEDS;
 use axum::{
     Router,
@@ -83,6 +83,9 @@ fn staff_routes() -> Router<Shared> {
         .route("/v1/me", get(staff::me::me))
         .route("/v1/accounts", get(login::list).post(login::add))
         .route("/v1/accounts/{name}", post(login::change))
+        .route("/v1/accounts/{name}/unlink", post(login::unlink))
+        .route("/v1/api-keys", get(api_keys::list).post(api_keys::create))
+        .route("/v1/api-keys/{name}/revoke", post(api_keys::revoke))
         .route("/v1/members", get(staff::me::members).post(staff::member::admit))
         .route("/v1/members/{member}", post(staff::member::change))
         .route("/v1/members/{member}/keys", post(staff::member::keys))
@@ -117,7 +120,7 @@ fn staff_routes() -> Router<Shared> {
         .route("/v1/node", get(health::node))
         .route("/v1/events", post(staff::event::submit))
         .route("/v1/events/stream", get(staff::event::stream))
-        .route("/v1/audit", get(staff::me::audit))
+        .route("/v1/audit", get(staff::audit::export))
         .merge(epcis_routes())
         .merge(fhir_routes());
     for (path, kind) in DEEDS {

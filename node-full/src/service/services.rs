@@ -35,7 +35,7 @@ pub struct Services {
     pub rows: Arc<dyn Rows>,
     /// Where queries find EPCIS events.
     pub events: Arc<dyn Rows>,
-    /// People who log in.
+    /// People who log in, and the API keys of programs.
     pub accounts: Accounts,
     /// The house's own login service.
     pub openid: OpenId,
@@ -65,7 +65,7 @@ impl Services {
         let rows: Arc<dyn Rows> = Arc::<Ledger>::clone(node.ledger());
         Ok(Self {
             events: mirror::events(&node),
-            accounts: Accounts::new(Arc::clone(&rows)),
+            accounts: Accounts::new(Arc::clone(&rows)).with_failure_quota(node.config().api.limits.report),
             openid: OpenId::new(node.config().login.clone()),
             audit: Arc::new(Audit::open(Arc::clone(&rows))?),
             captures: Arc::new(Captures::new(Arc::clone(&node), Arc::clone(&rows))),

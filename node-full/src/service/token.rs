@@ -6,6 +6,9 @@
 //! claims = {"aud":"medproof","exp":…,"iat":…,"iss":…,"sub":…,"mp_member":…,"mp_roles":[…],"mp_purpose":…}
 //! ```
 //!
+//! The token of a login also has `sid`, and is valid only while that session lasts. The token with which the node's operator
+//! exports the whole audit log has `mp_operator`.
+//!
 //! A verifier chooses the algorithm and the key; the token's header can only agree (RFC 8725 sections 3.1
 //! and 3.10). A member of the header that is not known here (`jku`, `jwk`, `x5u`, `crit` …) refuses the token.
 
@@ -63,6 +66,25 @@ pub struct Claims {
     pub mp_purpose: Option<Purpose>,
 }
 
+/// The claims that only some tokens have.
+#[derive(Debug, Default, Deserialize, Serialize)]
+pub(crate) struct Scope {
+    /// The session that the token belongs to.
+    #[serde(default, rename = "sid", skip_serializing_if = "Option::is_none")]
+    pub(crate) session: Option<String>,
+    /// Whether the bearer has the node's data folder, and so may read about all members.
+    #[serde(default, rename = "mp_operator", skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_operator: bool,
+}
+
+#[derive(Deserialize, Serialize)]
+struct Payload {
+    #[serde(flatten)]
+    claims: Claims,
+    #[serde(flatten)]
+    scope: Scope,
+}
+
 #[derive(Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 struct Header {
@@ -86,11 +108,21 @@ impl Issuer {
 
     /// A token for `caller` that lasts `hours`, at most [`MAX_HOURS`].
     pub fn issue(&self, caller: &Caller, now: UnixMillis, hours: u8) -> Result<String> {
+        self.issue_scoped(caller, Scope::default(), now, hours)
+    }
+
+    /// Issues a token that also reads the audit entries of other members.
+    pub fn issue_for_operator(&self, caller: &Caller, now: UnixMillis, hours: u8) -> Result<String> {
+        self.issue_scoped(caller, Scope { is_operator: true, session: None }, now, hours)
+    }
+
+    /// Issues a token with the claims of `scope`.
+    pub(crate) fn issue_scoped(&self, caller: &Caller, scope: Scope, now: UnixMillis, hours: u8) -> Result<String> {
         if hours == 0 || u64::from(hours) > MAX_HOURS || caller.staff.is_empty() {
             return Err(Fault::new(Code::TokenHours).with("most", MAX_HOURS));
         }
         let iat = now.0 / 1_000;
-        self.sign(&Claims {
+        let claims = Claims {
             aud: AUDIENCE.into(),
             exp: iat + u64::from(hours) * 3_600,
             iat,
@@ -100,11 +132,16 @@ impl Issuer {
             mp_member: caller.member.0,
             mp_roles: caller.staff.clone(),
             mp_purpose: caller.purpose,
-        })
+        };
+        self.sign_payload(&Payload { claims, scope })
     }
 
     /// A token with these claims, right or wrong.
     pub fn sign(&self, claims: &Claims) -> Result<String> {
+        self.sign_payload(claims)
+    }
+
+    fn sign_payload(&self, claims: &impl Serialize) -> Result<String> {
         let header = Header { alg: ALGORITHM.into(), kid: kid(&self.key.verifying_key()), typ: Some("JWT".into()) };
         let message = format!("{}.{}", part(&header)?, part(claims)?);
         let signature = self.key.sign(message.as_bytes());
@@ -113,8 +150,14 @@ impl Issuer {
 }
 
 impl Verifier {
-    /// Who the token says that its bearer is, if it is this node's and in force at `now`.
+    /// Who the token says that its bearer is, if it is this node's and in force at `now`. Only the running node
+    /// knows whether the token's session has ended: see `Accounts::authenticate`.
     pub fn check(&self, token: &str, now: UnixMillis) -> Result<Caller> {
+        self.check_scoped(token, now).map(|(caller, _)| caller)
+    }
+
+    /// Checks a token, and returns its bearer and its scope.
+    pub(crate) fn check_scoped(&self, token: &str, now: UnixMillis) -> Result<(Caller, Scope)> {
         if token.len() > MAX_TOKEN_BYTES {
             return Err(Fault::new(Code::TokenMalformed));
         }
@@ -127,7 +170,8 @@ impl Verifier {
         let verified = self.key.verify_strict(message.as_bytes(), &signature);
         verified.map_err(|_| Fault::new(Code::TokenSignature))?;
         // Only what the node signed is read any further.
-        self.check_claims(parse(claims)?, now.0 / 1_000)
+        let Payload { claims, scope } = parse(claims)?;
+        Ok((self.check_claims(claims, now.0 / 1_000)?, scope))
     }
 
     fn check_header(&self, text: &str) -> Result {

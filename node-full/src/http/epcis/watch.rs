@@ -11,16 +11,14 @@ use crate::{
         fault::{Fault, Result},
         problem::Problem,
     },
-    ledger::clock::Clock,
     service::{
         named_queries::NamedQuery,
         subscriptions::{Followed, Place, Schedule, TICK, parsed},
-        token,
     },
 };
 use axum::{
     extract::ws::{CloseFrame, Message, WebSocket, WebSocketUpgrade, close_code},
-    http::header,
+    http::HeaderMap,
     response::Response,
 };
 use medproof_core::identity::MemberId;
@@ -36,8 +34,8 @@ struct Watcher {
     query: Query,
     place: Place,
     format: EpcFormat,
-    /// The header with the token: it may end earlier than the connection.
-    authorization: String,
+    /// The request's headers: their token may end earlier than the connection.
+    headers: HeaderMap,
 }
 
 /// Takes a connection; the address says when the caller wants to be told.
@@ -54,10 +52,8 @@ pub(super) fn begin(
     let since = said("initialRecordTime").map(time).transpose()?;
     let place = Place::begin(&*app.rows, member, (when, is("reportIfEmpty")), since, now)?;
     let place = place.ok_or_else(|| Problem::new(Code::RequestSchedule))?;
-    let authorization = asked.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
-    let authorization = authorization.unwrap_or_default().to_owned();
     let (name, query, format) = (named.name.clone(), parsed(named)?, events::format(asked)?);
-    let watcher = Watcher { app, member, name, query, place, format, authorization };
+    let watcher = Watcher { app, member, name, query, place, format, headers: asked.headers.clone() };
     Ok(upgrade.max_message_size(MAX_SAID_BYTES).on_upgrade(|socket| watcher.watch(socket)))
 }
 
@@ -92,7 +88,7 @@ impl Watcher {
 
     /// The next document with what came since the last one, and whether that was all.
     fn news(&mut self) -> Result<(Option<String>, bool)> {
-        self.app.gate.tokens.check(token::bearer(&self.authorization)?, Clock::wall().now())?;
+        self.app.gate.authenticate(&self.headers)?;
         let (rows, now) = (&*self.app.rows, self.app.node.clock().now());
         if !self.place.is_due(rows, self.member, now)? {
             return Ok((None, true));

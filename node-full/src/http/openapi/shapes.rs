@@ -4,10 +4,11 @@ use super::super::answer::{self, JSON};
 use crate::{
     api::{
         account::{
-            AccountUpdate, Accounts, Login, LoginWays, MadeAccount, NewAccount, NewPassword, OpenIdBegin, OpenIdBegun,
-            Renewal, Session,
+            Account, AccountUpdate, Accounts, Login, LoginWays, MadeAccount, NewAccount, NewPassword, OpenIdBegin,
+            OpenIdBegun, Renewal, Session,
         },
         alert::{Alert, Alerts, SettledAlert},
+        api_key::{ApiKey, ApiKeys, CreatedApiKey, NewApiKey},
         chain::{AnchorView, HeaderView, InForce, Live, NewParameters, NewValidators, Ready, SigningSet, UpdateView},
         goods::{NewLot, NewPackAliases, NewPacks, UnitContents},
         health::NodeHealth,
@@ -150,6 +151,10 @@ const SHAPES: &[Shape] = &[
     get::<Accounts>("/v1/accounts"),
     post::<NewAccount, MadeAccount>("/v1/accounts"),
     post::<AccountUpdate, MadeAccount>("/v1/accounts/{name}"),
+    Shape { verb: Verb::Post, ..get::<Account>("/v1/accounts/{name}/unlink") },
+    get::<ApiKeys>("/v1/api-keys"),
+    post::<NewApiKey, CreatedApiKey>("/v1/api-keys"),
+    Shape { verb: Verb::Post, ..get::<ApiKey>("/v1/api-keys/{name}/revoke") },
     get::<Me>("/v1/me"),
     get::<Medicines>("/v1/medicines"),
     post::<NewMedicine, RegisteredMedicine>("/v1/medicines"),

@@ -9,6 +9,7 @@ use crate::{
         answer,
         app_state::{AppState, Shared, absent},
         ask::{self, Asked, parameter},
+        gate,
     },
     service::alert::{self, Alert, TABLE},
 };
@@ -17,16 +18,22 @@ use axum::{
     extract::{Path, State},
     response::Response,
 };
+use medproof_core::identity::MemberId;
 
 /// The newest alerts that concern the caller's member, of one `cause` if it is given, from before the alert `before`;
 /// with `open` those alone that nobody looked at.
 pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> std::result::Result<Response, Problem> {
     let (cause, member) = (asked.text("cause"), asked.caller()?.member);
     let wanted = |alert: &Alert| cause.is_none_or(|cause| alert.cause == cause) && alert.is_seen_by(member);
+    let shown = |alerts: Vec<Alert>, next| {
+        let alerts = alerts.into_iter().map(|alert| shown_to(&app, member, alert)).collect();
+        Ok(answer::json(&Alerts { alerts, next }))
+    };
     let most = asked.optional("most")?.unwrap_or(MOST).clamp(1, MOST);
     let mut end = asked.text("before").map(|id| id.as_bytes().to_vec());
     if asked.optional("open")?.unwrap_or_default() {
-        return open(&app, end.as_deref(), &wanted, most);
+        let Alerts { alerts, next } = open(&app, end.as_deref(), &wanted, most)?;
+        return shown(alerts, next);
     }
     let mut alerts: Vec<Alert> = Vec::new();
     let mut is_more = true;
@@ -44,7 +51,7 @@ pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> st
         }
     }
     let next = alerts.last().filter(|_| is_more).map(|alert| alert.id.clone());
-    Ok(answer::json(&Alerts { alerts, next }))
+    shown(alerts, next)
 }
 
 /// Those alone that nobody looked at.
@@ -53,7 +60,7 @@ fn open(
     end: Option<&[u8]>,
     wanted: &dyn Fn(&Alert) -> bool,
     most: usize,
-) -> std::result::Result<Response, Problem> {
+) -> std::result::Result<Alerts, Problem> {
     let (mut alerts, mut next): (Vec<Alert>, _) = (Vec::new(), None);
     for name in alert::open(&*app.rows)?.iter().filter(|name| end.is_none_or(|end| name.as_slice() < end)) {
         let alert = app.rows.get(TABLE, name)?.and_then(|value| serde_json::from_slice::<Alert>(&value).ok());
@@ -64,7 +71,7 @@ fn open(
         }
         alerts.push(alert);
     }
-    Ok(answer::json(&Alerts { alerts, next }))
+    Ok(Alerts { alerts, next })
 }
 
 /// Says what became of an alert.
@@ -80,9 +87,29 @@ pub(in crate::http) async fn settle(
     if !alert.is_seen_by(asked.caller()?.member) {
         return Err(absent().into());
     }
-    let alert = alert.settled(what, &asked.caller()?.subject, app.gate.clock.now())?;
+    let caller = asked.caller()?;
+    let by = if alert.member.is_some() { caller.subject.clone() } else { gate::actor(caller) };
+    let alert = alert.settled(what, &by, app.gate.clock.now())?;
     app.rows.put(alert.changes()?)?;
-    Ok(answer::json(&alert))
+    Ok(answer::json(&shown_to(&app, caller.member, alert)))
+}
+
+/// Hides other members' staff in an alert that all members see: `name@13` becomes `name` for member 13, and `@13` for others.
+fn shown_to(app: &AppState, member: MemberId, mut alert: Alert) -> Alert {
+    if alert.member.is_some() {
+        return alert;
+    }
+    for outcome in alert.outcome.iter_mut().chain(&mut alert.earlier) {
+        let parts = outcome.by.rsplit_once('@').and_then(|(name, number)| Some((name, number.parse::<u32>().ok()?)));
+        outcome.by = match parts {
+            Some((name, number)) if number == member.0 => name.to_owned(),
+            Some((_, number)) => format!("@{number}"),
+            // Earlier versions stored no member. The name is safe to show only if the node serves no other.
+            None if app.node.author().members().iter().all(|served| *served == member) => continue,
+            None => "@?".to_owned(),
+        };
+    }
+    alert
 }
 
 /// The most alerts in one answer.

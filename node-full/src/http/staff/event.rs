@@ -17,7 +17,7 @@ use crate::{
 use axum::{
     body::Bytes,
     extract::State,
-    http::{StatusCode, header},
+    http::{HeaderMap, StatusCode, header},
     response::{
         IntoResponse, Response,
         sse::{self, KeepAlive, Sse},
@@ -32,7 +32,7 @@ use medproof_core::{
 };
 use serde_json::json;
 use std::{convert::Infallible, time::Duration};
-use tokio::{sync::watch, time::Instant};
+use tokio::{sync::watch, time::timeout};
 
 /// Takes an event that the caller's member signed itself.
 pub(in crate::http) async fn submit(
@@ -67,7 +67,7 @@ pub(in crate::http) async fn stream(State(app): State<Shared>, asked: Asked) -> 
         Some(id) => behind(&app, id)?,
         None => app.node.view().log_size().0,
     };
-    let watching = Watching { tip: app.node.ledger().tip(), app, next, ends: Instant::now() + LONGEST };
+    let watching = Watching { tip: app.node.ledger().tip(), app, next, headers: asked.headers };
     let events = stream::unfold(watching, Watching::next);
     Ok(Sse::new(events).keep_alive(KeepAlive::new().interval(KEEP_ALIVE)).into_response())
 }
@@ -76,13 +76,14 @@ struct Watching {
     app: Shared,
     tip: watch::Receiver<Header>,
     next: u64,
-    /// A token does not last for ever either.
-    ends: Instant,
+    /// The request's headers: the stream ends when their token does.
+    headers: HeaderMap,
 }
 
 impl Watching {
     async fn next(mut self) -> Option<(Result<sse::Event, Infallible>, Self)> {
         loop {
+            self.app.gate.authenticate(&self.headers).ok()?;
             match told(&self.app, LeafIndex(self.next)) {
                 Ok(Some(event)) => {
                     self.next += 1;
@@ -91,8 +92,9 @@ impl Watching {
                 Ok(None) => {}
                 Err(_) => return None,
             }
-            let changed = tokio::time::timeout_at(self.ends, self.tip.changed()).await;
-            changed.ok()?.ok()?;
+            if let Ok(changed) = timeout(RECHECK_INTERVAL, self.tip.changed()).await {
+                changed.ok()?;
+            }
         }
     }
 }
@@ -118,5 +120,5 @@ fn behind(app: &AppState, id: &str) -> Result<u64, Problem> {
 
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 
-/// After this a watcher has to come again, with a token that still counts.
-const LONGEST: Duration = Duration::from_secs(3_600);
+/// How often an idle stream checks its token.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(1);

@@ -1,4 +1,4 @@
-//! Who the caller is, who the members are, and the audit log.
+//! Who the caller is, and who the members are.
 
 use super::{
     super::{answer, app_state::Shared, ask::Asked},
@@ -52,14 +52,6 @@ pub(in crate::http) async fn members(State(app): State<Shared>) -> Result<Respon
         })
         .collect();
     Ok(answer::json(&Members { members: members? }))
-}
-
-/// The audit log from entry `from` on, or the `last` entries, as `medproof audit verify` reads it.
-pub(in crate::http) async fn audit(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    app.gate.audit.flush(app.gate.clock.now())?;
-    let last = asked.optional::<u64>("last")?.map(|last| app.gate.audit.head().count.saturating_sub(last));
-    let text = app.gate.audit.export(asked.optional("from")?.or(last).unwrap_or(0))?;
-    Ok(answer::bytes(text.into_bytes(), "text/plain; charset=utf-8"))
 }
 
 const fn state_name(state: Option<MemberState>) -> &'static str {

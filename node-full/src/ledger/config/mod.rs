@@ -105,7 +105,7 @@ pub struct Quotas {
     pub query: u32,
     /// Changes of the ledger.
     pub change: u32,
-    /// Reports without a token, and calls that were refused.
+    /// Reports without a token; also, each counted separately, refused calls and wrong passwords.
     pub report: u32,
     /// Exact keys of products whose serials can be guessed, asked for without a token.
     pub exact: u32,
@@ -151,6 +151,8 @@ pub struct Login {
     pub openid_secret: Option<PathBuf>,
     /// What the service says of a person that is the account's name here.
     pub openid_claim: String,
+    /// The scopes that the node asks for. It always adds `openid`.
+    pub openid_scopes: Vec<String>,
     /// A PEM file with the CA certificates for the service; left out, the machine's own.
     pub openid_authorities: Option<PathBuf>,
 }
@@ -256,6 +258,7 @@ impl Default for Login {
             openid_client: "medproof".into(),
             openid_secret: None,
             openid_claim: "preferred_username".into(),
+            openid_scopes: vec!["openid".into(), "profile".into()],
             openid_authorities: None,
         }
     }

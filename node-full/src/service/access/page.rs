@@ -75,7 +75,7 @@ const HEAD: &str = "\
 The node refuses every call that is not in these tables. They come from `node-full/src/service/access/table.rs`;
 `MEDPROOF_WRITE_PAGES=1 cargo test -p medproof-node access::page` writes this page again.
 
-A token must have one of the row's *staff* roles and one of its *purposes*. Its member must have one of the row's
+A token or API key must have one of the row's *staff* roles and one of its *purposes*. Its member must have one of the row's
 *member* roles on the ledger. The rules in [EVENTS.md](EVENTS.md) then decide what the member may do to a pack.
 
 | staff role | who |
@@ -99,7 +99,8 @@ A token must have one of the row's *staff* roles and one of its *purposes*. Its 
 | `PATRQT` | a patient asks for their own data |
 
 *Rate* names the quota: how many calls a minute one caller may make. A caller is a token, or an address without one.
-[Running a node](operate.en.md#configuration) has the numbers (`api.limits`).
+[Running a node](operate.en.md#configuration) has the numbers (`api.limits`). Wrong passwords and refused calls have
+smaller quotas of their own.
 
 ## Without a token
 

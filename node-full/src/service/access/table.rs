@@ -46,17 +46,20 @@ pub const TABLE: &[Endpoint] = &[
         body_limit_bytes: 4 * KIB,
         ..open_post(
             "/v1/login",
-            Rate::Report,
+            Rate::Query,
             "log in: with a password, a badge, or a code of the member's own login service",
         )
     },
     open("/v1/login/openid", Rate::Light, "whether people log in at the member's own login service"),
     Endpoint {
         body_limit_bytes: 4 * KIB,
-        ..open_post("/v1/login/openid", Rate::Report, "begin a login at the member's own login service")
+        ..open_post("/v1/login/openid", Rate::Query, "begin a login at the member's own login service")
     },
     Endpoint { body_limit_bytes: 4 * KIB, ..open_post("/v1/login/renew", Rate::Query, "renew a session, or end it") },
-    Endpoint { body_limit_bytes: 4 * KIB, ..open_post("/v1/login/password", Rate::Report, "choose another password") },
+    Endpoint {
+        body_limit_bytes: 4 * KIB,
+        ..open_post("/v1/login/password", Rate::Query, "choose another password, which ends the account's sessions")
+    },
     // For programs on the same machine.
     Endpoint { access: Access::Loopback, ..open("/metrics", Rate::Light, "figures, as Prometheus reads them") },
     // For everybody with a token.
@@ -97,7 +100,7 @@ pub const TABLE: &[Endpoint] = &[
     ),
     get("/v1/orders", &[Pharmacist, GoodsIn, Auditor, Machine], "orders with their steps"),
     get("/v1/node", &[Admin], "how the node is: blocks, disk, last backup"),
-    get("/v1/audit", &[Auditor, Admin], "the audit log, to be verified offline"),
+    get("/v1/audit", &[Auditor, Admin], "the member's entries of the audit log, to be verified offline"),
     // Checking and moving packs.
     get(
         "/v1/packs/opened",
@@ -183,6 +186,10 @@ pub const TABLE: &[Endpoint] = &[
         ANY,
         "change an account's roles, make a new password or badge, or close it",
     ),
+    change("/v1/accounts/{name}/unlink", &[Admin], ANY, "remove an account's link to a person at the login service"),
+    get("/v1/api-keys", &[Admin], "the member's API keys, without their secrets"),
+    change("/v1/api-keys", &[Admin], ANY, "create an API key for a program"),
+    change("/v1/api-keys/{name}/revoke", &[Admin], ANY, "revoke an API key"),
     change("/v1/members", &[Admin, Regulator], ANY, "admit a member"),
     change("/v1/members/{member}", &[Admin, Regulator], ANY, "change a member's information, roles or standing"),
     change("/v1/members/{member}/keys", &[Admin, Regulator], ANY, "register, rotate or revoke a member's keys"),

@@ -2,29 +2,47 @@
 //!
 //! An account has a password as Argon2id keeps it, and the hash of a badge's code. A session lasts as long as somebody works:
 //! its token is short, and the page renews it meanwhile. Sessions are held in memory; after a restart people log in again.
+//! Every request is checked against its session, and every change to an account ends the account's sessions.
 
+mod api_keys;
+mod failures;
 mod once;
 pub mod openid;
 mod password;
 mod session;
 mod tries;
 
-use super::access::{Caller, Purpose, Staff};
+pub(crate) use session::id as session_id;
+
+use super::{
+    access::{Caller, Purpose, Staff},
+    token::Verifier,
+};
 use crate::{
     api::{
         account::{Account, AccountUpdate, Login, MadeAccount, NewAccount, NewPassword},
+        api_key::CreatedApiKey,
         code::Code,
         fault::{Fault, Result},
     },
-    ledger::rows::{Change, Rows},
+    ledger::{
+        config::Quotas,
+        rows::{Change, Rows},
+    },
 };
+use failures::Failures;
 use icu_normalizer::ComposingNormalizerBorrowed;
-use medproof_core::{hash::Digest, identity::MemberId};
+use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 use once::Once;
+use openid::Identity;
 use password::{Hash, hash_of_badge, new_badge};
 use serde::{Deserialize, Serialize};
 use session::Sessions;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Instant,
+};
 use tokio::sync::Semaphore;
 use tries::Tries;
 
@@ -33,11 +51,15 @@ pub struct Accounts {
     rows: Arc<dyn Rows>,
     /// Held while one is changed.
     changing: Mutex<()>,
-    once: Once,
-    tries: Tries,
+    once: Once<MadeAccount>,
+    created_keys: Once<CreatedApiKey>,
+    tries: Arc<Tries>,
+    failures: Arc<Failures>,
     sessions: Sessions,
+    /// Account names by badge hash, so that a wrong badge costs no table scan. Rebuilt after each change.
+    badges: Mutex<Option<HashMap<String, String>>>,
     /// Each password takes much memory for a moment.
-    hashing: Semaphore,
+    hashing: Arc<Semaphore>,
 }
 
 /// Somebody who was let in.
@@ -45,10 +67,20 @@ pub struct Accounts {
 pub(crate) struct Entered {
     pub(crate) caller: Caller,
     pub(crate) is_initial: bool,
+    /// The account as it was when the credentials were checked.
+    account: Kept,
+}
+
+/// An administrator who changes accounts or API keys.
+pub(crate) struct Administrator<'a> {
+    pub(crate) caller: &'a Caller,
+    /// Authenticates the request again. It runs under the lock, so a request that races with the closing of its own account
+    /// changes nothing.
+    pub(crate) reauthenticate: Box<dyn Fn() -> Result + Send + Sync + 'a>,
 }
 
 /// An account as it is kept.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 struct Kept {
     name: String,
     member: u32,
@@ -59,6 +91,9 @@ struct Kept {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     badge: Option<String>,
     is_closed: bool,
+    /// The person at the OpenID provider, from their first login there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    openid: Option<openid::Subject>,
 }
 
 impl Accounts {
@@ -67,11 +102,30 @@ impl Accounts {
         Self {
             rows,
             changing: Mutex::new(()),
-            once: Once::default(),
-            tries: Tries::default(),
+            once: Once::new(),
+            created_keys: Once::new(),
+            tries: Arc::default(),
+            failures: Arc::new(Failures::new(Quotas::default().report)),
             sessions: Sessions::default(),
-            hashing: Semaphore::new(MOST_HASHING),
+            badges: Mutex::default(),
+            hashing: Arc::new(Semaphore::new(MOST_HASHING)),
         }
+    }
+
+    /// Sets how many wrong passwords one address may send a minute.
+    #[must_use]
+    pub(crate) fn with_failure_quota(self, per_minute: u32) -> Self {
+        Self { failures: Arc::new(Failures::new(per_minute)), ..self }
+    }
+
+    /// Returns the holder of a token or API key. Fails if the token's session has ended or the key was revoked.
+    pub fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+        if bearer.starts_with(api_keys::PREFIX) {
+            return self.key_holder(bearer);
+        }
+        let (caller, scope) = tokens.check_scoped(bearer, now)?;
+        let is_live = scope.session.is_none_or(|id| self.sessions.is_live(&id, now.0));
+        if is_live { Ok(caller) } else { Err(Fault::new(Code::TokenRevoked)) }
     }
 
     /// The accounts of `member`, by name.
@@ -82,17 +136,17 @@ impl Accounts {
         Ok(accounts)
     }
 
-    /// Whether there is an account with this name.
-    pub(crate) fn is_known(&self, name: &str) -> bool {
-        self.kept(name).is_ok_and(|kept| kept.is_some())
+    /// Returns the member of the account with this name.
+    pub(crate) fn member_of(&self, name: &str) -> Option<MemberId> {
+        self.kept(name).ok().flatten().map(|kept| MemberId(kept.member))
     }
 
-    /// Makes an account of `member`, with a password that its owner should change. `call` is the call's idempotency value.
-    pub(crate) async fn add(&self, member: MemberId, call: &Digest, new: NewAccount) -> Result<MadeAccount> {
-        self.once.make(call, self.made(member, new)).await
+    /// Makes an account, with a password that its owner should change. `call` is the call's idempotency value.
+    pub(crate) async fn add(&self, admin: &Administrator<'_>, call: &Digest, new: NewAccount) -> Result<MadeAccount> {
+        self.once.make(call, self.made(admin, new)).await
     }
 
-    async fn made(&self, member: MemberId, new: NewAccount) -> Result<MadeAccount> {
+    async fn made(&self, admin: &Administrator<'_>, new: NewAccount) -> Result<MadeAccount> {
         let name = new.name.trim();
         if name.is_empty() || name.chars().count() > MAX_NAME || name.chars().any(char::is_control) {
             return Err(Fault::new(Code::AccountName).with("most", MAX_NAME));
@@ -101,14 +155,15 @@ impl Accounts {
         let first = password::new()?;
         let kept = Kept {
             name: name.to_owned(),
-            member: member.0,
+            member: admin.caller.member.0,
             staff,
             password: self.hash(&first).await?,
             is_initial: true,
             badge: None,
             is_closed: false,
+            openid: None,
         };
-        let _held = self.hold();
+        let _held = self.hold_for(admin)?;
         if self.kept(name)?.is_some() {
             return Err(Fault::new(Code::AccountTaken));
         }
@@ -116,27 +171,26 @@ impl Accounts {
         Ok(MadeAccount { account: kept.view(), password: Some(first), badge: None })
     }
 
-    /// Changes an account of `member`. Whoever is here by it is let out where that takes something away.
+    /// Changes an account of the administrator's member, and ends its sessions.
     pub(crate) async fn change(
         &self,
-        member: MemberId,
+        admin: &Administrator<'_>,
         call: &Digest,
         name: &str,
         update: AccountUpdate,
     ) -> Result<MadeAccount> {
-        self.once.make(call, self.changed(member, name, update)).await
+        self.once.make(call, self.changed(admin, name, update)).await
     }
 
-    async fn changed(&self, member: MemberId, name: &str, update: AccountUpdate) -> Result<MadeAccount> {
+    async fn changed(&self, admin: &Administrator<'_>, name: &str, update: AccountUpdate) -> Result<MadeAccount> {
         let password = if update.new_password { Some(password::new()?) } else { None };
         let hash = match &password {
             Some(password) => Some(self.hash(password).await?),
             None => None,
         };
         let badge = if update.new_badge { Some(new_badge()?) } else { None };
-        let _held = self.hold();
-        let kept = self.kept(name)?.filter(|kept| kept.member == member.0);
-        let mut kept = kept.ok_or_else(|| Fault::new(Code::RequestNotFound))?;
+        let _held = self.hold_for(admin)?;
+        let mut kept = self.managed_by(admin, name)?;
         if let Some(names) = update.staff {
             kept.staff = staff(&names)?;
         }
@@ -145,9 +199,16 @@ impl Accounts {
         }
         kept.is_closed = update.closed.unwrap_or(kept.is_closed);
         kept.badge = badge.as_deref().map(hash_of_badge).or(kept.badge);
-        self.keep(&kept)?;
-        self.sessions.end_of(&key(&kept.name));
+        self.save_and_end_sessions(&kept)?;
         Ok(MadeAccount { account: kept.view(), password, badge })
+    }
+
+    /// Removes an account's link to a person at the OpenID provider, and ends its sessions.
+    pub(crate) fn unlink(&self, admin: &Administrator<'_>, name: &str) -> Result<Account> {
+        let _held = self.hold_for(admin)?;
+        let kept = Kept { openid: None, ..self.managed_by(admin, name)? };
+        self.save_and_end_sessions(&kept)?;
+        Ok(kept.view())
     }
 
     /// Lets somebody in. `from` is where they call from: whoever guesses there waits longer each time, and nobody else does.
@@ -155,38 +216,49 @@ impl Accounts {
         let kept = match login {
             Login::Password { name, password } => self.by_password(name, password, from).await?,
             Login::OpenId { .. } => return Err(Fault::new(Code::AccessLogin)),
-            Login::Badge { badge } => {
-                let hash = hash_of_badge(badge);
-                self.all()?.into_iter().find(|kept| kept.badge.as_ref() == Some(&hash))
-            }
+            Login::Badge { badge } => self.by_badge(badge)?,
         };
         let kept = kept.filter(|kept| !kept.is_closed).ok_or_else(|| Fault::new(Code::AccessLogin))?;
         // Whoever has a badge needs no password.
         let is_initial = kept.is_initial && matches!(login, Login::Password { .. });
-        Ok(Entered { caller: kept.caller(), is_initial })
+        Ok(Entered { caller: kept.caller(), is_initial, account: kept })
     }
 
-    /// Lets in whom the house's login service names.
-    pub(crate) fn enter_as(&self, name: &str) -> Result<Entered> {
-        let kept = self.kept(name)?.filter(|kept| !kept.is_closed);
-        let kept = kept.ok_or_else(|| Fault::new(Code::AccessLoginAccount).with("name", name))?;
-        Ok(Entered { caller: kept.caller(), is_initial: false })
+    /// Logs in the person whom the OpenID provider identified. The first login finds the account by name and links it to the
+    /// subject; later ones go by the subject alone, because a provider may give a name to somebody else.
+    pub(crate) fn enter_as(&self, Identity { subject, name }: Identity) -> Result<Entered> {
+        let _held = self.hold();
+        let linked = self.all()?.into_iter().find(|kept| kept.openid.as_ref() == Some(&subject));
+        let kept = if linked.is_some() { linked } else { self.kept(&name)? };
+        let kept = kept.filter(|kept| !kept.is_closed);
+        let mut kept =
+            kept.ok_or_else(|| Fault::new(Code::AccessLoginAccount).with("name", openid::printable(&name)))?;
+        match &kept.openid {
+            Some(linked) if *linked == subject => {}
+            Some(linked) if linked.issuer == subject.issuer => return Err(Fault::new(Code::AccessLoginSubject)),
+            _ => {
+                kept.openid = Some(subject);
+                self.keep(&kept)?;
+            }
+        }
+        Ok(Entered { caller: kept.caller(), is_initial: false, account: kept })
     }
 
-    /// Another password for whoever knows the old one.
+    /// Changes a password for a caller who knows the old one, and ends the account's sessions.
     pub(crate) async fn change_password(&self, asked: &NewPassword, from: u64) -> Result {
         let NewPassword { name, password, new } = asked;
         let kept = self.by_password(name, password, from).await?.filter(|kept| !kept.is_closed);
         let kept = kept.ok_or_else(|| Fault::new(Code::AccessLogin))?;
         password::check(new, &kept.name, password)?;
         let hash = self.hash(new).await?;
-        let _held = self.hold();
-        self.keep(&Kept { password: hash, is_initial: false, ..kept })
+        let _held = self.hold_unchanged(&kept)?;
+        self.save_and_end_sessions(&Kept { password: hash, is_initial: false, ..kept })
     }
 
-    /// Begins a session of an account; what renews it.
-    pub(crate) fn begin(&self, caller: &Caller, now_ms: u64) -> Result<String> {
-        self.sessions.begin(key(&caller.subject), now_ms)
+    /// Begins a session, and returns the secret that renews it.
+    pub(crate) fn begin(&self, entered: &Entered, now_ms: u64) -> Result<String> {
+        let _held = self.hold_unchanged(&entered.account)?;
+        self.sessions.begin(key(&entered.account.name), now_ms)
     }
 
     /// Whose session is renewed, as the account stands now.
@@ -202,24 +274,61 @@ impl Accounts {
 
     async fn by_password(&self, name: &str, password: &str, from: u64) -> Result<Option<Kept>> {
         let name = key(name);
-        self.tries.check(&name, from)?;
         let kept = self.read(&name)?;
         // It takes as long where there is no such name.
         let hash = kept.as_ref().map_or_else(Hash::of_nobody, |kept| kept.password.clone());
-        let password = normal(password);
-        let is_right = self.blocking(move || hash.is_of(&password)).await?;
-        self.tries.count(&name, from, is_right);
-        Ok(kept.filter(|_| is_right))
+        let (password, tries, failures) = (normal(password), Arc::clone(&self.tries), Arc::clone(&self.failures));
+        // Check and count under the permit: parallel guesses must not all pass before the first one is counted.
+        let is_right = self.blocking(move || {
+            tries.check(&name, from)?;
+            failures.check(from, Instant::now())?;
+            let is_right = hash.is_of(&password);
+            tries.count(&name, from, is_right);
+            if !is_right {
+                failures.count(from, Instant::now());
+            }
+            Ok(is_right)
+        });
+        Ok(if is_right.await? { kept } else { None })
+    }
+
+    fn by_badge(&self, badge: &str) -> Result<Option<Kept>> {
+        let (hash, mut badges) = (hash_of_badge(badge), self.badges());
+        if badges.is_none() {
+            *badges = Some(self.all()?.into_iter().filter_map(|kept| Some((kept.badge?, kept.name))).collect());
+        }
+        let Some(name) = badges.as_ref().and_then(|badges| badges.get(&hash)) else { return Ok(None) };
+        Ok(self.kept(name)?.filter(|kept| kept.badge.as_ref() == Some(&hash)))
+    }
+
+    fn badges(&self) -> MutexGuard<'_, Option<HashMap<String, String>>> {
+        self.badges.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     async fn hash(&self, password: &str) -> Result<Hash> {
         let password = normal(password);
-        self.blocking(move || Hash::new(&password)).await?
+        self.blocking(move || Hash::new(&password)).await
     }
 
-    async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T> {
-        let _place = self.hashing.acquire().await.map_err(|_| Fault::new(Code::NodeStopped))?;
-        tokio::task::spawn_blocking(work).await.map_err(|_| Fault::new(Code::NodeBusy))
+    /// Runs `work` with a hashing permit. The thread keeps the permit even if the caller disconnects.
+    async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+        let permit = Arc::clone(&self.hashing).acquire_owned().await.map_err(|_| Fault::new(Code::NodeStopped))?;
+        let task = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            work()
+        });
+        task.await.map_err(|_| Fault::new(Code::NodeBusy))?
+    }
+
+    fn managed_by(&self, admin: &Administrator<'_>, name: &str) -> Result<Kept> {
+        let kept = self.kept(name)?.filter(|kept| kept.member == admin.caller.member.0);
+        kept.ok_or_else(|| Fault::new(Code::RequestNotFound))
+    }
+
+    fn save_and_end_sessions(&self, kept: &Kept) -> Result {
+        self.keep(kept)?;
+        self.sessions.end_of(&key(&kept.name));
+        Ok(())
     }
 
     fn all(&self) -> Result<Vec<Kept>> {
@@ -237,7 +346,21 @@ impl Accounts {
 
     fn keep(&self, kept: &Kept) -> Result {
         let value = serde_json::to_vec(kept).map_err(|_| damaged())?;
-        self.rows.put(vec![Change { table: TABLE, key: key(&kept.name).into_bytes(), value: Some(value) }])
+        self.rows.put(vec![Change { table: TABLE, key: key(&kept.name).into_bytes(), value: Some(value) }])?;
+        *self.badges() = None;
+        Ok(())
+    }
+
+    /// Takes the lock, unless the administrator's access has ended since the request began.
+    fn hold_for(&self, admin: &Administrator<'_>) -> Result<MutexGuard<'_, ()>> {
+        let held = self.hold();
+        (admin.reauthenticate)().map(|()| held)
+    }
+
+    /// Takes the lock, unless the account has changed since its credentials were checked.
+    fn hold_unchanged(&self, checked: &Kept) -> Result<MutexGuard<'_, ()>> {
+        let held = self.hold();
+        if self.kept(&checked.name)?.as_ref() == Some(checked) { Ok(held) } else { Err(Fault::new(Code::AccessLogin)) }
     }
 
     fn hold(&self) -> MutexGuard<'_, ()> {
@@ -263,7 +386,7 @@ impl Kept {
     }
 }
 
-/// The roles with these names. Patients have codes of their own, and programs tokens.
+/// The roles with these names. Patients have codes of their own, and programs API keys.
 fn staff(names: &[String]) -> Result<Vec<Staff>> {
     let find = |name: &String| Staff::ALL.into_iter().find(|role| role.name() == name);
     let staff: Option<Vec<Staff>> = names.iter().map(find).collect();
@@ -303,14 +426,25 @@ const MOST_HASHING: usize = 2;
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::ledger::rows::MemoryRows;
+    use crate::{api::api_key::NewApiKey, ledger::rows::MemoryRows};
+    use std::sync::LazyLock;
 
     const MEMBER: MemberId = MemberId(7);
+
+    static ADMIN: LazyLock<Caller> = LazyLock::new(|| admin_of(MEMBER));
+
+    fn admin_of(member: MemberId) -> Caller {
+        Caller { subject: "admin".into(), member, staff: vec![Staff::Admin], purpose: None }
+    }
+
+    fn active(caller: &Caller) -> Administrator<'_> {
+        Administrator { caller, reauthenticate: Box::new(|| Ok(())) }
+    }
 
     async fn with_anna() -> (Accounts, String) {
         let accounts = Accounts::new(Arc::new(MemoryRows::default()));
         let made = accounts
-            .add(MEMBER, &Digest::ZERO, NewAccount { name: "Anna Zhāng".into(), staff: vec!["nurse".into()] })
+            .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "Anna Zhāng".into(), staff: vec!["nurse".into()] })
             .await;
         (accounts, made.expect("made").password.expect("a password"))
     }
@@ -335,7 +469,7 @@ mod tests {
             assert_eq!(code(accounts.enter(&login(name, &tried), 1).await), "access.login");
         }
         let again = accounts
-            .add(MEMBER, &Digest::ZERO, NewAccount { name: "anna zhāng".into(), staff: vec!["qa".into()] })
+            .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "anna zhāng".into(), staff: vec!["qa".into()] })
             .await;
         assert_eq!(code(again), "account.taken");
     }
@@ -373,7 +507,7 @@ mod tests {
         let (accounts, _) = with_anna().await;
         let badge = || AccountUpdate { new_badge: true, ..AccountUpdate::default() };
         let first = accounts
-            .change(MEMBER, &Digest::ZERO, "anna zhāng", badge())
+            .change(&active(&ADMIN), &Digest::ZERO, "anna zhāng", badge())
             .await
             .expect("changed")
             .badge
@@ -381,7 +515,7 @@ mod tests {
         let shown = |badge: &str| Login::Badge { badge: badge.into() };
         assert!(accounts.enter(&shown(&first), 1).await.is_ok());
         let second = accounts
-            .change(MEMBER, &Digest::ZERO, "anna zhāng", badge())
+            .change(&active(&ADMIN), &Digest::ZERO, "anna zhāng", badge())
             .await
             .expect("changed")
             .badge
@@ -394,17 +528,40 @@ mod tests {
     async fn a_closed_account_lets_nobody_in_and_ends_its_sessions() {
         let (accounts, password) = with_anna().await;
         let entered = accounts.enter(&login("Anna Zhāng", &password), 1).await.expect("let in");
-        let renewal = accounts.begin(&entered.caller, 0).expect("begun");
+        let renewal = accounts.begin(&entered, 0).expect("begun");
         assert_eq!(accounts.renew(&renewal, 1), Ok(entered.caller));
         let closed = AccountUpdate { closed: Some(true), ..AccountUpdate::default() };
         assert_eq!(
-            code(accounts.change(MemberId(8), &Digest::ZERO, "Anna Zhāng", closed.clone()).await),
+            code(accounts.change(&active(&admin_of(MemberId(8))), &Digest::ZERO, "Anna Zhāng", closed.clone()).await),
             "request.not-found"
         );
-        let made = accounts.change(MEMBER, &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
+        let made = accounts.change(&active(&ADMIN), &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
         assert!(made.account.is_closed);
         assert_eq!(code(accounts.renew(&renewal, 2)), "token.expired");
         assert_eq!(code(accounts.enter(&login("Anna Zhāng", &password), 1).await), "access.login");
+    }
+
+    #[tokio::test]
+    async fn a_login_that_races_with_a_change_gets_no_session() {
+        let (accounts, password) = with_anna().await;
+        let entered = accounts.enter(&login("Anna Zhāng", &password), 1).await.expect("let in");
+        let closed = AccountUpdate { closed: Some(true), ..AccountUpdate::default() };
+        accounts.change(&active(&ADMIN), &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
+        assert_eq!(code(accounts.begin(&entered, 0)), "access.login");
+    }
+
+    #[tokio::test]
+    async fn an_administrator_who_is_closed_during_a_request_changes_nothing() {
+        let (accounts, _) = with_anna().await;
+        let closed = Administrator { caller: &ADMIN, reauthenticate: Box::new(|| Err(Fault::new(Code::TokenRevoked))) };
+        let account = NewAccount { name: "Bo".into(), staff: vec!["admin".into()] };
+        let update = AccountUpdate { staff: Some(vec!["admin".into()]), ..AccountUpdate::default() };
+        let key = NewApiKey { name: "his".into(), staff: vec!["machine".into()], purpose: None };
+        let before = accounts.of_member(MEMBER);
+        assert_eq!(code(accounts.add(&closed, &Digest::ZERO, account).await), "token.revoked");
+        assert_eq!(code(accounts.change(&closed, &Digest::ZERO, "Anna Zhāng", update).await), "token.revoked");
+        assert_eq!(code(accounts.create_api_key(&closed, &Digest::ZERO, key).await), "token.revoked");
+        assert_eq!((accounts.of_member(MEMBER), accounts.api_keys(MEMBER)), (before, Ok(Vec::new())));
     }
 
     #[tokio::test]
@@ -412,10 +569,10 @@ mod tests {
         let accounts = Accounts::new(Arc::new(MemoryRows::default()));
         for staff in [&[][..], &["patient"], &["nurse", "machine"], &["doctor"]] {
             let new = NewAccount { name: "A".into(), staff: staff.iter().map(ToString::to_string).collect() };
-            assert_eq!(code(accounts.add(MEMBER, &Digest::ZERO, new).await), "account.staff");
+            assert_eq!(code(accounts.add(&active(&ADMIN), &Digest::ZERO, new).await), "account.staff");
         }
         let new = NewAccount { name: " \n".into(), staff: vec!["nurse".into()] };
-        assert_eq!(code(accounts.add(MEMBER, &Digest::ZERO, new).await), "account.name");
+        assert_eq!(code(accounts.add(&active(&ADMIN), &Digest::ZERO, new).await), "account.name");
         assert_eq!(accounts.of_member(MEMBER), Ok(Vec::new()));
     }
 }

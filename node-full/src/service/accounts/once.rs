@@ -1,6 +1,6 @@
 //! What was made for somebody and is told once: the same call gets it again for a while, and nothing is made twice.
 
-use crate::api::{account::MadeAccount, fault::Result};
+use crate::api::fault::Result;
 use medproof_core::hash::Digest;
 use std::{
     collections::HashMap,
@@ -9,16 +9,15 @@ use std::{
 };
 
 /// By the calls' idempotency values, in memory alone.
-#[derive(Default)]
-pub(super) struct Once(Mutex<HashMap<[u8; 32], (Instant, MadeAccount)>>);
+pub(super) struct Once<T>(Mutex<HashMap<[u8; 32], (Instant, T)>>);
 
-impl Once {
+impl<T: Clone> Once<T> {
+    pub(super) fn new() -> Self {
+        Self(Mutex::default())
+    }
+
     /// What the call made before, or else what `made` answers. A call without a key is a new one each time.
-    pub(super) async fn make(
-        &self,
-        call: &Digest,
-        made: impl Future<Output = Result<MadeAccount>>,
-    ) -> Result<MadeAccount> {
+    pub(super) async fn make(&self, call: &Digest, made: impl Future<Output = Result<T>>) -> Result<T> {
         let before = self.recent().get(&call.0).map(|(_, made)| made.clone());
         if let Some(made) = before {
             return Ok(made);
@@ -30,7 +29,7 @@ impl Once {
         Ok(made)
     }
 
-    fn recent(&self) -> MutexGuard<'_, HashMap<[u8; 32], (Instant, MadeAccount)>> {
+    fn recent(&self) -> MutexGuard<'_, HashMap<[u8; 32], (Instant, T)>> {
         let mut recent = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         recent.retain(|_, (made, _)| made.elapsed() < KEPT);
         recent

@@ -1,8 +1,11 @@
 //! Logging in at the house's own login service, by OpenID Connect.
 //!
 //! The page leads people to the service, which sends them back with a code. The node exchanges the code at the service itself.
-//! What it learns there comes over a connection for which TLS vouches, so the ID token's signature need not be checked as well
-//! (OpenID Connect Core 1.0, section 3.1.3.7). Whoever the service names is let in if an account has that name.
+//! It verifies the ID token with the keys that the service publishes. It fetches them for each login, so a new key works at
+//! once and a withdrawn one stops working at once.
+
+mod id_token;
+mod ring_provider;
 
 use crate::{
     api::{
@@ -11,7 +14,6 @@ use crate::{
         fault::{Fault, Result},
     },
     ledger::{
-        clock::Clock,
         config::Login,
         folder,
         keyring::random,
@@ -19,7 +21,8 @@ use crate::{
     },
 };
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine};
-use serde::{Deserialize, de::DeserializeOwned};
+use id_token::{Claims, Expected};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 use std::{
@@ -27,23 +30,49 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
+use tokio::sync::Semaphore;
 use ureq::{Agent, Body, http::Response};
 
 /// The login service, and whoever is on the way there.
 #[derive(Debug)]
 pub struct OpenId {
     settings: Login,
-    begun: Mutex<HashMap<String, Begun>>,
+    /// Logins by their `state`. A failed one keeps its place until the timeout, which limits failures for each address.
+    pending: Mutex<HashMap<String, Pending>>,
+    /// Limits the threads that wait for a slow service.
+    requests: Semaphore,
+}
+
+/// A person at a provider. Only issuer and `sub` together are a stable identifier (OpenID Connect Core 1.0, section 5.7).
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub(crate) struct Subject {
+    pub(super) issuer: String,
+    sub: String,
+}
+
+/// The result of a login at the provider.
+#[derive(Debug)]
+pub(crate) struct Identity {
+    pub(super) subject: Subject,
+    /// The value of the configured name claim.
+    pub(super) name: String,
+}
+
+#[derive(Debug)]
+struct Pending {
+    address: u64,
+    since: Instant,
+    /// Taken when the code comes back, so that a login is completed once.
+    begun: Option<Begun>,
 }
 
 /// Somebody who was led to the service.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 struct Begun {
     service: Service,
     verifier: String,
     nonce: String,
     back: String,
-    since: Instant,
 }
 
 /// What the service says of itself.
@@ -52,6 +81,7 @@ struct Service {
     issuer: String,
     authorization_endpoint: String,
     token_endpoint: String,
+    jwks_uri: String,
     userinfo_endpoint: Option<String>,
 }
 
@@ -61,30 +91,17 @@ struct Tokens {
     access_token: String,
 }
 
-/// What an ID token says.
+/// An error response (RFC 6749, section 5.2).
 #[derive(Deserialize)]
-struct Claims {
-    iss: String,
-    sub: String,
-    aud: Audience,
-    azp: Option<String>,
-    exp: u64,
-    nonce: Option<String>,
-    #[serde(flatten)]
-    others: Map<String, Value>,
-}
-
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum Audience {
-    One(String),
-    Several(Vec<String>),
+struct ProviderError {
+    error: String,
+    error_description: Option<String>,
 }
 
 impl OpenId {
     /// The service that the configuration names, if it names one.
     pub fn new(settings: Login) -> Self {
-        Self { settings, begun: Mutex::new(HashMap::new()) }
+        Self { settings, pending: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
     }
 
     /// Whether there is a service.
@@ -93,22 +110,18 @@ impl OpenId {
     }
 
     /// Where the page at `back` leads somebody, and the word by which it knows them when they return. Asks the service.
-    pub(crate) fn begin(&self, back: String) -> Result<OpenIdBegun> {
+    pub(crate) fn begin(&self, back: String, from: u64) -> Result<OpenIdBegun> {
         let issuer = self.settings.openid_issuer.as_deref().ok_or_else(|| Fault::new(Code::RequestNotFound))?;
-        let address = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-        let service: Service = read(self.agent()?.get(address).call())?;
-        let endpoints =
-            [Some(&service.authorization_endpoint), Some(&service.token_endpoint), service.userinfo_endpoint.as_ref()];
-        if service.issuer != issuer || endpoints.into_iter().flatten().any(|endpoint| !is_safe(endpoint)) {
-            return Err(failed("its own description names another service, or one without TLS"));
-        }
         let word = || random().map(|bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes));
         let (state, verifier, nonce) = (word()?, word()?, word()?);
+        let _permit = self.requests.try_acquire().map_err(|_| Fault::new(Code::NodeBusy))?;
+        self.reserve(&state, from)?;
+        let service = self.discover(issuer)?;
         let challenge = BASE64_URL_SAFE_NO_PAD.encode(Sha256::digest(verifier.as_bytes()));
         let query = form_urlencoded::Serializer::new(String::new())
             .extend_pairs([
                 ("response_type", "code"),
-                ("scope", "openid profile"),
+                ("scope", &self.scope()),
                 ("client_id", &self.settings.openid_client),
                 ("redirect_uri", &back),
                 ("state", &state),
@@ -119,20 +132,70 @@ impl OpenId {
             .finish();
         let sign = if service.authorization_endpoint.contains('?') { '&' } else { '?' };
         let address = format!("{}{sign}{query}", service.authorization_endpoint);
-        let mut begun = self.lock();
-        begun.retain(|_, begun| begun.since.elapsed() < PATIENCE);
-        if begun.len() >= MOST {
-            return Err(Fault::new(Code::NodeBusy));
+        if let Some(pending) = self.lock().get_mut(&state) {
+            pending.begun = Some(Begun { service, verifier, nonce, back });
         }
-        begun.insert(state.clone(), Begun { service, verifier, nonce, back, since: Instant::now() });
         Ok(OpenIdBegun { address, state })
     }
 
-    /// The name of whoever came back with `code`. Asks the service.
-    pub(crate) fn name(&self, code: &str, state: &str) -> Result<String> {
-        let begun = self.lock().remove(state).filter(|begun| begun.since.elapsed() < PATIENCE);
+    /// Exchanges `code` at the service, and returns the person whom its ID token identifies.
+    pub(crate) fn identify(&self, code: &str, state: &str) -> Result<Identity> {
+        let _permit = self.requests.try_acquire().map_err(|_| Fault::new(Code::NodeBusy))?;
+        let begun =
+            self.lock().get_mut(state).filter(|pending| pending.is_live()).and_then(|pending| pending.begun.take());
         let begun = begun.ok_or_else(|| Fault::new(Code::AccessLoginOver))?;
-        let (agent, client) = (self.agent()?, self.settings.openid_client.as_str());
+        let tokens = self.exchange(code, &begun)?;
+        let Begun { service, nonce, .. } = begun;
+        let expected = Expected { issuer: &service.issuer, client: &self.settings.openid_client, nonce: &nonce };
+        let claims = id_token::verify(&tokens.id_token, &self.get(&service.jwks_uri, None)?, &expected)?;
+        let name = self.name(&claims, &service, &tokens.access_token)?;
+        self.lock().remove(state);
+        Ok(Identity { subject: Subject { issuer: service.issuer, sub: claims.sub }, name })
+    }
+
+    fn reserve(&self, state: &str, address: u64) -> Result {
+        let mut pending = self.lock();
+        pending.retain(|_, pending| pending.is_live());
+        let own: Vec<Instant> =
+            pending.values().filter(|other| other.address == address).map(|own| own.since).collect();
+        if let Some(oldest) = own.iter().min().filter(|_| own.len() >= MAX_PENDING_PER_ADDRESS) {
+            let wait = LOGIN_TIMEOUT.saturating_sub(oldest.elapsed());
+            return Err(Fault::new(Code::AccessLimit).with("seconds", wait.as_secs() + 1));
+        }
+        if pending.len() >= MAX_PENDING {
+            return Err(Fault::new(Code::NodeBusy));
+        }
+        pending.insert(state.to_owned(), Pending { address, since: Instant::now(), begun: None });
+        Ok(())
+    }
+
+    /// Fetches the service's metadata. The issuer and every endpoint must use TLS or loopback.
+    fn discover(&self, issuer: &str) -> Result<Service> {
+        if !is_safe(issuer) {
+            return Err(failed("`login.openid_issuer` must be an https address"));
+        }
+        let service: Service =
+            self.get(&format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/')), None)?;
+        if service.issuer != issuer {
+            return Err(failed(format!("it calls itself `{}`, not `{issuer}`", service.issuer)));
+        }
+        let required = [&service.authorization_endpoint, &service.token_endpoint, &service.jwks_uri];
+        if let Some(endpoint) =
+            required.into_iter().chain(&service.userinfo_endpoint).find(|endpoint| !is_safe(endpoint))
+        {
+            return Err(failed(format!("its endpoint `{endpoint}` is not an https address")));
+        }
+        Ok(service)
+    }
+
+    fn scope(&self) -> String {
+        let configured = self.settings.openid_scopes.iter().flat_map(|scope| scope.split_whitespace());
+        let scopes: Vec<&str> = ["openid"].into_iter().chain(configured.filter(|scope| *scope != "openid")).collect();
+        scopes.join(" ")
+    }
+
+    fn exchange(&self, code: &str, begun: &Begun) -> Result<Tokens> {
+        let client = self.settings.openid_client.as_str();
         let mut form = vec![
             ("grant_type", "authorization_code"),
             ("code", code),
@@ -140,67 +203,74 @@ impl OpenId {
             ("client_id", client),
             ("code_verifier", &begun.verifier),
         ];
-        let mut call = agent.post(&begun.service.token_endpoint);
+        let mut call = self.agent()?.post(&begun.service.token_endpoint).config().http_status_as_error(false).build();
         if let Some(path) = &self.settings.openid_secret {
             let secret = String::from_utf8(folder::read(path)?).map_err(|cause| Fault::contents(path, cause))?;
             call = call.header("authorization", basic(client, secret.trim()));
             form.retain(|(name, _)| *name != "client_id");
         }
-        let tokens: Tokens = read(call.send_form(form))?;
-        let claims = claims(&tokens.id_token)?;
-        self.check(&claims, &begun)?;
-        if let Some(name) = self.name_in(&claims.others) {
-            return Ok(name);
+        read(call.send_form(form))
+    }
+
+    fn name(&self, claims: &Claims, service: &Service, access_token: &str) -> Result<String> {
+        let claim = self.settings.openid_claim.as_str();
+        if claim == "sub" {
+            return Ok(claims.sub.clone());
         }
+        let userinfo: Map<String, Value>;
+        let mut source = &claims.others;
         // Most services say it only when asked for it.
-        let address = begun.service.userinfo_endpoint.as_ref().ok_or_else(|| failed("it gives no name"))?;
-        let bearer = format!("Bearer {}", tokens.access_token);
-        let about: Map<String, Value> = read(agent.get(address).header("authorization", bearer).call())?;
-        if about.get("sub").and_then(Value::as_str) != Some(&claims.sub) {
-            return Err(failed("it speaks of somebody else"));
-        }
-        self.name_in(&about).ok_or_else(|| failed("it gives no name"))
-    }
-
-    /// Whether the token is by this service, for this node, for this login, and still counts.
-    fn check(&self, claims: &Claims, begun: &Begun) -> Result {
-        let client = &self.settings.openid_client;
-        let is_for_us = match &claims.aud {
-            Audience::One(one) => one == client,
-            Audience::Several(several) => {
-                several.contains(client) && (several.len() == 1 || claims.azp.as_ref() == Some(client))
+        if let Some(endpoint) =
+            service.userinfo_endpoint.as_ref().filter(|_| !source.get(claim).is_some_and(Value::is_string))
+        {
+            userinfo = self.get(endpoint, Some(access_token))?;
+            if userinfo.get("sub").and_then(Value::as_str) != Some(&claims.sub) {
+                return Err(failed("its user info is about somebody else"));
             }
-        };
-        let now_s = Clock::wall().now().0 / 1_000;
-        let is_right = claims.iss == begun.service.issuer
-            && is_for_us
-            && claims.nonce.as_ref() == Some(&begun.nonce)
-            && claims.exp.saturating_add(CLOCK_S) > now_s;
-        if is_right { Ok(()) } else { Err(failed("its token is for another login")) }
+            source = &userinfo;
+        }
+        if claim == "email"
+            && source.get("email_verified").is_some_and(|verified| *verified == false || *verified == "false")
+        {
+            return Err(failed("it has not verified the email address"));
+        }
+        let name = source.get(claim).and_then(Value::as_str).map(str::to_owned);
+        name.ok_or_else(|| failed(format!("it sends no `{claim}`; check `login.openid_scopes`")))
     }
 
-    fn name_in(&self, claims: &Map<String, Value>) -> Option<String> {
-        claims.get(&self.settings.openid_claim).and_then(Value::as_str).map(str::to_owned)
+    fn get<T: DeserializeOwned>(&self, url: &str, access_token: Option<&str>) -> Result<T> {
+        let mut request = self.agent()?.get(url).config().http_status_as_error(false).build();
+        if let Some(token) = access_token {
+            request = request.header("authorization", format!("Bearer {token}"));
+        }
+        read(request.call())
     }
 
     fn agent(&self) -> Result<Agent> {
-        outgoing::agent(self.settings.openid_authorities.as_deref(), ANSWER)
+        outgoing::agent(self.settings.openid_authorities.as_deref(), REQUEST_TIMEOUT)
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<String, Begun>> {
-        self.begun.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, HashMap<String, Pending>> {
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-fn read<T: DeserializeOwned>(answer: std::result::Result<Response<Body>, ureq::Error>) -> Result<T> {
-    let mut answer = answer.map_err(failed)?;
-    let text = answer.body_mut().with_config().limit(MOST_BYTES).read_to_string().map_err(failed)?;
-    serde_json::from_str(&text).map_err(failed)
+impl Pending {
+    fn is_live(&self) -> bool {
+        self.since.elapsed() < LOGIN_TIMEOUT
+    }
 }
 
-fn claims(token: &str) -> Result<Claims> {
-    let payload = token.split('.').nth(1).and_then(|payload| BASE64_URL_SAFE_NO_PAD.decode(payload).ok());
-    payload.and_then(|payload| serde_json::from_slice(&payload).ok()).ok_or_else(|| failed("its token cannot be read"))
+/// Parses a JSON response, or fails with the provider's own error.
+fn read<T: DeserializeOwned>(response: std::result::Result<Response<Body>, ureq::Error>) -> Result<T> {
+    let mut response = response.map_err(failed)?;
+    let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec().map_err(failed)?;
+    match serde_json::from_slice(&body) {
+        Ok(ProviderError { error, error_description: Some(text) }) => Err(failed(format!("{error}: {text}"))),
+        Ok(ProviderError { error, .. }) => Err(failed(error)),
+        Err(_) if response.status().is_success() => serde_json::from_slice(&body).map_err(failed),
+        Err(_) => Err(failed(format!("HTTP {}", response.status()))),
+    }
 }
 
 /// Name and secret as OAuth 2.0 sends them (RFC 6749, section 2.3.1).
@@ -210,81 +280,41 @@ fn basic(client: &str, secret: &str) -> String {
 }
 
 fn failed(cause: impl ToString) -> Fault {
-    Fault::new(Code::AccessLoginService).with("cause", cause.to_string())
+    Fault::new(Code::AccessLoginService).with("cause", printable(&cause.to_string()))
+}
+
+/// Shortens text from the provider, and replaces characters that control a screen.
+pub(super) fn printable(text: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_graphic() || c.is_alphanumeric() || "，。：；！？、（）".contains(c);
+    text.chars().take(MAX_SHOWN_CHARS).map(|c| if is_plain(c) { c } else { ' ' }).collect()
 }
 
 /// How long somebody may take at the service.
-const PATIENCE: Duration = Duration::from_secs(600);
+const LOGIN_TIMEOUT: Duration = Duration::from_secs(600);
 
-/// How long the service may take for an answer, and how long that may be.
-const ANSWER: Duration = Duration::from_secs(10);
-const MOST_BYTES: u64 = 256 * 1024;
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+const MAX_REQUESTS: usize = 128;
+const MAX_RESPONSE_BYTES: u64 = 256 * 1024;
+const MAX_SHOWN_CHARS: usize = 300;
 
-/// So far the clocks may be apart, in seconds.
-const CLOCK_S: u64 = 60;
-
-/// People on the way at once.
-const MOST: usize = 10_000;
+/// Maximum number of unfinished or failed logins.
+const MAX_PENDING: usize = 10_000;
+const MAX_PENDING_PER_ADDRESS: usize = 500;
 
 #[cfg(test)]
-#[expect(clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 mod tests {
     use super::*;
-    use serde_json::json;
-
-    fn begun() -> Begun {
-        let service = json!({
-            "issuer": "https://login.example", "authorization_endpoint": "https://login.example/auth",
-            "token_endpoint": "https://login.example/token",
-        });
-        let service = serde_json::from_value(service).expect("a service");
-        Begun { service, verifier: String::new(), nonce: "n".into(), back: String::new(), since: Instant::now() }
-    }
-
-    fn token(claims: &Value) -> String {
-        format!("e30.{}.", BASE64_URL_SAFE_NO_PAD.encode(claims.to_string()))
-    }
 
     #[test]
-    fn a_token_counts_for_the_login_that_it_was_made_for() {
-        let service = OpenId::new(Login::default());
-        let now_s = Clock::wall().now().0 / 1_000;
-        let right =
-            json!({ "iss": "https://login.example", "sub": "7", "aud": "medproof", "exp": now_s + 9, "nonce": "n" });
-        let with = |name: &str, value: Value| {
-            let mut claims = right.clone();
-            claims[name] = value;
-            service.check(&claims_of(&claims), &begun()).is_ok()
-        };
-        assert!(with("sub", json!("7")) && with("aud", json!(["medproof"])) && with("exp", json!(now_s - 30)));
-        for (name, value) in [
-            ("iss", json!("https://login.example.org")),
-            ("aud", json!("another")),
-            ("aud", json!(["medproof", "another"])),
-            ("exp", json!(now_s - 90)),
-            ("nonce", json!("m")),
-            ("nonce", Value::Null),
-        ] {
-            assert!(!with(name, value.clone()), "{name} {value}");
-        }
-    }
-
-    fn claims_of(value: &Value) -> Claims {
-        claims(&token(value)).expect("claims")
-    }
-
-    #[test]
-    fn a_code_counts_once_and_no_secret_goes_where_others_read() {
-        let service = OpenId::new(Login::default());
-        assert_eq!(service.name("code", "state").map_err(|fault| fault.code()), Err(Code::AccessLoginOver));
-        for (address, is_right) in [
-            ("https://login.example/token", true),
-            ("http://127.0.0.1:9/token", true),
-            ("http://login.example/token", false),
-            ("http://127.0.0.1.example/token", false),
-        ] {
-            assert_eq!(is_safe(address), is_right, "{address}");
-        }
+    fn client_credentials_are_form_encoded() {
         assert_eq!(basic("a b", "c:d"), format!("Basic {}", BASE64_STANDARD.encode("a+b:c%3Ad")));
+    }
+
+    #[test]
+    fn one_address_cannot_take_every_pending_login() {
+        let service = OpenId::new(Login::default());
+        assert!((0..MAX_PENDING_PER_ADDRESS).all(|number| service.reserve(&number.to_string(), 1).is_ok()));
+        assert_eq!(service.reserve("more", 1).map_err(|fault| fault.code()), Err(Code::AccessLimit));
+        assert_eq!(service.reserve("other", 2), Ok(()));
     }
 }

@@ -1,4 +1,4 @@
-//! Sessions: who is here, by the hash of what renews them.
+//! Sessions: who is here, by the hash of what renews them. That hash is the session's id in its tokens.
 
 use crate::{
     api::{
@@ -15,7 +15,7 @@ use std::{
 
 /// The sessions that can be renewed.
 #[derive(Default)]
-pub(super) struct Sessions(Mutex<HashMap<[u8; 32], Session>>);
+pub(super) struct Sessions(Mutex<HashMap<String, Session>>);
 
 struct Session {
     /// The account's key.
@@ -27,20 +27,32 @@ struct Session {
 impl Sessions {
     pub(super) fn begin(&self, name: String, now_ms: u64) -> Result<String> {
         let renewal = to_hex(&keyring::random()?);
-        self.open(now_ms).insert(hash(&renewal), Session { name, begun_ms: now_ms, renewed_ms: now_ms });
+        let mut open = self.open(now_ms);
+        let own = || open.iter().filter(|(_, session)| session.name == name);
+        if own().count() >= MAX_PER_ACCOUNT
+            && let Some(oldest) = own().min_by_key(|(_, session)| session.renewed_ms).map(|(id, _)| id.clone())
+        {
+            open.remove(&oldest);
+        }
+        open.insert(id(&renewal), Session { name, begun_ms: now_ms, renewed_ms: now_ms });
         Ok(renewal)
     }
 
     /// Whose session it is. It then lasts as long again.
     pub(super) fn renew(&self, renewal: &str, now_ms: u64) -> Result<String> {
         let mut open = self.open(now_ms);
-        let session = open.get_mut(&hash(renewal)).ok_or_else(|| Fault::new(Code::TokenExpired))?;
+        let session = open.get_mut(&id(renewal)).ok_or_else(|| Fault::new(Code::TokenExpired))?;
         session.renewed_ms = now_ms;
         Ok(session.name.clone())
     }
 
+    /// Returns true if the session with this id has neither ended nor expired.
+    pub(super) fn is_live(&self, id: &str, now_ms: u64) -> bool {
+        self.lock().get(id).is_some_and(|session| session.is_live(now_ms))
+    }
+
     pub(super) fn end(&self, renewal: &str) {
-        self.lock().remove(&hash(renewal));
+        self.lock().remove(&id(renewal));
     }
 
     /// Ends all sessions of an account.
@@ -49,20 +61,30 @@ impl Sessions {
     }
 
     /// Those that may go on at `now`.
-    fn open(&self, now_ms: u64) -> MutexGuard<'_, HashMap<[u8; 32], Session>> {
+    fn open(&self, now_ms: u64) -> MutexGuard<'_, HashMap<String, Session>> {
         let mut open = self.lock();
-        open.retain(|_, session| session.begun_ms + LONGEST_MS > now_ms && session.renewed_ms + IDLE_MS > now_ms);
+        open.retain(|_, session| session.is_live(now_ms));
         open
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<[u8; 32], Session>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<String, Session>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-fn hash(renewal: &str) -> [u8; 32] {
-    Sha256::digest(renewal).into()
+impl Session {
+    const fn is_live(&self, now_ms: u64) -> bool {
+        self.begun_ms + LONGEST_MS > now_ms && self.renewed_ms + IDLE_MS > now_ms
+    }
 }
+
+/// Returns the id of the session that `renewal` renews.
+pub(crate) fn id(renewal: &str) -> String {
+    to_hex(&Sha256::digest(renewal))
+}
+
+/// Maximum sessions of one account. A further login ends the one that was renewed longest ago.
+const MAX_PER_ACCOUNT: usize = 256;
 
 /// A shift.
 const LONGEST_MS: u64 = 12 * 3_600_000;
@@ -86,6 +108,17 @@ mod tests {
         }
         assert!((LONGEST_MS..LONGEST_MS + IDLE_MS).contains(&now_ms), "{now_ms}");
         let idle = sessions.begin("anna".into(), 0).expect("begun");
+        assert!(sessions.is_live(&id(&idle), IDLE_MS - 1) && !sessions.is_live(&id(&idle), IDLE_MS));
         assert!(sessions.renew(&idle, IDLE_MS).is_err());
+    }
+
+    #[test]
+    fn too_many_logins_end_only_the_accounts_own_oldest_session() {
+        let sessions = Sessions::default();
+        let begin = |name: &str, now_ms| id(&sessions.begin(name.into(), now_ms).expect("begun"));
+        let (other, oldest) = (begin("bo", 0), begin("anna", 1));
+        let newer: Vec<String> = (0..MAX_PER_ACCOUNT).map(|_| begin("anna", 2)).collect();
+        assert!(sessions.is_live(&other, 3) && !sessions.is_live(&oldest, 3));
+        assert!(newer.iter().all(|id| sessions.is_live(id, 3)));
     }
 }

@@ -5,6 +5,9 @@
 //! <hash of the entry> <the entry's JSON>
 //! …
 //! ```
+//!
+//! A member's export from a node that serves several members begins with `medproof-audit-1`, and has `<hash> -` in place of each
+//! entry of another member. Such a hash cannot be recomputed, so the file's last hash vouches only for the entries after the last gap.
 
 use super::Entry;
 use crate::{api::code::Code, ledger::keyring::from_hex};
@@ -24,6 +27,8 @@ pub struct Verified {
     pub head: Digest,
     /// The entries.
     pub entries: Vec<Entry>,
+    /// Number of entries that the file gives only as a hash. `count` includes them, `entries` does not.
+    pub withheld: u64,
 }
 
 /// Why a file is not a whole audit log.
@@ -49,18 +54,26 @@ pub fn verify(text: &str) -> Result<Verified, VerifyError> {
     let mut lines = text.split_terminator('\n').enumerate();
     let (_, first_line) = lines.next().ok_or(VerifyError::Format)?;
     let (first, mut head) = heading(first_line).ok_or(VerifyError::Format)?;
-    let mut entries = Vec::new();
+    let is_partial = first_line.starts_with(PARTIAL_FORMAT);
+    let (mut entries, mut withheld) = (Vec::new(), 0);
     for (place, text) in lines {
         let line = place + 1;
         let (hash, json) = text.split_once(' ').ok_or(VerifyError::Line { line })?;
         let hash = from_hex(hash).map(Digest).ok_or(VerifyError::Line { line })?;
+        if is_partial && json == WITHHELD {
+            (head, withheld) = (hash, withheld + 1);
+            continue;
+        }
         head = chained(&head, json);
         if hash != head {
             return Err(VerifyError::Hash { line });
         }
         entries.push(serde_json::from_str(json).map_err(|_| VerifyError::Line { line })?);
     }
-    Ok(Verified { first, count: entries.len() as u64, head, entries })
+    if is_partial && withheld == 0 {
+        return Err(VerifyError::Format);
+    }
+    Ok(Verified { first, count: entries.len() as u64 + withheld, head, entries, withheld })
 }
 
 /// The hash of an entry that follows the one with the hash `before`.
@@ -70,7 +83,8 @@ pub(super) fn chained(before: &Digest, json: &str) -> Digest {
 }
 
 fn heading(line: &str) -> Option<(u64, Digest)> {
-    let mut words = line.strip_prefix(FORMAT)?.strip_prefix(' ')?.split(' ');
+    let rest = line.strip_prefix(FORMAT).or_else(|| line.strip_prefix(PARTIAL_FORMAT))?;
+    let mut words = rest.strip_prefix(' ')?.split(' ');
     let (first, before) = (words.next()?.parse().ok()?, from_hex(words.next()?)?);
     let is_start = first != 0 || before == [0; 32];
     (words.next().is_none() && is_start).then_some((first, Digest(before)))
@@ -78,6 +92,12 @@ fn heading(line: &str) -> Option<(u64, Digest)> {
 
 /// The first word of the file.
 pub(super) const FORMAT: &str = "medproof-audit-0";
+
+/// The first word of a file with withheld entries.
+pub(super) const PARTIAL_FORMAT: &str = "medproof-audit-1";
+
+/// The text in place of a withheld entry.
+pub(super) const WITHHELD: &str = "-";
 
 impl VerifyError {
     /// Its code.

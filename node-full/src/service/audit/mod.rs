@@ -104,18 +104,38 @@ impl Audit {
 
     /// The log from entry `from` on, at most [`MAX_EXPORT`] entries, as [`verify`] reads it.
     pub fn export(&self, from: u64) -> Result<String> {
+        self.export_visible(from, &|_| true)
+    }
+
+    /// Exports like [`Self::export`], but gives only the hash of each entry that is not visible.
+    pub(crate) fn export_visible(&self, from: u64, is_visible: &dyn Fn(&Entry) -> bool) -> Result<String> {
         let before = match from.checked_sub(1) {
             Some(before) => self.rows.get(TABLE, &before.to_be_bytes())?,
             None => None,
         };
         let before = before.map_or(Ok([0; 32]), |value| stored(&value).map(|(hash, _)| hash))?;
-        let mut text = format!("{} {from} {}\n", export::FORMAT, to_hex(&before));
+        let (mut format, mut text) = (export::FORMAT, String::new());
         for (_, value) in self.rows.from(TABLE, &from.to_be_bytes(), MAX_EXPORT)? {
-            let (hash, json) = stored(&value)?;
+            let (hash, mut json) = stored(&value)?;
+            if !is_visible(&parse(json)?) {
+                (format, json) = (export::PARTIAL_FORMAT, export::WITHHELD);
+            }
             // Writing into a string cannot fail.
             let _ = writeln!(text, "{} {json}", to_hex(&hash));
         }
-        Ok(text)
+        Ok(format!("{format} {from} {}\n{text}", to_hex(&before)))
+    }
+
+    /// Returns the number of the entry with which the last `count` visible ones begin, at most one export from the end.
+    pub(crate) fn start_of_last(&self, count: u64, is_visible: &dyn Fn(&Entry) -> bool) -> Result<u64> {
+        let (mut start, mut missing) = (self.head().count, count);
+        let earliest = start.saturating_sub(MAX_EXPORT as u64);
+        while missing > 0 && start > earliest {
+            start -= 1;
+            let value = self.rows.get(TABLE, &start.to_be_bytes())?.ok_or_else(|| Fault::new(Code::NodeAudit))?;
+            missing -= u64::from(is_visible(&parse(stored(&value)?.1)?));
+        }
+        Ok(start)
     }
 
     fn write(&self, state: &mut State, entries: Vec<Entry>, with: Vec<Change>) -> Result {
@@ -140,6 +160,10 @@ impl Audit {
 
 fn number(key: &[u8]) -> Result<u64> {
     key.try_into().map(u64::from_be_bytes).map_err(|_| Fault::new(Code::NodeAudit))
+}
+
+fn parse(json: &str) -> Result<Entry> {
+    serde_json::from_str(json).map_err(|cause| Fault::new(Code::NodeAudit).with("cause", cause))
 }
 
 fn stored(value: &[u8]) -> Result<([u8; 32], &str)> {
@@ -214,6 +238,21 @@ mod tests {
                 lines.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, line)| *line).collect();
             assert!(verify(&(kept.join("\n") + "\n")).is_err(), "{left_out}");
         }
+    }
+
+    #[test]
+    fn an_export_with_withheld_entries_never_passes_as_whole() {
+        let audit = Audit::open(Arc::new(MemoryRows::default())).expect("opened");
+        for action in ["own", "own", "other", "own", "other"] {
+            audit.record(entry(action), Vec::new()).expect("written");
+        }
+        let is_own = |entry: &Entry| entry.action == "own";
+        let text = audit.export_visible(0, &is_own).expect("exported");
+        let verified = verify(&text).expect("consistent");
+        assert_eq!((verified.count, verified.withheld, verified.head), (5, 2, audit.head().hash));
+        assert!(verify(&text.replace(export::PARTIAL_FORMAT, export::FORMAT)).is_err());
+        assert!(verify(&text.replace("own", "won")).is_err());
+        assert_eq!([0, 1, 2, 9].map(|count| audit.start_of_last(count, &is_own)), [5, 3, 1, 0].map(Ok));
     }
 
     trait Refused {

@@ -1,0 +1,58 @@
+//! API keys: named credentials for programs, valid until they are revoked.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A request for a new API key.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewApiKey {
+    /// The program's name. The audit log shows it as `key:NAME`.
+    pub name: String,
+    /// The program's staff roles, such as `machine`; not `admin` or `patient`.
+    pub staff: Vec<String>,
+    /// The purpose of its calls, such as `TREAT`. Dispensing and patients' records need one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub purpose: Option<String>,
+}
+
+/// An API key, without its secret.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+pub struct ApiKey {
+    /// The program's name.
+    pub name: String,
+    /// The program's staff roles.
+    pub staff: Vec<String>,
+    /// The purpose of its calls.
+    pub purpose: Option<String>,
+    /// When and by whom the key was created.
+    pub created: KeyEvent,
+    /// When and by whom the key was revoked; null while it is valid.
+    pub revoked: Option<KeyEvent>,
+}
+
+/// The creation or revocation of an API key.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+pub struct KeyEvent {
+    /// The administrator's name.
+    pub by: String,
+    /// The time, in ms since 1970.
+    pub time_ms: u64,
+}
+
+/// A new API key with its secret.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct CreatedApiKey {
+    /// The key.
+    #[serde(flatten)]
+    pub key: ApiKey,
+    /// The value for `Authorization: Bearer`. The node stores only its hash and cannot show it again.
+    pub secret: String,
+}
+
+/// The API keys of the caller's member.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ApiKeys {
+    /// Valid and revoked keys, by name and then by age.
+    pub keys: Vec<ApiKey>,
+}

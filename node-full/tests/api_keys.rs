@@ -1,0 +1,114 @@
+//! API keys over HTTP.
+
+use crate::{
+    accounts::post,
+    http_alone::{Alone, Answer, GTIN},
+    place::Place,
+};
+use medproof_core::identity::MemberId;
+use medproof_node::{
+    demo::HOSPITAL,
+    http::limits::Quotas,
+    service::access::{Purpose, Staff},
+};
+use serde_json::json;
+
+async fn create(alone: &Alone, admin: &str, name: &str) -> String {
+    let new = json!({ "name": name, "staff": ["machine"], "purpose": "TREAT" }).to_string();
+    let key = format!("{name} {}", alone.app.audit.head().count);
+    let created =
+        alone.call_with("POST", "/v1/api-keys", &[("authorization", admin), ("idempotency-key", &key)], &new).await;
+    format!("Bearer {}", created.json()["secret"].as_str().expect("a secret"))
+}
+
+async fn get(alone: &Alone, path: &str, token: &str) -> Answer {
+    alone.call("GET", path, Some(token), "").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_works_across_restarts_until_it_is_revoked() {
+    let alone = Alone::stocked(1).await;
+    let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
+    let (his, other) = (create(&alone, &admin, "his").await, create(&alone, &admin, "other").await);
+    let alone = alone.restarted().await;
+    assert_eq!(
+        post(&alone, "/v1/packs/dispense", Some(&his), json!([format!("]d201{GTIN}21S00000")])).await.status,
+        200
+    );
+    assert_eq!(get(&alone, "/v1/api-keys", &his).await.code(), "access.staff-role");
+    assert_eq!(get(&alone, "/v1/me", &format!("{his}0")).await.code(), "token.malformed");
+
+    let revoked = post(&alone, "/v1/api-keys/HIS/revoke", Some(&admin), json!({})).await.json();
+    assert_eq!((&revoked["created"]["by"], &revoked["revoked"]["by"]), (&json!("tester"), &json!("tester")));
+    assert_eq!(get(&alone, "/v1/me", &his).await.code(), "token.revoked");
+    let replacement = create(&alone, &admin, "his").await;
+    let alone = alone.restarted().await;
+    assert_eq!(get(&alone, "/v1/me", &his).await.code(), "token.revoked");
+    assert_eq!(get(&alone, "/v1/me", &replacement).await.json()["subject"], "key:his");
+    assert_eq!(get(&alone, "/v1/me", &other).await.json()["subject"], "key:other");
+    post(&alone, "/v1/api-keys/his/revoke", Some(&admin), json!({})).await;
+    assert_eq!(get(&alone, "/v1/me", &replacement).await.code(), "token.revoked");
+
+    let log = get(&alone, "/v1/audit", &admin).await.text();
+    for expected in ["\"POST /v1/api-keys\"", "POST /v1/api-keys/{name}/revoke", "\"key:his@1\""] {
+        assert!(log.contains(expected), "{expected}: {log}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_secret_is_neither_stored_nor_listed() {
+    let alone = Alone::new(&Quotas::default()).await;
+    let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
+    let key = create(&alone, &admin, "his").await;
+    let secret = key.trim_start_matches("Bearer mpk_");
+    let listed = get(&alone, "/v1/api-keys", &admin).await;
+    assert!(listed.json()["keys"][0]["name"] == "his" && !listed.text().contains(secret));
+    for table in ["api-key", "answer", "audit"] {
+        let rows = alone.app.rows.from(table, &[], usize::MAX).expect("read");
+        assert!(!rows.is_empty(), "{table}");
+        assert!(rows.into_iter().all(|(key, value)| !String::from_utf8_lossy(&[key, value].concat()).contains(secret)));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn bad_names_roles_and_purposes_are_refused() {
+    let alone = Alone::new(&Quotas::default()).await;
+    let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
+    create(&alone, &admin, "his").await;
+    for (new, code) in [
+        (json!({ "name": "HIS", "staff": ["qa"] }), "account.key-taken"),
+        (json!({ "name": "..", "staff": ["qa"] }), "account.key-name"),
+        (json!({ "name": "a\u{202e}b", "staff": ["qa"] }), "account.key-name"),
+        (json!({ "name": "a".repeat(65), "staff": ["qa"] }), "account.key-name"),
+        (json!({ "name": "a", "staff": [] }), "account.key-staff"),
+        (json!({ "name": "a", "staff": ["machine", "admin"] }), "account.key-staff"),
+        (json!({ "name": "a", "staff": ["patient"] }), "account.key-staff"),
+        (json!({ "name": "a", "staff": ["qa"], "purpose": "FUN" }), "request.parameter"),
+    ] {
+        assert_eq!(post(&alone, "/v1/api-keys", Some(&admin), new.clone()).await.code(), code, "{new}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_sees_and_revokes_only_its_own_keys() {
+    let alone = Alone::region(&Quotas::default()).await;
+    let [own, other] = [HOSPITAL, MemberId(14)].map(|member| alone.token_of(member, &[Staff::Admin], Purpose::Hoperat));
+    let key = create(&alone, &own, "his").await;
+    assert_eq!(get(&alone, "/v1/api-keys", &other).await.json()["keys"], json!([]));
+    assert_eq!(post(&alone, "/v1/api-keys/his/revoke", Some(&other), json!({})).await.status, 404);
+    assert_eq!(get(&alone, "/v1/me", &key).await.json()["member"], HOSPITAL.0);
+}
+
+#[test]
+fn keys_are_managed_on_the_command_line() {
+    let place = Place::new();
+    let node = place.run();
+    let printed =
+        String::from_utf8(place.call(&["api-key", "add", "药房 HIS", "--purpose", "TREAT"]).stdout).expect("text");
+    assert!(printed.starts_with("mpk_") && printed.lines().count() == 1, "{printed}");
+    let key = place.json(&["api-key", "list"])["keys"][0].clone();
+    assert_eq!((&key["staff"], &key["purpose"], &key["revoked"]), (&json!(["machine"]), &json!("TREAT"), &json!(null)));
+    assert_eq!(place.json(&["api-key", "revoke", "药房 HIS"])["revoked"]["by"], "cli");
+    assert_eq!(place.call(&["api-key", "revoke", "unknown"]).status.code(), Some(1));
+    node.stop();
+}

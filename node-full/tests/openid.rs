@@ -1,0 +1,240 @@
+//! Single sign-on against a provider that can misbehave. `tests/web/single.test.js` uses a real one.
+
+use crate::{
+    accounts::post,
+    http_alone::{Alone, Answer},
+};
+use axum::{Json, Router, http::StatusCode, http::Uri};
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
+use ed25519_dalek::{Signer, SigningKey};
+use medproof_node::{
+    ledger::{
+        clock::Clock,
+        config::Config,
+        folder::Folder,
+        node::{self, Node},
+    },
+    service::access::{Purpose, Staff},
+};
+use ring::hmac;
+use serde_json::{Value, json};
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex},
+};
+use tokio::net::TcpListener;
+
+/// A node with the accounts Anna and Bo, and its provider.
+struct Setup {
+    alone: Alone,
+    issuer: String,
+    /// The provider's responses, by path.
+    responses: Arc<Mutex<HashMap<String, Value>>>,
+}
+
+impl Setup {
+    async fn new() -> Self {
+        Self::with_issuer(str::to_owned).await
+    }
+
+    async fn with_issuer(configured: impl FnOnce(&str) -> String) -> Self {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let issuer = format!("http://{}", listener.local_addr().expect("an address"));
+        let responses = Arc::new(Mutex::new(HashMap::<String, Value>::new()));
+        let served = Arc::clone(&responses);
+        let provider = Router::new().fallback(async move |uri: Uri, _: String| {
+            let body = served.lock().unwrap()[uri.path()].clone();
+            (if body["error"].is_null() { StatusCode::OK } else { StatusCode::BAD_REQUEST }, Json(body))
+        });
+        tokio::spawn(async { axum::serve(listener, provider).await });
+
+        let place = tempfile::tempdir().expect("a folder");
+        let folder = Folder::new(place.path().join("data"));
+        node::init(&folder, "Hospital", jiff::Timestamp::now()).expect("made");
+        let mut config = Config::load(&folder).expect("read");
+        config.login.openid_issuer = Some(configured(&issuer));
+        config.login.openid_scopes = vec!["email".into(), "staff".into()];
+        let node = Arc::new(Node::open(folder, config, Clock::wall()).expect("opened"));
+        let setup = Self { alone: Alone::resting(place, node), issuer, responses };
+        setup.serve(DISCOVERY, setup.metadata());
+        setup.serve("/keys", json!({ "keys": [{ "kty": "unknown" }, jwk(1)] }));
+        for name in ["Anna", "Bo"] {
+            setup.administer("/v1/accounts", json!({ "name": name, "staff": ["nurse"] })).await;
+        }
+        setup
+    }
+
+    fn metadata(&self) -> Value {
+        let at = |path: &str| format!("{}/{path}", self.issuer);
+        json!({
+            "issuer": self.issuer, "authorization_endpoint": at("auth"), "token_endpoint": at("token"),
+            "jwks_uri": at("keys"), "userinfo_endpoint": at("me"),
+        })
+    }
+
+    fn serve(&self, path: &str, response: Value) {
+        self.responses.lock().unwrap().insert(path.into(), response);
+    }
+
+    async fn administer(&self, path: &str, body: Value) {
+        let answer = post(&self.alone, path, Some(&self.alone.token(&[Staff::Admin], Purpose::Hoperat)), body).await;
+        assert!(answer.status.is_success(), "{}", answer.text());
+    }
+
+    async fn begin(&self) -> Answer {
+        post(&self.alone, "/v1/login/openid", None, json!({ "back": "https://node.example/console/" })).await
+    }
+
+    /// Begins a login, and returns the parameters for the provider.
+    async fn parameters(&self) -> HashMap<String, String> {
+        let begun = self.begin().await.json();
+        let (_, query) = begun["address"].as_str().and_then(|address| address.split_once('?')).expect("a query");
+        form_urlencoded::parse(query.as_bytes()).into_owned().collect()
+    }
+
+    async fn finish(&self, state: &str) -> Answer {
+        post(&self.alone, "/v1/login", None, json!({ "code": "code", "state": state })).await
+    }
+
+    /// Logs in with the ID token that `sign` makes of Anna's claims with `changes`. Returns the account or the refusal's code.
+    async fn login(&self, changes: Value, sign: impl FnOnce(&Value) -> String) -> String {
+        let parameters = self.parameters().await;
+        let mut claims = json!({
+            "iss": self.issuer, "sub": "7", "aud": "medproof", "exp": now_s() + 3_600, "nonce": parameters["nonce"],
+            "preferred_username": "anna",
+        });
+        let fields = claims.as_object_mut().unwrap();
+        fields.extend(changes.as_object().unwrap().clone());
+        fields.retain(|_, value| !value.is_null());
+        self.serve("/token", json!({ "id_token": sign(&claims), "access_token": "access" }));
+        let answer = self.finish(&parameters["state"]).await;
+        assert_eq!(self.finish(&parameters["state"]).await.code(), "access.login-over");
+        answer.json()["name"].as_str().map_or_else(|| answer.code(), str::to_owned)
+    }
+}
+
+const DISCOVERY: &str = "/.well-known/openid-configuration";
+const REFUSED: &str = "access.login-service";
+
+fn now_s() -> u64 {
+    Clock::wall().now().0 / 1_000
+}
+
+fn encode(bytes: impl AsRef<[u8]>) -> String {
+    BASE64_URL_SAFE_NO_PAD.encode(bytes)
+}
+
+fn key(number: u8) -> SigningKey {
+    SigningKey::from_bytes(&[number; 32])
+}
+
+fn jwk(number: u8) -> Value {
+    json!({ "kty": "OKP", "crv": "Ed25519", "kid": number.to_string(), "x": encode(key(number).verifying_key()) })
+}
+
+fn jwt(header: &Value, claims: &Value, sign: impl FnOnce(&[u8]) -> Vec<u8>) -> String {
+    let message = format!("{}.{}", encode(header.to_string()), encode(claims.to_string()));
+    format!("{message}.{}", encode(sign(message.as_bytes())))
+}
+
+fn signed_with(header: Value, number: u8) -> impl FnOnce(&Value) -> String {
+    move |claims| jwt(&header, claims, |message| key(number).sign(message).to_bytes().to_vec())
+}
+
+fn signed(number: u8) -> impl FnOnce(&Value) -> String {
+    signed_with(json!({ "alg": "EdDSA", "kid": number.to_string() }), number)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_signature_by_a_published_key_counts() {
+    let setup = Setup::new().await;
+    assert_eq!(setup.login(json!({}), signed(1)).await, "Anna");
+    assert_eq!(setup.login(json!({}), signed_with(json!({ "alg": "EdDSA" }), 1)).await, "Anna");
+    for (header, number) in [
+        (json!({ "alg": "EdDSA", "kid": "1" }), 2),
+        (json!({ "alg": "EdDSA", "jwk": jwk(2) }), 2),
+        (json!({ "alg": "ES256", "kid": "1" }), 1),
+        (json!({ "alg": "EdDSA", "kid": "1", "crit": ["unknown"] }), 1),
+    ] {
+        assert_eq!(setup.login(json!({}), signed_with(header.clone(), number)).await, REFUSED, "{header}");
+    }
+    for algorithm in ["none", "EdDSA"] {
+        let unsigned = |claims: &Value| jwt(&json!({ "alg": algorithm }), claims, |_| Vec::new());
+        assert_eq!(setup.login(json!({}), unsigned).await, REFUSED, "{algorithm}");
+    }
+    setup.serve("/keys", json!({ "keys": [jwk(2), { "kty": "oct", "k": encode("public") }] }));
+    let mac = |message: &[u8]| hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, b"public"), message).as_ref().to_vec();
+    assert_eq!(setup.login(json!({}), |claims| jwt(&json!({ "alg": "HS256" }), claims, mac)).await, REFUSED);
+    assert_eq!([setup.login(json!({}), signed(1)).await, setup.login(json!({}), signed(2)).await], [REFUSED, "Anna"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_token_counts_only_for_the_login_that_it_was_made_for() {
+    let setup = Setup::new().await;
+    for changes in [json!({ "aud": ["medproof"] }), json!({ "aud": ["medproof", "other"], "azp": "medproof" })] {
+        assert_eq!(setup.login(changes.clone(), signed(1)).await, "Anna", "{changes}");
+    }
+    for changes in [
+        json!({ "iss": "https://other.example" }),
+        json!({ "iss": [setup.issuer] }),
+        json!({ "aud": "other" }),
+        json!({ "aud": "other", "azp": "medproof" }),
+        json!({ "aud": ["medproof", "other"] }),
+        json!({ "azp": "other" }),
+        json!({ "exp": now_s() - 90 }),
+        json!({ "exp": "never" }),
+        json!({ "nbf": now_s() + 3_600 }),
+        json!({ "nonce": "other" }),
+        json!({ "sub": "" }),
+    ] {
+        assert_eq!(setup.login(changes.clone(), signed(1)).await, REFUSED, "{changes}");
+    }
+    for missing in ["iss", "sub", "aud", "exp", "nonce"] {
+        assert_eq!(setup.login(json!({ missing: null }), signed(1)).await, REFUSED, "{missing}");
+    }
+    for (sub, expected) in [("7", "Anna"), ("8", REFUSED)] {
+        setup.serve("/me", json!({ "sub": sub, "preferred_username": "anna" }));
+        assert_eq!(setup.login(json!({ "preferred_username": null }), signed(1)).await, expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_account_stays_with_its_first_subject_until_it_is_unlinked() {
+    let setup = Setup::new().await;
+    let login = |sub: &str, name: &str| setup.login(json!({ "sub": sub, "preferred_username": name }), signed(1));
+    assert_eq!(login("7", "anna").await, "Anna");
+    assert_eq!(login("8", "anna").await, "access.login-subject");
+    assert_eq!(login("7", "bo").await, "Anna");
+    setup.administer("/v1/accounts/anna", json!({ "closed": true })).await;
+    assert_eq!(login("7", "bo").await, "access.login-account");
+    setup.administer("/v1/accounts/anna", json!({ "closed": false })).await;
+    setup.administer("/v1/accounts/anna/unlink", json!({})).await;
+    assert_eq!([login("8", "anna").await, login("7", "anna").await], ["Anna", "access.login-subject"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_configured_scopes_are_sent_and_the_providers_error_is_shown() {
+    let setup = Setup::new().await;
+    let parameters = setup.parameters().await;
+    assert_eq!(parameters["scope"], "openid email staff");
+    setup.serve("/token", json!({ "error": "invalid_client", "error_description": "wrong\u{202e}secret" }));
+    let answer = setup.finish(&parameters["state"]).await;
+    assert!(answer.code() == REFUSED && answer.text().contains("invalid_client: wrong secret"), "{}", answer.text());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_issuer_and_its_endpoints_need_tls_or_loopback() {
+    let setup = Setup::new().await;
+    for field in ["issuer", "authorization_endpoint", "token_endpoint", "jwks_uri", "userinfo_endpoint"] {
+        for address in ["http://other.invalid/", "http://localhost:80@other.invalid/", "javascript:alert(1)"] {
+            let mut metadata = setup.metadata();
+            metadata[field] = json!(address);
+            setup.serve(DISCOVERY, metadata);
+            assert_eq!(setup.begin().await.code(), REFUSED, "{field} {address}");
+        }
+    }
+    // The address leads to the test's provider, but only the part after the `@` says so.
+    let setup = Setup::with_issuer(|issuer| issuer.replace("http://", "http://localhost:80@")).await;
+    let answer = setup.begin().await;
+    assert!(answer.code() == REFUSED && answer.text().contains("login.openid_issuer"), "{}", answer.text());
+}
