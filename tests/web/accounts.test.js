@@ -140,6 +140,53 @@ test("a badge logs in by one scan, until the account is closed", { timeout: 90_0
   await Promise.all([admin, page].map((one) => one.context().close()));
 });
 
+/** Returns the status with which the node answers a token or API key. */
+const statusFor = async (token) => (await fetch(`${node.url}/v1/me`, { headers: { authorization: `Bearer ${token}` } })).status;
+
+/** Runs `action`, and returns the token in the page's next login. */
+async function tokenOf(page, action) {
+  const [response] = await Promise.all([page.waitForResponse((response) => response.url().endsWith("/v1/login")), action()]);
+  return (await response.json()).token;
+}
+
+test("a password change keeps every tab working, and signing out ends the session on the node", { timeout: 90_000 }, async () => {
+  const first = await account("Second admin", "admin");
+  const page = await visit(browser, console());
+  const old = await tokenOf(page, () => login(page, "Second admin", first));
+  await screen(page, "password");
+  const second = await page.context().newPage();
+  await second.goto(console());
+  await screen(second, "start");
+  await page.locator("#old").fill(first);
+  await page.locator("#new").fill("seven quiet wards");
+  const current = await tokenOf(page, () => press(page, 'button[type="submit"]', "start"));
+  assert.deepEqual([await statusFor(old), await statusFor(current)], [401, 200]);
+  for (const tab of [page, second]) await press(tab, "#way-accounts", "accounts");
+  await press(page, "button.home", "start");
+  await Promise.all([page.waitForResponse((response) => response.url().endsWith("/v1/login/renew")), page.locator("#leave").click()]);
+  assert.equal(await statusFor(current), 401);
+  await page.context().close();
+});
+
+test("an administrator creates an API key and revokes it", { timeout: 120_000 }, () => Promise.all(LANGUAGES.map(async ([language, locale]) => {
+  const page = await arriveForAxe(browser, node, "admin", { locale });
+  await press(page, "#way-accounts", "accounts");
+  await press(page, "#api-keys", "api-keys");
+  await press(page, "#new", "api-key-new");
+  await inspect(page, language, "api-key-new");
+  await page.locator("#name").fill(`his-${language}`);
+  await press(page, 'button[type="submit"]', "api-key-created");
+  await inspect(page, language, "api-key-created");
+  const secret = await page.locator("#secret").innerText();
+  assert.equal(await statusFor(secret), 200);
+  await press(page, "#api-keys", "api-keys");
+  await inspect(page, language, "api-keys");
+  await press(page, `.found button:has-text("his-${language}")`, "ask");
+  await press(page, "#yes", "api-keys");
+  assert.equal(await statusFor(secret), 401);
+  await page.context().close();
+})));
+
 test("every screen about accounts for everybody", { timeout: 120_000 }, () => Promise.all(LANGUAGES.map(async ([language, locale]) => {
   await account(`Auditor ${language}`, "auditor", "admin");
   const page = await arriveForAxe(browser, node, "admin", { locale });

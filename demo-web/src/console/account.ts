@@ -11,3 +11,22 @@ export interface Made extends Account {
   password?: string;
   badge?: string;
 }
+
+/** A program's API key, without its secret. */
+export interface ApiKey {
+  name: string;
+  staff: string[];
+  created: KeyEvent;
+  revoked: KeyEvent | null;
+}
+
+/** The creation or revocation of an API key. */
+export interface KeyEvent {
+  by: string;
+  time_ms: number;
+}
+
+/** A new API key with its secret, which the node sends once. */
+export interface CreatedApiKey extends ApiKey {
+  secret: string;
+}

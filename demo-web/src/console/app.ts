@@ -1,7 +1,7 @@
 import type { Catalogue, Severity } from "@medproof/verify/explain";
 import type { Patient } from "../shared/hospital/fhir.js";
 import type { Calls, Told } from "../shared/hospital/node.js";
-import type { Account, Made } from "./account.js";
+import type { Account, CreatedApiKey, Made } from "./account.js";
 import type { Alert } from "./alert.js";
 import type { Delivery } from "./delivery.js";
 import type { Despatch } from "./despatch.js";
@@ -33,6 +33,8 @@ export interface About {
   /** Somebody who may log in, and what was made for them just now. */
   account?: Account;
   made?: Made;
+  /** An API key that was just created. */
+  apiKey?: CreatedApiKey;
   /** Whether somebody else chose the password. */
   isInitial?: boolean;
   /** Which part of a list is shown first. */
@@ -112,6 +114,8 @@ export interface App {
   readonly work: (task: () => Promise<void>) => void;
   /** Whether whoever is here logged in with an account. */
   readonly hasAccount: boolean;
+  /** Changes the password. The node then ends the account's sessions, so this logs in again. */
+  readonly changePassword: (old: string, chosen: string) => Promise<void>;
   /** Forgets who is here. */
   readonly leave: () => void;
   /** Ends the delivery that was being received. */
@@ -149,5 +153,5 @@ export interface Screen {
 
 export const SCREENS = ["start", "pack", "confirm", "done", "patients", "patient-new", "patient", "invite", "give", "open", "medicines", "medicine-new", "import", "stock", "opened", "search",
   "ask", "goods-in", "delivery", "delivered", "recalls", "recall", "recall-new", "reached", "aside", "return", "sorted", "alerts", "alert", "waiting", "orders", "order", "order-new", "order-confirm", "order-send", "collected", "ward", "ward-scan", "wards", "levels", "level", "charts",
-  "audit", "node", "accesses", "password", "accounts", "account", "account-new", "account-made"] as const;
+  "audit", "node", "accesses", "password", "accounts", "account", "account-new", "account-made", "api-keys", "api-key-new", "api-key-created"] as const;
 export type ScreenName = (typeof SCREENS)[number];

@@ -20,7 +20,7 @@ import { login } from "./screens/login.js";
 import { isPack, wearer } from "./screens/patients.js";
 import { tasks } from "./screens/start.js";
 import { Session } from "./session.js";
-import { returned } from "./single.js";
+import { type LoginError, type Returned, returned } from "./single.js";
 import { forgetOldToken, takeToken, token } from "./token.js";
 import { retype, typed } from "./typed.js";
 import type { ConsoleWords } from "./words/en.js";
@@ -100,9 +100,15 @@ export class Page implements App {
     const back = returned();
     // A link, a tab that was loaded anew, somebody whom the login service sent back, or another tab.
     if (!takeToken() && !token() && !back) await this.#session.find();
-    const problem = back && (await this.#session.begin(back).then(() => undefined, (cause: unknown) => ({ cause })));
+    const problem = back && (await this.#finishLogin(back).then(() => undefined, (cause: unknown) => ({ cause })));
     await this.#enter(false);
     if (problem) tellProblem(this.text, problem.cause);
+  }
+
+  /** Logs in with the login service's code, or throws the service's error. */
+  async #finishLogin(back: Returned | LoginError): Promise<void> {
+    if ("error" in back) throw new Refusal(403, { code: "access.login-service", title: this.text.loginRefused, detail: back.error, next: "" });
+    await this.#session.begin(back);
   }
 
   /** Somebody went back or forward, or opened another link. While something is being done its screen stays. */
@@ -141,6 +147,8 @@ export class Page implements App {
     history.replaceState(this.#places.remember(about), "", `#/${screen}`);
     void this.#show();
   };
+
+  readonly changePassword = (old: string, chosen: string): Promise<void> => this.#session.changePassword(this.rights.me.subject, old, chosen);
 
   readonly leave = (): void => {
     this.#session.end();

@@ -1,4 +1,4 @@
-import type { Calls } from "../shared/hospital/node.js";
+import { type Calls, isEnd } from "../shared/hospital/node.js";
 import { TabMemory } from "../shared/hospital/tab_memory.js";
 import type { Returned } from "./single.js";
 import { forgetToken, keepToken, token } from "./token.js";
@@ -14,7 +14,7 @@ export interface Begun {
 /** A name with its password, a badge, or what the house's login service sent back. */
 export type Shown = { name: string; password: string } | { badge: string } | Returned;
 
-type Message = { is: "asked" | "left" } | { is: "told"; token: string; renewal: string };
+type Message = { is: "asked" | "left" } | { is: "told"; token: string; renewal: string; replaces?: string };
 
 /** The session of whoever logged in. It lasts while somebody works, and other tabs have it, too. */
 export class Session {
@@ -43,6 +43,14 @@ export class Session {
     const begun = await this.#node.ask<Begun>("/v1/login", shown);
     this.#keep(begun);
     return begun;
+  }
+
+  /** Changes the password and logs in with it, in every tab. If that login fails, the next call leads to the login form. */
+  async changePassword(name: string, password: string, chosen: string): Promise<void> {
+    const replaces = this.#memory.get();
+    await this.#node.post("/v1/login/password", { name, password, new: chosen });
+    const begun = await this.begin({ name, password: chosen }).catch(() => undefined);
+    if (begun && replaces !== null) this.#tell({ is: "told", token: begun.token, renewal: begun.renewal, replaces });
   }
 
   /** Takes over the session of another tab in which somebody works; whether there is one. */
@@ -87,6 +95,7 @@ export class Session {
       this.#keep(message);
       this.#told();
     }
+    if (message.is === "told" && message.replaces === renewal) this.#keep(message);
     if (message.is === "left" && renewal !== null) {
       this.forget();
       this.#over();
@@ -106,8 +115,20 @@ export class Session {
       // Somebody may work in another tab.
       if (!(await this.find())) this.#over();
     } else if (Date.now() - this.#renewedMs > RENEWED_MS) {
-      this.#keep(await this.#node.ask<Begun>("/v1/login/renew", { renewal }));
+      await this.#renew(renewal);
     }
+  }
+
+  /** Renews the session. If the node has ended it, the screen must not stay open. */
+  async #renew(renewal: string): Promise<void> {
+    const renewed = await this.#node.ask<Begun>("/v1/login/renew", { renewal }).catch((cause: unknown) => {
+      if (!isEnd(cause)) throw cause;
+    });
+    // The user may have logged out or in meanwhile.
+    if (this.#memory.get() !== renewal) return;
+    if (renewed) return this.#keep(renewed);
+    this.forget();
+    this.#over();
   }
 }
 

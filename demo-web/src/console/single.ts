@@ -9,6 +9,13 @@ export interface Returned {
   state: string;
 }
 
+/** The error that the service sent back in place of a code. */
+export interface LoginError {
+  error: string;
+}
+
+const MAX_ERROR_LENGTH = 300;
+
 const memory = new TabMemory("medproof-login-service");
 
 export const hasService = async (node: Calls): Promise<boolean> => (await node.get<{ openid: boolean }>("/v1/login/openid")).openid;
@@ -21,11 +28,13 @@ export async function leave(node: Calls): Promise<void> {
 }
 
 /** Takes out of the address what the service sent back, if this tab asked for it: nobody is logged in by another's link. */
-export function returned(): Returned | undefined {
+export function returned(): Returned | LoginError | undefined {
   const query = new URLSearchParams(location.search);
   const [code, state, asked] = [query.get("code"), query.get("state"), memory.get()];
   if (state === null) return undefined;
   history.replaceState(null, "", location.pathname);
   memory.forget();
-  return code !== null && state === asked ? { code, state } : undefined;
+  if (state !== asked) return undefined;
+  const error = [query.get("error"), query.get("error_description")].filter(Boolean).join(": ");
+  return code === null || error ? { error: error.replace(/\p{C}/gu, " ").slice(0, MAX_ERROR_LENGTH) } : { code, state };
 }

@@ -14,7 +14,9 @@ export async function accounts({ text, node, go }: App): Promise<Shown> {
     title: text.accountsTitle,
     content: [
       accounts.length > 0 ? element("ul", { class: "links found" }, ...accounts.map(line)) : element("p", {}, text.accountsNone),
-      button(text.accountNew, "plain", () => go("account-new"), "new"),
+      element("div", { class: "ways" },
+        button(text.accountNew, "plain", () => go("account-new"), "new"),
+        button(text.apiKeysTitle, "plain", () => go("api-keys"), "api-keys")),
     ],
   };
 }

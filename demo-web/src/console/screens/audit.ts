@@ -35,8 +35,8 @@ export async function audit(app: App): Promise<Shown> {
   };
 }
 
-/** Each line is a hash and an entry; the first one says where the log begins. */
-const read = (log: string): Entry[] => log.split("\n").slice(1).filter(Boolean).map((line) => JSON.parse(line.slice(line.indexOf(" ") + 1)) as Entry);
+/** Each line is a hash and an entry; the first one says where the log begins. Entries of other members are a hash and `-`. */
+const read = (log: string): Entry[] => log.split("\n").slice(1).filter((line) => line.endsWith("}")).map((line) => JSON.parse(line.slice(line.indexOf(" ") + 1)) as Entry);
 
 const DECISIONS: Record<Entry["decision"], keyof ConsoleWords> = { done: "auditDone", refused: "auditRefused", failed: "auditFailed" };
 const MOST = 200;

@@ -3,6 +3,7 @@ import { accesses } from "./accesses.js";
 import { account, accountMade, accountNew, accounts } from "./accounts.js";
 import { alert } from "./alert.js";
 import { alerts } from "./alerts.js";
+import { apiKeyCreated, apiKeyNew, apiKeys } from "./api_keys.js";
 import { ask } from "./ask.js";
 import { audit } from "./audit.js";
 import { charts } from "./charts.js";
@@ -92,5 +93,8 @@ export const screens: Record<ScreenName, Screen> = {
   account: { draw: account, call: "post /v1/accounts/{name}", needs: "account", instead: "accounts" },
   "account-new": { draw: accountNew, call: "post /v1/accounts" },
   "account-made": { draw: accountMade, call: "post /v1/accounts", needs: "made", instead: "accounts" },
+  "api-keys": { draw: apiKeys, call: "get /v1/api-keys" },
+  "api-key-new": { draw: apiKeyNew, call: "post /v1/api-keys" },
+  "api-key-created": { draw: apiKeyCreated, call: "post /v1/api-keys", needs: "apiKey", instead: "api-keys" },
   waiting: { draw: waiting, call: "get /v1/outbox" },
 };

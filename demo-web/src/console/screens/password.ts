@@ -6,7 +6,7 @@ import { secretField } from "./login.js";
 
 /** Chooses another password. */
 export function password(app: App, { isInitial }: About): Shown {
-  const { text, node, rights, work, replace } = app;
+  const { text, changePassword, work, replace } = app;
   const old = secretField("old", isInitial ? text.passwordFirst : text.passwordOld, "current-password");
   const chosen = secretField("new", text.passwordNew, "new-password", text.passwordNewHint);
   const problems = element("div", {});
@@ -14,7 +14,7 @@ export function password(app: App, { isInitial }: About): Shown {
   const send = () => work(async () => {
     if (!fail([old, old.input.value ? "" : text.loginPasswordMissing], [chosen, chosen.input.value ? "" : text.loginPasswordMissing])) return;
     try {
-      await node.post("/v1/login/password", { name: rights.me.subject, password: old.input.value, new: chosen.input.value });
+      await changePassword(old.input.value, chosen.input.value);
       replace("start");
     } catch (cause) {
       if (!(cause instanceof Refusal) || !cause.told.title) throw cause;

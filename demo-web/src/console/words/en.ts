@@ -1,8 +1,10 @@
 import { english as page } from "../../shared/words/en.js";
+import { english as apiKeys } from "./api_keys/en.js";
 
 /** The console's labels in English. What is said about a medicine, and what the node refuses, stands in the message catalogue. */
 export const english = {
   ...page,
+  ...apiKeys,
   goOn: "Continue",
   find: "Find",
   again: "Try again",
@@ -26,6 +28,7 @@ export const english = {
   loginSend: "Log in",
   loginBadge: "You can scan your badge instead.",
   loginService: "Log in with your organisation’s account",
+  loginRefused: "The login service refused the login",
   loginOthers: "I have no account, or a link",
   loginFirst: "An administrator makes accounts at this console. The node's operator makes the first one:",
   tokenAsk: "A link lets somebody in without an account, for 12 hours at most. This command prints one:",
@@ -242,8 +245,8 @@ export const english = {
   nodeVersion: "Version",
   nodeBackupHow: "On the node's machine, medproof backup FOLDER makes a backup while the node runs. It has no keys: copy those, too, and keep them apart.",
   auditTitle: "Audit log",
-  auditIntro: "The last {count} things that somebody did here, or was refused. Save the whole log to check offline that nothing was changed.",
-  auditSave: "Save the whole log",
+  auditIntro: "The last {count} things that your organisation’s staff did here, or were refused. Save the log to check it offline.",
+  auditSave: "Save the log",
   auditWhen: "When",
   auditWhat: "What",
   auditDecision: "What the node said",

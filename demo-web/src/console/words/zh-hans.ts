@@ -1,9 +1,11 @@
 import { chinese as page } from "../../shared/words/zh-hans.js";
+import { chinese as apiKeys } from "./api_keys/zh-hans.js";
 import type { ConsoleWords } from "./en.js";
 
 /** 医院工作台的中文文字。 */
 export const chinese: ConsoleWords = {
   ...page,
+  ...apiKeys,
   goOn: "继续",
   find: "查找",
   again: "重试",
@@ -27,6 +29,7 @@ export const chinese: ConsoleWords = {
   loginSend: "登录",
   loginBadge: "也可以扫描您的工牌。",
   loginService: "使用本单位统一账户登录",
+  loginRefused: "统一登录服务拒绝了本次登录",
   loginOthers: "我没有账户，或持有链接",
   loginFirst: "管理员在本工作台创建账户。第一个账户由节点的管理者创建：",
   tokenAsk: "没有账户的人员可以通过链接进入，最长 12 小时。以下命令会给出链接：",
@@ -243,8 +246,8 @@ export const chinese: ConsoleWords = {
   nodeVersion: "版本",
   nodeBackupHow: "在节点所在的机器上执行 medproof backup 文件夹，即可在运行中备份。备份不含密钥：请另行复制并分开保管。",
   auditTitle: "审计日志",
-  auditIntro: "最近 {count} 条操作或被拒绝的操作。可保存完整日志，离线核验其未被改动。",
-  auditSave: "保存完整日志",
+  auditIntro: "本单位最近 {count} 条操作或被拒绝的操作。可保存日志，离线核验。",
+  auditSave: "保存日志",
   auditWhen: "时间",
   auditWhat: "操作",
   auditDecision: "节点的答复",

@@ -1,0 +1,20 @@
+/** The labels of the API key screens, in English. */
+export const english = {
+  apiKeysTitle: "API keys for programs",
+  apiKeysIntro: "A program calls the node with its own key. The key works until you revoke it.",
+  apiKeyNew: "Create an API key",
+  apiKeyName: "Name of the program",
+  apiKeyRoles: "Roles of the program",
+  apiKeyPurpose: "Does the program dispense, or work with patients’ records?",
+  apiKeyTreat: "Yes, it dispenses and keeps records",
+  apiKeyOperations: "It only keeps records",
+  apiKeyNoPurpose: "No",
+  apiKeySave: "Create the key",
+  apiKeyFor: "API key for {name}",
+  apiKeyOnce: "Copy this key into the program now. It is not shown again.",
+  apiKeyCreated: "created by {name}, {time}",
+  apiKeyRevoked: "revoked by {name}, {time}",
+  apiKeyRevoke: "Revoke the key for {name}",
+  apiKeyRevokeDetail: "The program loses access at once. You cannot undo this.",
+  apiKeyRevokeYes: "Revoke the key",
+};
