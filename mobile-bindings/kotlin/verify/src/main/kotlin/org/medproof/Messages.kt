@@ -17,7 +17,9 @@ class Messages(language: String) {
 
     /** What is said about a verdict: the overall answer, each reason, and what the check cannot show. */
     fun explain(verdict: Verdict, purpose: Purpose, reading: Reading? = null): List<Message> {
-        val codes = listOf(overallCode(verdict.overall, purpose)) + verdict.reasons
+        // Without a headline, a reason such as "not recalled" would stand first.
+        val overall = if (verdict.answer is Answer.CannotTell) "cannot-tell" else verdict.overall
+        val codes = listOf(overallCode(overall, purpose)) + verdict.reasons
         val isGood = verdict.answer is Answer.Ok || verdict.answer is Answer.Warn
         return (if (isGood) codes + "not-proved.copy" else codes).mapNotNull { message(it, values(verdict, reading)) }
     }
@@ -64,16 +66,16 @@ class Messages(language: String) {
 
     /** A text of which a placeholder stays open says nothing: it is left out. */
     private fun filled(text: String, values: Map<String, String>): String {
-        val filled = values.entries.fold(text) { so, (name, value) -> so.replace("{$name}", value) }
-        return if (placeholder.containsMatchIn(text.removeAll(values.keys))) "" else filled
+        if (!placeholder.findAll(text).all { it.groupValues[1] in values }) return ""
+        // One pass, so that a value is never read as a placeholder.
+        return placeholder.replace(text) { printable(values.getValue(it.groupValues[1])) }
     }
-
-    private fun String.removeAll(names: Set<String>): String = names.fold(this) { so, name -> so.replace("{$name}", "") }
 
     private fun overallCode(overall: String, purpose: Purpose) = "overall.$overall.${purpose.name.lowercase()}"
 
     private companion object {
-        val placeholder = Regex("\\{[a-z_]+}")
+        // Android compiles patterns with ICU, which rejects an unescaped closing brace.
+        val placeholder = Regex("\\{([a-z_]+)\\}")
         val units = listOf(
             "day" to 86_400_000uL,
             "hour" to 3_600_000uL,

@@ -24,7 +24,7 @@ internal fun Question.send(timeoutMs: Int): Reply {
             refusal(status, connection.errorStream, deadline)
         }
     } catch (broken: IOException) {
-        Reply.Broken(broken.message ?: broken.javaClass.simpleName)
+        Reply.Broken(printable(broken.message ?: broken.javaClass.simpleName))
     } finally {
         connection.disconnect()
     }
@@ -67,5 +67,5 @@ private fun InputStream.readBounded(most: Int, deadline: Long): ByteArray {
 }
 
 private const val MAX_REFUSAL_BYTES = 64 * 1_024
-private val CODE = Regex("\"type\"\\s*:\\s*\"([a-z0-9.-]{1,100})\"")
-private val BITS = Regex("\"bits\"\\s*:\\s*(\\d{1,3})\\b")
+private val CODE = Regex("\"type\"[ \t\r\n]*:[ \t\r\n]*\"([a-z0-9.-]{1,100})\"")
+private val BITS = Regex("\"bits\"[ \t\r\n]*:[ \t\r\n]*([0-9]{1,3})(?![0-9A-Za-z_])")

@@ -36,6 +36,27 @@ class MessagesTest {
     }
 
     @Test
+    fun aValueIsNeitherAPlaceholderNorAControlCharacter() {
+        val values = mapOf("age" to "{day}\u202E\u001B", "day" to "today")
+        assertTrue(english.message("freshness.stale", values)!!.detail.startsWith("It is {day}\uFFFD\u241B old."))
+    }
+
+    @Test
+    fun hiddenCharactersBecomeVisibleAndOthersStay() {
+        val hidden = listOf("\u007F", "\u0085", "\u009B", "\u061C", "\u200F", "\u2028", "\u2029", "\u202E", "\u2066", "\uFEFF", "\uD800", "\uDB40\uDC01")
+        for (character in hidden) assertEquals("1\uFFFD mg", printable("1$character mg"))
+        assertEquals("a\u240Ab", printable("a\nb"))
+        assertEquals("二甲双胍 𠮷 5 µg", printable("二甲双胍 𠮷 5 µg"))
+    }
+
+    @Test
+    fun anUnknownOverallWordIsExplainedAsCannotTell() {
+        val case = Vectors.cases("verify.json").first()
+        val verdict = case.clientAfterUpdates().use { it.verify(case.text("scan"), case.bytes("proof"), case.nowMs(), case.policy()) }
+        assertEquals("overall.cannot-tell.holder", english.explain(verdict.copy(overall = "newer"), Purpose.HOLDER).first().code)
+    }
+
+    @Test
     fun anUnknownCodeIsSaidByItsFamilyOrNotAtAll() {
         val truncated = english.message("trust.message.truncated")?.title
         assertEquals(truncated, english.message("trust.message.truncated.newer")?.title)

@@ -9,6 +9,7 @@ import org.medproof.Opened
 import org.medproof.Outcome
 import org.medproof.Purpose
 import org.medproof.Verdict
+import org.medproof.printable
 import java.io.File
 import java.net.URI
 import java.util.Base64
@@ -36,7 +37,9 @@ class Demo(
             demo["outcomes"].asJsonObject.entrySet().count { (name, stated) -> !agrees(checker, name, stated.asJsonObject) }
         }
         folder.deleteRecursively()
-        return if (wrong == 0) 0 else 1
+        val isEmpty = demo["outcomes"].asJsonObject.entrySet().isEmpty()
+        if (isEmpty) say("the demonstration states no outcome, so nothing was checked")
+        return if (wrong == 0 && !isEmpty) 0 else 1
     }
 
     private fun agrees(checker: Checker, name: String, stated: JsonObject): Boolean {
@@ -58,7 +61,7 @@ class Demo(
         val isCarried = verdict?.axes?.freshness == "carried"
         val compared = verdict?.reasons.orEmpty().filterNot { isCarried && it == "freshness.carried" }
         val agrees = verdict?.overall == stated["overall"].asString && compared == stated.texts("reasons")
-        val product = opened?.product?.let { " (${it.nameEn})" }.orEmpty()
+        val product = opened?.product?.let { " (${printable(it.nameEn)})" }.orEmpty()
         val said = "${verdict?.overall ?: "no answer"}, ${verdict?.reasons.orEmpty().joinToString()}$product"
         say("${if (agrees) "as stated" else "OTHERWISE"}  $name: $said")
         return agrees
