@@ -1,4 +1,5 @@
 import type { Entry, Patient } from "../shared/hospital/fhir.js";
+import { printable } from "../shared/printable.js";
 import { gtinOf } from "./names.js";
 import type { Seen } from "./packs.js";
 
@@ -8,7 +9,7 @@ export function dispensed(patient: Patient, { reading, verdict, medicine }: Seen
   const [[scheme = "", product = ""], gtin, serial] = [main.split(":"), gtinOf(main), reading?.serial ?? ""];
   const { lot_ledger: lot, expiry_day: expiry } = verdict.axes;
   const info = medicine?.info;
-  const name = info ? [info.name_zh, info.name_en, info.strength].filter(Boolean).join(" ") : "";
+  const name = info ? printable([info.name_zh, info.name_en, info.strength].filter(Boolean).join(" ")) : "";
   const batch = { ...(lot && { lotNumber: lot }), ...(expiry !== null && { expirationDate: new Date(expiry * DAY_MS).toISOString().slice(0, 10) }) };
   const medication = {
     resourceType: "Medication",

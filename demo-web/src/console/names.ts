@@ -1,6 +1,7 @@
 // What medicines and members are called: the node answers with their codes and numbers.
 
 import { catalogueOf } from "../shared/language.js";
+import { printable } from "../shared/printable.js";
 import { gtinOfPzn } from "../shared/product.js";
 import type { App } from "./app.js";
 import type { Medicine } from "./packs.js";
@@ -20,7 +21,7 @@ export function gtinOf(product: string): string | undefined {
 
 export function medicineName({ info, product }: Medicine, language: string): string {
   if (!info) return codeOf(product);
-  return [catalogueOf(language) === "en" ? info.name_en : info.name_zh, info.strength].filter(Boolean).join(" ");
+  return printable([catalogueOf(language) === "en" ? info.name_en : info.name_zh, info.strength].filter(Boolean).join(" "));
 }
 
 /** The medicines with these product codes, without their lots. */
@@ -60,7 +61,7 @@ export async function suppliers(app: App): Promise<Member[]> {
 }
 
 export const memberName = ({ name_zh: chinese, name_en: english }: Member, language: string): string =>
-  (catalogueOf(language) === "en" ? english : chinese);
+  printable(catalogueOf(language) === "en" ? english : chinese);
 
 /** What members are called by their numbers. */
 export async function memberNames(app: App): Promise<(member: number) => string> {

@@ -3,6 +3,7 @@ import { button, pairs } from "../shared/fields.js";
 import { dayOf } from "../shared/hospital/days.js";
 import { type Entry, whatIn } from "../shared/hospital/fhir.js";
 import { filled } from "../shared/language.js";
+import { printable } from "../shared/printable.js";
 import type { App } from "./app.js";
 import { type Judged, scanIn } from "./judged.js";
 import { whenOf } from "./records.js";
@@ -14,7 +15,7 @@ export function medicineItem(app: App, judged: Judged): HTMLElement {
   const { entry, answer } = judged;
   const name = nameIn(app, entry);
   const more = button(text.moreAbout, "link", () => go("medicine", { entry }));
-  more.setAttribute("aria-label", `${text.moreAbout}: ${name}`);
+  more.setAttribute("aria-label", `${text.moreAbout}: ${printable(name)}`);
   const [first, ...others] = scanIn(entry) === null ? [text.noPack, text.uncheckedWhat] : told(text, judged);
   return element("li", { class: answer.severity },
     element("div", { class: `head ${answer.severity}` }, shape(answer.severity), element("div", {},

@@ -1,6 +1,7 @@
 import type { ProductInfo, Reading } from "@medproof/verify";
 import { element } from "../shared/dom.js";
 import { filled } from "../shared/language.js";
+import { printable } from "../shared/printable.js";
 import { gtinOfPzn, nameIn } from "../shared/product.js";
 import type { App } from "./app.js";
 import type { Pack } from "./packs.js";
@@ -15,7 +16,7 @@ export const namedBy = (product: ProductInfo): Named =>
 export function medicineOf({ text, language }: Pick<App, "text" | "language">, { names: [name_en, name_zh] = ["", ""], size: [strength, pack] = ["", ""] }: Named): string | null {
   const name = nameIn(language, { name_en, name_zh });
   if (!name) return null;
-  const medicine = [name, strength].filter(Boolean).join(" ");
+  const medicine = printable([name, strength].filter(Boolean).join(" "));
   return pack ? filled(/^\d+$/.test(pack) ? text.medicineCount : text.medicinePack, { medicine, pack }) : medicine;
 }
 

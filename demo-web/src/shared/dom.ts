@@ -1,11 +1,13 @@
 // Elements from text: nothing that a scan or a server says is ever read as markup.
 
+import { printable } from "./printable.js";
+
 export type Child = Node | string | null | false;
 
 export function element(name: string, attributes: Record<string, string> = {}, ...children: Child[]): HTMLElement {
   const made = document.createElement(name);
-  for (const [attribute, value] of Object.entries(attributes)) made.setAttribute(attribute, value);
-  made.append(...children.filter((child): child is Node | string => child !== null && child !== false));
+  for (const [attribute, value] of Object.entries(attributes)) made.setAttribute(attribute, SHOWN.test(attribute) ? printable(value) : value);
+  for (const child of children) if (child !== null && child !== false) made.append(typeof child === "string" ? printable(child) : child);
   return made;
 }
 
@@ -28,6 +30,8 @@ export function drawn(name: string, attributes: Record<string, string>, ...child
   return made;
 }
 
+/** Attributes that people see or hear. */
+const SHOWN = /^(aria-label|title|alt|placeholder|data-name)$/;
 const SVG = "http://www.w3.org/2000/svg";
 const CIRCLE = "M20 2a18 18 0 1 0 0 36 18 18 0 0 0 0-36z";
 const SHAPES: Record<string, [string, string][]> = {

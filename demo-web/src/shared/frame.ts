@@ -6,6 +6,7 @@ import { type Child, element } from "./dom.js";
 import { button } from "./fields.js";
 import { catalogueOf } from "./language.js";
 import { remember } from "./preferred.js";
+import { printable } from "./printable.js";
 
 /** A page that speaks a language. */
 interface Spoken {
@@ -16,7 +17,7 @@ interface Spoken {
 /** Draws a screen in place of whatever was there. The bar at its top begins with the way `home`, to the first screen. */
 export function draw({ language, text }: Spoken, name: string, title: string, home: () => void, bar: Child[], content: Child[], ...below: HTMLElement[]): void {
   document.documentElement.lang = catalogueOf(language);
-  document.title = `${title} – MedProof`;
+  document.title = `${printable(title)} – MedProof`;
   document.body.dataset["screen"] = name;
   const start = button("MedProof", "home", home);
   start.setAttribute("aria-label", text.home);

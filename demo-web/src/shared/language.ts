@@ -1,3 +1,5 @@
+import { printable } from "./printable.js";
+
 /** The language of the catalogue for a BCP 47 tag. */
 export function catalogueOf(tag: string): "en" | "zh-Hans" {
   return /^zh\b/i.test(tag) ? "zh-Hans" : "en";
@@ -10,5 +12,5 @@ export function spoken(tag: string): string {
 
 /** A label with its `{name}` placeholders filled. */
 export function filled(label: string, values: Record<string, string | number>): string {
-  return label.replace(/\{(\w+)\}/g, (whole, name: string) => String(values[name] ?? whole));
+  return label.replace(/\{(\w+)\}/g, (whole, name: string) => printable(String(values[name] ?? whole)));
 }

@@ -1,10 +1,11 @@
 // What a product is called, its GTIN, and where a pack is on a node's page.
 
 import { catalogueOf } from "./language.js";
+import { printable } from "./printable.js";
 
 /** What a product or member is called in the language of a BCP 47 tag, or else in the other one. */
 export function nameIn(language: string, { name_en, name_zh }: Record<"name_en" | "name_zh", string>): string {
-  return catalogueOf(language) === "en" ? name_en || name_zh : name_zh || name_en;
+  return printable(catalogueOf(language) === "en" ? name_en || name_zh : name_zh || name_en);
 }
 
 /** The check digit that belongs to all digits but the last: GS1 General Specifications, section 7.9.1. */

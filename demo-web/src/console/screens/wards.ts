@@ -1,6 +1,7 @@
 import { element } from "../../shared/dom.js";
 import { button, choices, form, isRight, textField } from "../../shared/fields.js";
 import { filled } from "../../shared/language.js";
+import { printable } from "../../shared/printable.js";
 import type { About, App, Shown } from "../app.js";
 import { nameWard, type Ward, wards } from "../house.js";
 import { toMany } from "../many.js";
@@ -54,7 +55,7 @@ export async function wardList(app: App): Promise<Shown> {
   const [list, problems, name] = [element("ul", { class: "links found" }), element("div", {}), textField("name", text.wardName, text.wardNameHint)];
   const draw = (all: Ward[]) => list.replaceChildren(...all.map((ward) => {
     const close = button(text.scansRemove, "link", () => work(async () => draw(await nameWard(node, { site: ward.site }))));
-    close.setAttribute("aria-label", `${text.scansRemove}: ${ward.name}`);
+    close.setAttribute("aria-label", `${text.scansRemove}: ${printable(ward.name)}`);
     return element("li", { class: "scanned" }, element("span", {}, ward.name), close);
   }));
   const add = () => {

@@ -1,11 +1,12 @@
 import { STATES, day, moment, sentence } from "@medproof/verify/explain";
+import { printable } from "../../shared/printable.js";
 import type { App } from "../app.js";
 import { type Field, valueOf } from "../message/cursor.js";
 
 /** What a field says now, in words; nothing for hashes and the like. */
 export function shown({ catalogue, language, text }: App, { as, start, length }: Field, proof: Uint8Array): string {
   const value = valueOf(proof.subarray(start, start + length), as);
-  if (typeof value !== "bigint") return value ?? "";
+  if (typeof value !== "bigint") return printable(value ?? "");
   const name = (code: string) => sentence(catalogue, code).title;
   if (as === "state") return name(`state-name.${STATES[Number(value) - 1] ?? "newer"}`);
   if (as === "role") return name(value >= 1n && value <= 5n ? `role.${value}` : "role.other");
