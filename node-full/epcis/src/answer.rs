@@ -102,8 +102,12 @@ fn document(events: &[StoredEvent<'_>], about: &str, creation_date: &str, format
 fn joined(events: &[StoredEvent<'_>]) -> Context {
     let mut contexts = events.iter().map(|event| event.context);
     let first = contexts.next().cloned().unwrap_or_default();
-    contexts.fold(first, |joined, context| joined.joined(context))
+    // An event whose context is left out carries its own.
+    contexts.fold(first, |joined, context| if joined.entries() < MAX_JOINED { joined.joined(context) } else { joined })
 }
+
+/// Number of entries after which the context of an answer stops growing: joining takes quadratic time.
+const MAX_JOINED: usize = 256;
 
 /// The event in the form that is wanted, with `context` as its own.
 fn written(event: &StoredEvent<'_>, context: Option<&Context>, format: EpcFormat) -> Result<String, Fault> {

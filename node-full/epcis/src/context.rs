@@ -100,6 +100,17 @@ impl Context {
         }
     }
 
+    /// Returns the number of terms, remote contexts and ignored fields.
+    pub(crate) fn entries(&self) -> usize {
+        self.terms.len() + self.remote.len() + self.ignored.len()
+    }
+
+    /// Returns the total length of all declarations.
+    pub(crate) fn len_bytes(&self) -> usize {
+        let namespaces = self.prefixes.iter().map(|(_, namespace)| namespace);
+        namespaces.chain(&self.terms).chain(&self.remote).chain(&self.ignored).map(String::len).sum()
+    }
+
     /// The edition of the standard's context.
     pub const fn edition(&self) -> Edition {
         self.edition

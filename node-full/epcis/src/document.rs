@@ -4,11 +4,12 @@
 //! A fault of the document refuses all of it. A fault of an event stands with that event, and the others are read.
 
 use crate::{
+    budget::{Budget, check_declarations},
     context::Context,
     event::{Event, EventType},
     fault::{Fault, Rule},
+    intake::{Intake, check_characters},
     json::{Json, RawMembers, raw_elements, raw_members},
-    lot_data::LotData,
     pointer::Trail,
     shape::{Checker, HEADER, Shape, is_version},
     time::Moment,
@@ -91,14 +92,15 @@ impl<'a> Document<'a> {
         let text = std::str::from_utf8(bytes).map_err(|error| {
             refuse(Rule::Syntax, "UTF-8".into(), format!("a fault at byte {}", error.valid_up_to()))
         })?;
+        let intake = Intake::new(Budget::new(text).map_err(|fault| vec![fault])?, limits.elements);
         if text.trim_start().starts_with('[') {
-            return Self::read_list(text, limits);
+            return Self::read_list(text, limits, intake);
         }
         let members = raw_members(text, &root).map_err(|fault| vec![fault])?;
         match frame_type(&members)? {
-            Frame::Event => Ok(Self::of_event(text, limits)),
-            Frame::Document => Self::read_document(&members, DocumentForm::Document, limits),
-            Frame::QueryDocument => Self::read_document(&members, DocumentForm::QueryDocument, limits),
+            Frame::Event => Self::of_event(text, intake),
+            Frame::Document => Self::read_document(&members, DocumentForm::Document, limits, intake),
+            Frame::QueryDocument => Self::read_document(&members, DocumentForm::QueryDocument, limits, intake),
         }
     }
 
@@ -107,22 +109,28 @@ impl<'a> Document<'a> {
         Event::read(bytes, &Trail::Root(""), context, limits.elements)
     }
 
-    fn of_event(text: &'a str, limits: &Limits) -> Self {
-        let event = read_bare(text, String::new(), limits);
+    fn of_event(text: &'a str, mut intake: Intake) -> Result<Self, Vec<Fault>> {
+        let event = read_bare(text, String::new(), &mut intake)?;
         let context = event.event.as_ref().map(|event| Arc::clone(&event.context)).unwrap_or_default();
         let events = vec![event];
-        Self { form: DocumentForm::Event, context, creation_date: None, header: Json::Null, events }
+        Ok(Self { form: DocumentForm::Event, context, creation_date: None, header: Json::Null, events })
     }
 
-    fn read_list(text: &'a str, limits: &Limits) -> Result<Self, Vec<Fault>> {
+    fn read_list(text: &'a str, limits: &Limits, mut intake: Intake) -> Result<Self, Vec<Fault>> {
         let elements = raw_elements(text, &Trail::Root(""), limits.events).map_err(|fault| vec![fault])?;
-        let events = elements.iter().enumerate().map(|(index, raw)| read_bare(raw.get(), format!("/{index}"), limits));
-        let events = events.collect();
+        let events =
+            elements.iter().enumerate().map(|(index, raw)| read_bare(raw.get(), format!("/{index}"), &mut intake));
+        let events = events.collect::<Result<_, _>>()?;
         let context = Arc::default();
         Ok(Self { form: DocumentForm::List, context, creation_date: None, header: Json::Null, events })
     }
 
-    fn read_document(members: &RawMembers<'a>, form: DocumentForm, limits: &Limits) -> Result<Self, Vec<Fault>> {
+    fn read_document(
+        members: &RawMembers<'a>,
+        form: DocumentForm,
+        limits: &Limits,
+        mut intake: Intake,
+    ) -> Result<Self, Vec<Fault>> {
         let frame = read_frame(members)?;
         let context = context_of(&frame)?;
         let mut faults = check_frame(&frame, form, &context);
@@ -139,12 +147,10 @@ impl<'a> Document<'a> {
         let elements = raw_elements(list, &Trail::Root(pointer), limits.events).map_err(|fault| vec![fault])?;
         let events = elements.iter().enumerate().map(|(index, raw)| {
             let pointer = format!("{pointer}/{index}");
-            let trail = Trail::Root(&pointer);
-            let event = Event::read(raw.get(), &trail, &context, limits.elements);
-            let event = event.and_then(|event| LotData::check(event, &trail));
-            Received { bytes: raw.get(), event, pointer }
+            let event = intake.event(raw.get(), &Trail::Root(&pointer), &context).map_err(|fault| vec![fault])?;
+            Ok(Received { bytes: raw.get(), event, pointer })
         });
-        let events = events.collect();
+        let events = events.collect::<Result<_, Vec<Fault>>>()?;
         let creation_date = frame.text("creationDate").and_then(|date| Moment::read(date));
         Ok(Self { form, context, creation_date, header: header_of(frame), events })
     }
@@ -185,9 +191,13 @@ fn read_frame<'a>(members: &RawMembers<'a>) -> Result<Json<'a>, Vec<Fault>> {
 fn context_of(frame: &Json<'_>) -> Result<Arc<Context>, Vec<Fault>> {
     let trail = Trail::Root("").key("@context");
     let own = frame.get("@context").ok_or_else(|| vec![missing(&trail)])?;
+    check_declarations(own, &trail).map_err(|fault| vec![fault])?;
     let context = Context::default().with(own, &trail).map_err(|fault| vec![fault])?;
-    let ignored = frame.members().iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS)).map(|(_, fields)| fields);
-    Ok(Arc::new(context.ignoring(ignored.unwrap_or(&Json::Null))))
+    let Some((key, ignored)) = frame.members().iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS)) else {
+        return Ok(Arc::new(context));
+    };
+    check_declarations(ignored, &Trail::Root("").key(key)).map_err(|fault| vec![fault])?;
+    Ok(Arc::new(context.ignoring(ignored)))
 }
 
 /// The frame without what is kept with each event.
@@ -200,7 +210,7 @@ fn header_of(frame: Json<'_>) -> Json<'_> {
 /// The faults of a document's own members.
 fn check_frame(frame: &Json<'_>, form: DocumentForm, context: &Context) -> Vec<Fault> {
     let root = Trail::Root("");
-    let mut faults = Vec::new();
+    let mut faults = Vec::from_iter(check_characters(frame, &root).err());
     let mut checker = Checker { context, faults: &mut faults, elements_left: usize::MAX };
     for (key, value) in frame.members() {
         let trail = root.key(key);
@@ -245,14 +255,13 @@ fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), Fa
 }
 
 /// An event that brings its own context.
-fn read_bare<'a>(text: &'a str, pointer: String, limits: &Limits) -> Received<'a> {
+fn read_bare<'a>(text: &'a str, pointer: String, intake: &mut Intake) -> Result<Received<'a>, Vec<Fault>> {
     let trail = Trail::Root(&pointer);
-    let event = Event::read(text, &trail, &Arc::default(), limits.elements);
-    let mut event = event.and_then(|event| LotData::check(event, &trail));
+    let mut event = intake.event(text, &trail, &Arc::default()).map_err(|fault| vec![fault])?;
     if event.as_ref().is_ok_and(|event| event.json.get("@context").is_none()) {
         event = Err(vec![missing(&trail.key("@context"))]);
     }
-    Received { bytes: text, event, pointer }
+    Ok(Received { bytes: text, event, pointer })
 }
 
 fn missing(trail: &Trail<'_>) -> Fault {

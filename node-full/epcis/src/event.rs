@@ -199,6 +199,16 @@ impl<'a> Event<'a> {
     ) -> Result<Self, Vec<Fault>> {
         let json = Json::read(text, trail, MAX_DEPTH).map_err(|fault| vec![fault])?;
         let context = own_context(&json, trail, context).map_err(|fault| vec![fault])?;
+        Self::from_json(json, trail, context, max_elements)
+    }
+
+    /// Checks a parsed event. `context` already includes the event's own.
+    pub(crate) fn from_json(
+        json: Json<'a>,
+        trail: &Trail<'_>,
+        context: Arc<Context>,
+        max_elements: usize,
+    ) -> Result<Self, Vec<Fault>> {
         let kind = kind_of(&json, trail).map_err(|fault| vec![fault])?;
         let mut faults = Vec::new();
         let mut checker = Checker { context: &context, faults: &mut faults, elements_left: max_elements };
@@ -249,7 +259,8 @@ impl<'a> Event<'a> {
     }
 }
 
-fn own_context(json: &Json<'_>, trail: &Trail<'_>, outer: &Arc<Context>) -> Result<Arc<Context>, Fault> {
+/// Returns `outer` with the `@context` of the event `json` on top.
+pub(crate) fn own_context(json: &Json<'_>, trail: &Trail<'_>, outer: &Arc<Context>) -> Result<Arc<Context>, Fault> {
     match json.get("@context") {
         Some(own) => outer.with(own, &trail.key("@context")).map(Arc::new),
         None => Ok(Arc::clone(outer)),
@@ -414,4 +425,4 @@ impl<'a> Reader<'_, 'a> {
 }
 
 /// Objects and lists in an event are nested at most so deep.
-const MAX_DEPTH: usize = 32;
+pub(crate) const MAX_DEPTH: usize = 32;

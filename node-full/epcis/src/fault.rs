@@ -75,12 +75,17 @@ rules! {
     NoObject = "epcis.no-object",
     /// A patient's identifier (AI 7250 to 7259, 8018).
     PatientData = "epcis.patient-data",
+    /// The document would take too much memory to read, hash or store.
+    Expansion = "epcis.limit.expansion",
+    /// Text with a control or bidirectional character.
+    Character = "epcis.character",
 }
 
 impl Fault {
     /// A fault at `trail`.
     pub(crate) fn new(trail: &Trail<'_>, rule: Rule, expected: impl Into<String>, found: &str) -> Self {
-        Self { pointer: trail.to_string(), rule, expected: expected.into(), found: shortened(found) }
+        let pointer = shortened(&trail.to_string(), MAX_POINTER_CHARS);
+        Self { pointer, rule, expected: expected.into(), found: shortened(found, MAX_FOUND_CHARS) }
     }
 }
 
@@ -92,9 +97,12 @@ impl fmt::Display for Fault {
 
 impl core::error::Error for Fault {}
 
-/// At most 80 characters, so that a fault never repeats a document.
-fn shortened(text: &str) -> String {
-    match text.char_indices().nth(80) {
+const MAX_FOUND_CHARS: usize = 80;
+const MAX_POINTER_CHARS: usize = 512;
+
+/// Truncates `text`, so that a fault never repeats a document.
+fn shortened(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
         None => text.into(),
         Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
     }

@@ -26,11 +26,14 @@ pub mod problem;
 pub mod query;
 pub mod sensor;
 pub mod source;
+pub mod text;
 pub mod time;
 pub mod words;
 
+mod budget;
 mod case_number;
 mod encoding;
+mod intake;
 mod json_text;
 mod lot_data;
 mod pointer;

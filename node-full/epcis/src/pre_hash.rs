@@ -36,10 +36,16 @@ pub(crate) fn write(event: &Event<'_>) -> String {
 /// The string as it was before whole numbers were written in full: with zeros behind the digits that a float holds. None
 /// where there is no such number.
 pub(crate) fn write_rounded(event: &Event<'_>) -> Option<String> {
-    let mut numbers = Vec::new();
-    add_long_numbers(&event.json, &mut numbers);
+    let numbers = long_numbers(&event.json);
     let rounded = |text: String, number: f64| text.replace(&format!("={number:.0}"), &format!("={number}"));
     (!numbers.is_empty()).then(|| numbers.into_iter().fold(write(event), rounded))
+}
+
+/// Returns the whole numbers in `json` that a float cannot hold exactly.
+pub(crate) fn long_numbers(json: &Json<'_>) -> Vec<f64> {
+    let mut numbers = Vec::new();
+    add_long_numbers(json, &mut numbers);
+    numbers
 }
 
 /// Adds the whole numbers in `json` of which a float holds the first digits only.

@@ -48,6 +48,14 @@ impl Cell {
         matches!(self, Self::Text(text) if text.is_empty())
     }
 
+    /// Returns the length of the text that the cell holds.
+    pub(crate) fn len_bytes(&self) -> usize {
+        match self {
+            Self::Text(text) | Self::Broken(text) => text.len(),
+            Self::Number(_) | Self::Day(_) => 0,
+        }
+    }
+
     /// What a sentence about the cell quotes.
     pub(crate) fn shown(&self) -> String {
         match self {

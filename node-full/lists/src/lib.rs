@@ -15,6 +15,7 @@
 
 #![forbid(unsafe_code)]
 
+mod budget;
 mod cell;
 mod codes;
 mod columns;
@@ -28,6 +29,7 @@ mod limits;
 mod list;
 mod numbers;
 mod options;
+mod package;
 mod row;
 mod scan;
 mod separated;

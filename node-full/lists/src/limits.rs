@@ -14,3 +14,9 @@ pub(crate) const MAX_COLUMNS: usize = 256;
 
 /// The longest cell, in bytes.
 pub(crate) const MAX_CELL_BYTES: usize = 4 << 10;
+
+/// Maximum number of cells in all sheets, with the empty ones before the last cell of a row.
+pub(crate) const MAX_CELLS: usize = 5_000_000;
+
+/// Maximum bytes of text in all cells. Shared and merged text counts for every cell that shows it.
+pub(crate) const MAX_TEXT_BYTES: usize = 64 << 20;

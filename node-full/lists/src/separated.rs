@@ -1,7 +1,8 @@
 //! Columns in text: whichever of tab, semicolon, comma and bar separates them, with or without quotes.
 
 use crate::{
-    cell::{Cell, Record, Table},
+    budget::Budget,
+    cell::{Cell, Record, Table, is_blank},
     fault::{Code, Fault, Result},
     heading,
     limits::{MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROWS},
@@ -42,6 +43,8 @@ fn separator(text: &str) -> Option<u8> {
 
 /// The first rows of a text, as `separator` makes them.
 fn sample(text: &str, separator: u8) -> Vec<StringRecord> {
+    let end = (0..=SAMPLE_BYTES.min(text.len())).rfind(|end| text.is_char_boundary(*end)).unwrap_or_default();
+    let text = text.get(..end).unwrap_or_default();
     reader(text, separator).into_records().map_while(std::result::Result::ok).take(SAMPLE_ROWS).collect()
 }
 
@@ -56,6 +59,7 @@ fn common_len(records: &[StringRecord]) -> usize {
 fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
     let mut reader = reader(text, separator);
     let (mut records, mut record, mut inner_lines) = (Vec::new(), StringRecord::new(), 0);
+    let mut budget = Budget::default();
     while reader.read_record(&mut record).map_err(|_| Fault::new(Code::Kind))? {
         // A spreadsheet counts a cell of several lines as one row. The reader stands behind the row's own line end.
         inner_lines += record.iter().map(|cell| cell.matches('\n').count() as u64).sum::<u64>();
@@ -68,6 +72,13 @@ fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
         if is_open || record.iter().any(|cell| cell.len() > MAX_CELL_BYTES) {
             return Err(Fault::new(Code::Quote).in_row(number + u32::from(is_open)));
         }
+        if record.as_slice().chars().all(is_blank) {
+            continue;
+        }
+        if record.len() > MAX_COLUMNS {
+            return Err(Fault::new(Code::Wide).with("most", MAX_COLUMNS).in_row(number));
+        }
+        budget.charge(record.len(), record.as_slice().len())?;
         push(&mut records, Record { number, cells: record.iter().map(Cell::text).collect() })?;
     }
     Ok(records)
@@ -98,9 +109,6 @@ pub(crate) fn push(records: &mut Vec<Record>, record: Record) -> Result {
     if records.len() >= MAX_ROWS {
         return Err(Fault::new(Code::Rows).with("most", MAX_ROWS));
     }
-    if record.cells.len() > MAX_COLUMNS {
-        return Err(Fault::new(Code::Wide).with("most", MAX_COLUMNS).in_row(record.number));
-    }
     records.push(record);
     Ok(())
 }
@@ -113,3 +121,4 @@ const SEPARATORS: [u8; 4] = [b'\t', b';', b',', b'|'];
 
 /// So many rows tell what separates their columns.
 const SAMPLE_ROWS: usize = 200;
+const SAMPLE_BYTES: usize = 2 << 20;

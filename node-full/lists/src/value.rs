@@ -82,7 +82,8 @@ fn written_out(text: &str) -> Option<String> {
         let (mantissa, power) = text.split_once(['E', 'e'])?;
         let digits: String = mantissa.chars().filter(char::is_ascii_digit).collect();
         // Zeros that are not written may be digits that were rounded away.
-        return (digits.len() == power.trim_start_matches('+').parse::<usize>().ok()? + 1).then_some(digits);
+        return (digits.len() == power.trim_start_matches('+').parse::<usize>().ok()?.checked_add(1)?)
+            .then_some(digits);
     }
     let whole =
         text.split_once('.').filter(|(_, fraction)| !fraction.is_empty() && fraction.bytes().all(|c| c == b'0'));

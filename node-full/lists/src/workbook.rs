@@ -1,40 +1,42 @@
 //! Sheets of Excel workbooks.
 
 use crate::{
+    budget::Budget,
     cell::{Cell, Record, Table},
     date::end_of_month,
     fault::{Code, Fault, Result},
     heading,
-    limits::{MAX_CELL_BYTES, MAX_COLUMNS, MAX_UNPACKED_BYTES},
+    limits::{MAX_CELL_BYTES, MAX_COLUMNS},
+    package,
     separated::push,
 };
-use calamine::{DataRef, Dimensions, ExcelDateTime, Reader, SheetType, SheetVisible, Style, Xlsx, XlsxError};
+use calamine::{DataRef, DataType, Dimensions, ExcelDateTime, Reader, SheetType, SheetVisible, Style, Xlsx, XlsxError};
 use medproof_core::identity::Day;
-use std::{
-    io::{self, Cursor, Read},
-    mem,
-};
-use zip::ZipArchive;
+use std::{collections::HashSet, io::Cursor, mem};
 
 type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
 /// The rows of one sheet: the named one, or the visible one with the most known headings.
 pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
-    check_size(bytes)?;
+    package::check(bytes)?;
+    let mut budget = Budget::default();
     let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     let visible = workbook.sheets_metadata().iter();
     let visible = visible.filter(|sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible);
     let names: Vec<String> = visible.map(|sheet| sheet.name.clone()).collect();
+    if names.iter().collect::<HashSet<_>>().len() < names.len() {
+        return Err(Fault::new(Code::Damaged).with("cause", "two sheets have one name"));
+    }
     if let Some(name) = sheet {
         let all = workbook.sheet_names();
         let known = all.iter().find(|known| known.trim() == name.trim());
         let known = known.ok_or_else(|| Fault::new(Code::Sheet).with("found", name).with("sheets", all.join(", ")))?;
-        let records = records(&mut workbook, known)?;
+        let records = records(&mut workbook, known, &mut budget)?;
         return Ok(Table { records, is_typed: true, ..Table::default() });
     }
     let (mut best, mut filled) = (None, 0);
     for name in names {
-        let records = records(&mut workbook, &name)?;
+        let records = records(&mut workbook, &name, &mut budget)?;
         if records.is_empty() {
             continue;
         }
@@ -46,21 +48,6 @@ pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
     }
     let Some((_, name, records)) = best else { return Ok(Table::default()) };
     Ok(Table { records, is_typed: true, sheet: Some((name, filled - 1)), ..Table::default() })
-}
-
-/// Refuses a workbook whose parts would take too much memory, whatever they say about their size.
-fn check_size(bytes: &[u8]) -> Result {
-    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(|_| Fault::new(Code::Damaged))?;
-    if archive.index_for_name("[Content_Types].xml").is_none() {
-        return Err(Fault::new(Code::Kind));
-    }
-    let mut left = MAX_UNPACKED_BYTES;
-    for place in 0..archive.len() {
-        let part = archive.by_index(place).map_err(|_| Fault::new(Code::Damaged))?;
-        let len = io::copy(&mut part.take(left + 1), &mut io::sink()).map_err(|_| Fault::new(Code::Damaged))?;
-        left = left.checked_sub(len).ok_or_else(|| Fault::new(Code::Large).with("most", MAX_UNPACKED_BYTES >> 20))?;
-    }
-    Ok(())
 }
 
 fn damaged(cause: XlsxError) -> Fault {
@@ -75,44 +62,50 @@ fn known_headings(record: &Record) -> usize {
     heading::count(texts)
 }
 
-fn records(workbook: &mut Workbook<'_>, sheet: &str) -> Result<Vec<Record>> {
+fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Result<Vec<Record>> {
     let mut merged = Merged::new(workbook.merge_cells_by_sheet_name(sheet).unwrap_or_default());
     let mut reader = workbook.worksheet_cells_reader(sheet).map_err(damaged)?;
-    let styles = reader.styles().to_vec();
     let (mut records, mut open) = (Vec::new(), Record { number: 0, cells: Vec::new() });
     while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
         let (row, column) = cell.get_position();
-        let value = value(cell.get_value(), styles.get(style));
+        let format = number_format(reader.styles().get(style));
+        // Before the copy: one shared string can fill any number of cells, and a format can pad a number.
+        budget.charge(0, cell.get_value().get_string().map_or(0, str::len) + padded_digits(format))?;
+        let value = value(cell.get_value(), format);
         if value.is_empty() {
             continue;
         }
         if row + 1 != open.number {
-            finish(&mut records, mem::replace(&mut open, Record { number: row + 1, cells: Vec::new() }), &mut merged)?;
+            let next = Record { number: row + 1, cells: Vec::new() };
+            finish(&mut records, mem::replace(&mut open, next), &mut merged, budget)?;
         }
         if column as usize >= MAX_COLUMNS {
             return Err(Fault::new(Code::Wide).with("most", MAX_COLUMNS).in_row(row + 1));
         }
-        put(&mut open.cells, column as usize, value);
+        put(&mut open.cells, column as usize, value, budget)?;
     }
-    finish(&mut records, open, &mut merged)?;
+    finish(&mut records, open, &mut merged, budget)?;
     Ok(records)
 }
 
-fn finish(records: &mut Vec<Record>, mut record: Record, merged: &mut Merged) -> Result {
+fn finish(records: &mut Vec<Record>, mut record: Record, merged: &mut Merged, budget: &mut Budget) -> Result {
     if record.number > 0 {
-        merged.fill(&mut record);
+        merged.fill(&mut record, budget)?;
+        record.cells.shrink_to_fit();
         push(records, record)?;
     }
     Ok(())
 }
 
-fn put(cells: &mut Vec<Cell>, column: usize, value: Cell) {
+fn put(cells: &mut Vec<Cell>, column: usize, value: Cell, budget: &mut Budget) -> Result {
+    budget.charge(column.saturating_sub(cells.len()) + 1, 0)?;
     if cells.len() <= column {
         cells.resize(column + 1, Cell::Text("".into()));
     }
     if let Some(cell) = cells.get_mut(column) {
         *cell = value;
     }
+    Ok(())
 }
 
 /// Cells that span several rows: what stands in the first is meant for all.
@@ -129,22 +122,37 @@ impl Merged {
         Self { regions, values: Vec::new() }
     }
 
-    fn fill(&mut self, record: &mut Record) {
+    fn fill(&mut self, record: &mut Record, budget: &mut Budget) -> Result {
         let row = record.number - 1;
         self.values.retain(|(region, _)| region.end.0 >= row);
         for (region, value) in &self.values {
-            put(&mut record.cells, region.start.1 as usize, value.clone());
+            budget.charge(0, value.len_bytes())?;
+            put(&mut record.cells, region.start.1 as usize, value.clone(), budget)?;
         }
         while let Some(region) = self.regions.pop_if(|region| region.start.0 <= row) {
             let value = record.cells.get(region.start.1 as usize).filter(|_| region.start.0 == row);
+            budget.charge(0, value.map_or(0, Cell::len_bytes))?;
             self.values.extend(value.map(|value| (region, value.clone())));
         }
+        Ok(())
+    }
+}
+
+/// Returns the code of a style's number format.
+fn number_format(style: Option<&Style>) -> &str {
+    match style.and_then(|style| style.number_format.as_ref()) {
+        None => "",
+        // Calamine reports built-in formats that depend on the locale as "General".
+        Some(format) if format.format_code == "General" => match format.format_id {
+            Some(id) if CHINESE_MONTH_FORMATS.contains(&id) => "yyyy\"年\"m\"月\"",
+            _ => "",
+        },
+        Some(format) => &format.format_code,
     }
 }
 
 /// A cell as the sheet shows it.
-fn value(data: &DataRef<'_>, style: Option<&Style>) -> Cell {
-    let format = style.and_then(|style| style.number_format.as_ref()).map_or("", |format| format.format_code.as_str());
+fn value(data: &DataRef<'_>, format: &str) -> Cell {
     match data {
         DataRef::Empty => Cell::text(""),
         DataRef::String(text) => long(text),
@@ -166,12 +174,16 @@ fn long(text: &str) -> Cell {
 
 /// A number; with the zeros before it that a format such as `00000` shows.
 fn numbered(number: f64, format: &str) -> Cell {
-    let digits = format.len();
-    let is_padded = digits > 1 && format.bytes().all(|sign| sign == b'0');
-    if is_padded && number >= 0.0 && number.fract() == 0.0 && number < MAX_EXACT {
+    let digits = padded_digits(format);
+    if digits > 1 && number >= 0.0 && number.fract() == 0.0 && number < MAX_EXACT {
         return Cell::Text(format!("{number:0digits$.0}").into());
     }
     Cell::Number(number)
+}
+
+/// Returns the width of a format such as `00000`, and 0 for any other format.
+fn padded_digits(format: &str) -> usize {
+    if format.bytes().all(|sign| sign == b'0') { format.len() } else { 0 }
 }
 
 /// A day; the last of its month where the format shows no day. A time of day is none.
@@ -186,6 +198,9 @@ fn day(time: &ExcelDateTime, format: &str) -> Option<Day> {
     let shows_month_alone = shown.contains('m') && shown.contains('y') && !shown.contains('d');
     if shows_month_alone { end_of_month(year, month) } else { Day::from_date(year, month, u32::from(day)) }
 }
+
+/// The built-in formats that show year and month in Simplified Chinese (ECMA-376 part 1, section 18.8.30).
+const CHINESE_MONTH_FORMATS: [u32; 5] = [27, 36, 50, 52, 57];
 
 /// Up to here a spreadsheet keeps every digit.
 pub(crate) const MAX_EXACT: f64 = 1e15;

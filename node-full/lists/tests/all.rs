@@ -11,6 +11,7 @@
 
 mod cases;
 mod encodings;
+mod months;
 mod office;
 mod page;
 mod spellings;

@@ -23,6 +23,8 @@ macro_rules! codes {
             List(ListCode),
             /// An EPCIS document.
             Epcis(&'static str),
+            /// An EPCIS document that is too large.
+            EpcisLimit(&'static str),
             /// A scan.
             Scan(ScanError),
             /// Other bytes that somebody sent, such as a proof.
@@ -41,7 +43,8 @@ macro_rules! codes {
                     Self::Rule(rule) => rule.code(),
                     Self::List(code) => code.as_str(),
                     Self::Scan(error) => error.code(),
-                    Self::Epcis(text) | Self::Trust(text) | Self::Store(text) | Self::Away(text) => text,
+                    Self::Epcis(text) | Self::EpcisLimit(text) => text,
+                    Self::Trust(text) | Self::Store(text) | Self::Away(text) => text,
                 }
             }
 
@@ -53,6 +56,7 @@ macro_rules! codes {
                     Self::Rule(rule) => of_rule(rule),
                     Self::List(code) => of_list(code),
                     Self::Epcis(_) | Self::Scan(_) | Self::Trust(_) => StatusCode::BAD_REQUEST,
+                    Self::EpcisLimit(_) => StatusCode::PAYLOAD_TOO_LARGE,
                     Self::Store(_) => StatusCode::INTERNAL_SERVER_ERROR,
                     Self::Away(_) => StatusCode::SERVICE_UNAVAILABLE,
                 }
@@ -160,6 +164,7 @@ codes! {
     NodeBlock = "node.block" => INTERNAL_SERVER_ERROR,
     NodeBusy = "node.busy" => SERVICE_UNAVAILABLE,
     NodeCaptureBlock = "node.capture.block" => INTERNAL_SERVER_ERROR,
+    NodeCaptureCrashed = "node.capture.crashed" => INTERNAL_SERVER_ERROR,
     NodeClock = "node.clock" => SERVICE_UNAVAILABLE,
     NodeConsensus = "node.consensus" => INTERNAL_SERVER_ERROR,
     NodeDemoCode = "node.demo.code" => INTERNAL_SERVER_ERROR,
@@ -239,6 +244,8 @@ codes! {
     RecordVersion = "record.version" => PRECONDITION_FAILED,
     RequestBody = "request.body" => BAD_REQUEST,
     RequestBroken = "request.broken" => BAD_REQUEST,
+    RequestCharacter = "request.character" => BAD_REQUEST,
+    RequestCompressed = "request.compressed" => UNSUPPORTED_MEDIA_TYPE,
     RequestEventId = "request.event-id" => CONFLICT,
     RequestItemLeftOut = "request.item-left-out" => CONFLICT,
     RequestKey = "request.key" => BAD_REQUEST,
@@ -296,7 +303,7 @@ const fn of_rule(rule: Rule) -> StatusCode {
 
 const fn of_list(code: ListCode) -> StatusCode {
     match code {
-        ListCode::Large => StatusCode::PAYLOAD_TOO_LARGE,
+        ListCode::Complex | ListCode::Large => StatusCode::PAYLOAD_TOO_LARGE,
         ListCode::Refused => StatusCode::CONFLICT,
         ListCode::Write => StatusCode::INTERNAL_SERVER_ERROR,
         _ => StatusCode::BAD_REQUEST,
@@ -317,7 +324,10 @@ impl From<ListCode> for Code {
 
 impl From<fault::Rule> for Code {
     fn from(rule: fault::Rule) -> Self {
-        Self::Epcis(rule.code())
+        match rule {
+            fault::Rule::Size | fault::Rule::Count | fault::Rule::Expansion => Self::EpcisLimit(rule.code()),
+            _ => Self::Epcis(rule.code()),
+        }
     }
 }
 

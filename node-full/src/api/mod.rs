@@ -25,5 +25,6 @@ pub mod recall;
 pub mod recorded;
 pub mod report;
 pub mod stock;
+pub mod text;
 pub mod trade;
 pub mod verification;

@@ -8,7 +8,7 @@ use super::{
 use clap::Args;
 use medproof_core::identity::MemberId;
 use medproof_node::{
-    api::{code::Code, fault::Fault, member::Role},
+    api::{code::Code, fault::Fault, member::Role, text::check_name},
     ledger::{
         genesis_file::{FirstValidator, MemberEntry},
         node::founding_keys,
@@ -38,6 +38,8 @@ struct Tables {
 
 impl Entry {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        check_name("--name-zh", &self.names.name_zh)?;
+        check_name("--name-en", &self.names.name_en)?;
         let (key, validator) = founding_keys(&context.folder, MemberId(self.member))?;
         let member = MemberEntry { domains: self.names.domains, ..MemberEntry::new(&key, &self.roles, "") };
         let member =

@@ -7,7 +7,7 @@ use super::{
 use clap::Args;
 use medproof_core::{anchor::Anchor, encoding::Message};
 use medproof_node::{
-    api::fault::Fault,
+    api::{fault::Fault, text::check_name},
     ledger::{
         folder,
         genesis_file::GenesisFile,
@@ -32,6 +32,7 @@ pub(crate) struct Init {
 impl Init {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let data = &context.folder;
+        check_name("--name", &self.name)?;
         match self.genesis {
             Some(path) => init_with(data, GenesisFile::load(&path)?)?,
             None => init(data, &self.name, jiff::Timestamp::now())?,

@@ -13,6 +13,7 @@ use medproof_node::{
         code::Code,
         fault::{self, Fault},
         member::Role,
+        text::check_name,
     },
     ledger::{
         config::Config,
@@ -105,6 +106,7 @@ impl Join {
             }) {
                 return Err(Fault::new(Code::CliJoinName).with("key", option).with("len", most_bytes));
             }
+            check_name(option, name.as_deref().unwrap_or_default())?;
         }
         Ok(())
     }

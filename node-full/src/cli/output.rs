@@ -4,6 +4,7 @@ use medproof_node::api::{
     code::Code,
     fault::Fault,
     messages::{self, Language},
+    text::{printable, printable_json},
 };
 use serde_json::{Value, json};
 use std::{
@@ -70,10 +71,10 @@ impl Output {
     pub(crate) fn show(&self, answer: &Answer) -> ExitCode {
         let mut lines = Vec::new();
         if self.is_json {
-            lines.push(answer.view.to_string());
+            lines.push(printable_json(&answer.view.to_string()));
         } else {
             lines.extend(answer.told.iter().map(|told| self.tell(told)));
-            lines.extend_from_slice(&answer.lines);
+            lines.extend(answer.lines.iter().map(|line| printable(line)));
         }
         lines.push(String::new());
         match io::stdout().write_all(lines.join("\n").as_bytes()) {
@@ -93,14 +94,14 @@ impl Output {
             (Failure::Refused(problem), true) => problem.to_string(),
             (Failure::Refused(problem), false) => refused_lines(problem).join("\n"),
         };
-        eprintln!("{text}");
+        eprintln!("{}", if self.is_json { printable_json(&text) } else { printable(&text) });
         ExitCode::FAILURE
     }
 
     /// The sentences of a message in the caller's language.
     pub(crate) fn tell(&self, told: &Told) -> String {
         let message = self.message(told);
-        paragraph(&message.title, &message.detail, &message.next)
+        printable(&paragraph(&message.title, &message.detail, &message.next))
     }
 
     /// The first sentence alone.

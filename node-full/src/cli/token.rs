@@ -42,6 +42,7 @@ pub(crate) struct Token {
 
 impl Token {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        medproof_node::api::text::check_name("--subject", &self.subject)?;
         let member = self.member.map_or_else(|| own_member(&context.folder), |number| Ok(MemberId(number)))?;
         let caller = Caller { subject: self.subject, member, staff: self.staff, purpose: self.purpose };
         let token = issue(&context.folder, &caller, self.hours)?;

@@ -4,7 +4,7 @@ pub(super) use crate::api::names::{day, lot, parameter, product, product_text};
 
 use super::{gate::Origin, limits::Key, replay};
 use crate::{
-    api::{code::Code, messages::Language, problem::Problem},
+    api::{code::Code, messages::Language, problem::Problem, text},
     service::access::Caller,
 };
 use axum::{
@@ -81,6 +81,13 @@ pub(super) fn json<T: DeserializeOwned>(asked: &Asked, bytes: &[u8]) -> Result<T
     require_json(asked)?;
     serde_json::from_str(&body_text(asked, bytes)?)
         .map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause))
+}
+
+/// Parses a JSON body with text that people will read, and refuses control and bidirectional characters in it.
+pub(super) fn json_with_names<T: DeserializeOwned>(asked: &Asked, bytes: &[u8]) -> Result<T, Problem> {
+    let parsed = json(asked, bytes)?;
+    text::check_json(&body_text(asked, bytes)?)?;
+    Ok(parsed)
 }
 
 /// A body as text, in whichever encoding it was saved: a mark, zero bytes or the call tell it.

@@ -57,6 +57,12 @@ pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: 
     if limit_bytes == 0 {
         return without_body(request);
     }
+    // Nothing is ever inflated, so a body takes no more memory than was counted.
+    let encodings = request.headers().get_all(header::CONTENT_ENCODING);
+    if encodings.iter().any(|value| value.to_str().is_ok_and(is_compression)) {
+        let _ = timeout(time, skip(request.into_body())).await;
+        return Err(Problem::new(Code::RequestCompressed));
+    }
     let (mut parts, body) = request.into_parts();
     let collected = timeout(time, collect(body, limit_bytes, memory)).await;
     let (bytes, held) = collected.map_err(|_| Problem::new(Code::RequestSlow))??.ok_or_else(too_large)?;
@@ -96,6 +102,12 @@ async fn skip(mut body: Body) {
             break;
         }
     }
+}
+
+/// Returns true if a `Content-Encoding` names a compression. Some clients put their charset there, which is ignored.
+fn is_compression(encodings: &str) -> bool {
+    let known = ["gzip", "x-gzip", "deflate", "br", "zstd", "compress", "x-compress"];
+    encodings.split(',').any(|encoding| known.iter().any(|name| encoding.trim().eq_ignore_ascii_case(name)))
 }
 
 /// A call that takes no body must not bring one, or the next call on the connection would be read from it.

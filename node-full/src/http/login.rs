@@ -100,7 +100,7 @@ pub(super) async fn list(State(app): State<Shared>, asked: Asked) -> Answer {
 
 /// Makes an account.
 pub(super) async fn add(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
-    let new: NewAccount = ask::json(&asked, &bytes)?;
+    let new: NewAccount = ask::json_with_names(&asked, &bytes)?;
     let made = app.accounts.add(&administrator(&app, &asked)?, &asked.call, new).await?;
     Ok(told_once(StatusCode::CREATED, &made))
 }

@@ -1,5 +1,6 @@
 //! The interface as OpenAPI 3.1, from the access table: what is in the one is in the other.
 
+mod responses;
 mod shapes;
 
 use super::answer::{self, set};
@@ -39,23 +40,25 @@ pub fn document() -> Value {
             "responses": { "Problem": {
                 "description": "Why not, and what to do: RFC 9457. `type` is a stable code.",
                 "content": { "application/problem+json": { "schema": { "$ref": "#/components/schemas/Problem" } } },
+            }, "OperationOutcome": {
+                "description": "The refusal as a FHIR R4 `OperationOutcome`. Its `details.coding` has the stable code.",
+                "content": {
+                    super::fhir::FHIR_JSON: { "schema": { "type": "object" } },
+                    // Clients that were generated from an earlier description have a type for it.
+                    "application/problem+json": { "schema": { "$ref": "#/components/schemas/Problem" } },
+                },
             } },
         },
     })
 }
 
 fn operation(row: &Endpoint, shapes: &mut Shapes) -> Value {
-    let mut done = json!({ "description": "Done." });
-    if let Some(content) = shapes.answered(row.verb, row.path) {
-        set(&mut done, "content", content);
-    }
     let mut operation = json!({
         "summary": row.about,
         "operationId": operation_id(row),
         "tags": [tag(row.path)],
         "parameters": parameters(row),
-        // 201 where something is made, 202 where it waits, 207 where some of it was left out.
-        "responses": { "200": done, "2XX": done, "default": { "$ref": "#/components/responses/Problem" } },
+        "responses": responses::describe(row, shapes),
     });
     if row.body_limit_bytes > 0 {
         set(

@@ -70,7 +70,8 @@ pub const fn day_of(time: UnixMillis) -> Day {
 
 /// A day as `YYYY-MM-DD`.
 pub fn written_day(day: Day) -> String {
-    let date = jiff::civil::date(1970, 1, 1).checked_add(jiff::Span::new().days(i64::from(day.0)));
+    let date =
+        jiff::Span::new().try_days(i64::from(day.0)).and_then(|days| jiff::civil::date(1970, 1, 1).checked_add(days));
     date.map_or_else(|_| day.0.to_string(), |date| date.to_string())
 }
 

@@ -42,6 +42,11 @@ pub fn questions(scan: &str) -> Result<Vec<Key>> {
     }
 }
 
+/// Refuses more scans than one call takes. Callers check this before they parse any of them.
+pub(crate) fn check_scan_count(count: usize) -> Result {
+    if count > MAX_KEYS { Err(Fault::new(Code::ProofKeys).with("most", MAX_KEYS)) } else { Ok(()) }
+}
+
 /// The proof about `questions`, the keys of each scan, for a client whose newest header is at `have`.
 pub fn prove(view: &View, questions: &[Vec<Key>], have: Option<Height>) -> Result<Proof> {
     let keys: BTreeSet<Key> = questions.iter().flatten().cloned().collect();
@@ -116,7 +121,7 @@ pub fn update(view: &View, from: Height, size: Option<TreeSize>) -> Result<Updat
 
 /// The changes of the set after `have`; none for a client that did not say where it is.
 fn hand_overs(view: &View, have: Option<Height>) -> Result<Vec<HandOver>> {
-    have.map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0 + 1), MAX_HAND_OVERS)?))
+    have.map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))
 }
 
 /// The newest header with its certificate, which the first block brings.

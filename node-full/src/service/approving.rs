@@ -7,7 +7,7 @@ use super::{
     services::Services,
 };
 use crate::{
-    api::{code::Code, fault::Fault, problem::Problem},
+    api::{code::Code, fault::Fault, problem::Problem, text},
     ledger::{
         author::{Intent, Numbered},
         chain,
@@ -63,6 +63,7 @@ pub(crate) async fn send(services: &Services, caller: &Caller, request: &Request
     if let Some(receipt) = sent(services, request, &body)? {
         return Ok(receipt);
     }
+    text::check_act(&body.act)?;
     request.require_in_time(node.clock().now())?;
     let intent = Intent { member, role: request.role(), kind: body.kind() };
     let event = node.author().sign_at(request.at(), request.not_after(), intent, body.to_bytes())?;

@@ -11,6 +11,7 @@ use crate::{
         index::Index,
         items::{self, Subject},
         node::Node,
+        proofs::check_scan_count,
     },
 };
 use medproof_rules::body::{Act, Aggregate, AliasPair, Capacity, Disaggregate, Dissolve, Items, PackAlias};
@@ -52,6 +53,7 @@ pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act
 }
 
 fn subjects(index: &Index<'_>, scans: &[String]) -> Result<Vec<Subject>, Problem> {
+    check_scan_count(scans.len())?;
     scans.iter().map(|scan| subject(index, scan)).collect()
 }
 

@@ -8,6 +8,7 @@ use crate::{
         problem::Problem,
     },
     ledger::{
+        chain::tip,
         index::Index,
         items::{Canonical, Subject},
         proofs,
@@ -18,9 +19,11 @@ use medproof_core::{
     encoding::Message,
     header::UnixMillis,
     plain::{Client, ManySettled, Policy, Settled, scan_codes},
-    proof::Proof,
+    proof::{Key, MAX_KEYS, Proof},
 };
+use medproof_store::View;
 use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
 
 /// A verdict about each scan, for a `purpose` as clients name it.
 pub(crate) fn verdicts(
@@ -30,7 +33,48 @@ pub(crate) fn verdicts(
     purpose: &str,
     now: UnixMillis,
 ) -> Result<Verdicts, Problem> {
-    // Each reading of a scan is a code of its own; a scan that has none answers with what is wrong.
+    proofs::check_scan_count(scans.len())?;
+    let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
+    let many = Judge { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
+    let given = many.settled.iter().zip(scans).map(|(settled, scan)| given(services, call, settled, scan));
+    let verdicts = given.collect::<Result<_, _>>()?;
+    Ok(Verdicts { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
+}
+
+/// Judges scans against one state of the ledger.
+struct Judge<'a> {
+    view: &'a View,
+    anchor: &'a Anchor,
+    purpose: &'a str,
+    now: UnixMillis,
+}
+
+impl Judge<'_> {
+    /// Settles `scans`, with several proofs if their readings do not fit into one.
+    fn settle(&self, scans: &[String]) -> Result<ManySettled, Problem> {
+        let questions = questions(scans)?;
+        if scans.len() < 2 || questions.iter().flatten().collect::<BTreeSet<_>>().len() <= MAX_KEYS {
+            return self.settle_with_one_proof(scans, &questions);
+        }
+        let (first, second) = scans.split_at(scans.len() / 2);
+        let (mut many, rest) = (self.settle(first)?, self.settle(second)?);
+        many.settled.extend(rest.settled);
+        if !many.contents.is_empty() || !rest.contents.is_empty() {
+            // A unit's contents are counted over all scans, by the one reading that each was settled on.
+            let codes: Vec<String> = many.settled.iter().filter_map(|settled| settled.code.clone()).collect();
+            many.contents = self.settle_with_one_proof(&codes, &self::questions(&codes)?)?.contents;
+        }
+        Ok(many)
+    }
+
+    fn settle_with_one_proof(&self, scans: &[String], questions: &[Vec<Key>]) -> Result<ManySettled, Problem> {
+        let proof = proofs::prove(self.view, questions, Some(self.anchor.header().height()))?;
+        settled(self.anchor, scans, &proof, self.purpose, self.now)
+    }
+}
+
+/// Returns the keys of each reading of each scan, or the fault of the first scan that has no reading.
+fn questions(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
     let mut questions = Vec::with_capacity(scans.len());
     for scan in scans {
         let codes = scan_codes(scan);
@@ -38,12 +82,7 @@ pub(crate) fn verdicts(
             questions.push(proofs::questions(code)?);
         }
     }
-    let anchor = services.node.anchors().in_use();
-    let proof = proofs::prove(&services.node.view(), &questions, Some(anchor.header().height()))?;
-    let many = settled(&anchor, scans, &proof, purpose, now)?;
-    let given = many.settled.iter().zip(scans).map(|(settled, scan)| given(services, call, settled, scan));
-    let verdicts = given.collect::<Result<_, _>>()?;
-    Ok(Verdicts { verdicts, contents: json!(many.contents), height: proof.header().height().0 })
+    Ok(questions)
 }
 
 /// Judges one scan for the purpose `receiver`.

@@ -34,6 +34,10 @@ pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, Fault> {
         count += 1;
         // Writing into memory does not fail.
         write!(events, "{comma}{}", Json::Object(member::event(event))).unwrap_or_default();
+        if events.len() > limits.bytes {
+            let expected = format!("at most {} bytes when converted to JSON", limits.bytes);
+            return Err(Fault::new(&Trail::Root(EVENTS), Rule::Size, expected, "more"));
+        }
         Ok(())
     };
     let (root, names) = tree::read(text, limits, &mut add)?;

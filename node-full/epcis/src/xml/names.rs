@@ -3,7 +3,7 @@
 //! XML leaves values alone, but JSON-LD reads `example:x` as shortened where `example` is declared. So that a value stays
 //! what it is, and with it the event hash, no prefix is what a value begins with.
 
-use crate::{context::Edition, json::Json};
+use crate::{budget::MAX_NAMESPACE_BYTES, context::Edition, json::Json};
 use quick_xml::name::{Namespace, QName, ResolveResult};
 use std::{borrow::Cow, collections::HashSet};
 
@@ -23,6 +23,8 @@ pub(super) enum NameError {
     Undeclared(String),
     /// The document has too many namespaces.
     TooMany,
+    /// Its prefix or namespace, which is repeated for every use, exceeds this many bytes.
+    TooLong(usize),
 }
 
 impl<'x> Names<'x> {
@@ -36,10 +38,16 @@ impl<'x> Names<'x> {
         match space {
             ResolveResult::Unbound => Ok(Some(local.into())),
             ResolveResult::Unknown(prefix) => Err(NameError::Undeclared(prefix)),
+            ResolveResult::Bound(Namespace(uri)) if uri.len() > MAX_NAMESPACE_BYTES => {
+                Err(NameError::TooLong(MAX_NAMESPACE_BYTES))
+            }
             ResolveResult::Bound(Namespace(uri)) if is_standard(uri) => Ok(Some(local.into())),
             ResolveResult::Bound(Namespace(uri)) if uri.starts_with("http://www.w3.org/") => Ok(None),
             ResolveResult::Bound(Namespace(uri)) => {
                 let wanted = name.prefix().map_or("ns", |prefix| prefix.into_inner());
+                if wanted.len() > MAX_PREFIX_BYTES {
+                    return Err(NameError::TooLong(MAX_PREFIX_BYTES));
+                }
                 Ok(Some([self.prefix(uri, wanted)?, ":", local].concat()))
             }
         }
@@ -101,6 +109,8 @@ fn schemes(text: &str) -> HashSet<&str> {
 
 /// Namespaces of one document besides the standard's.
 const MOST_SPACES: usize = 100;
+
+const MAX_PREFIX_BYTES: usize = 128;
 
 #[cfg(test)]
 mod tests {

@@ -28,6 +28,8 @@ pub(super) struct Element {
     pub(super) children: Vec<Element>,
     /// It says that it has no value (`xsi:nil`), and so it is as if it were not there.
     is_nil: bool,
+    /// The nodes that were still allowed when it began.
+    nodes_left: usize,
 }
 
 /// Takes an event of the document.
@@ -36,7 +38,7 @@ pub(super) type OnEvent<'s> = &'s mut dyn FnMut(Element) -> Result<(), Fault>;
 /// Reads a document; answers its root without the events, and the names that it uses.
 pub(super) fn read<'x>(text: &'x str, limits: &Limits, on_event: OnEvent<'_>) -> Result<(Element, Names<'x>), Fault> {
     let most = limits.elements.saturating_mul(NODES_PER_ELEMENT);
-    let mut tree = Tree { names: Names::new(text), open: Vec::new(), root: None, most, left: most, on_event };
+    let mut tree = Tree { names: Names::new(text), open: Vec::new(), root: None, left: most, on_event };
     let mut reader = NsReader::from_str(text);
     loop {
         let read = reader.read_event();
@@ -56,8 +58,7 @@ struct Tree<'x, 's> {
     names: Names<'x>,
     open: Vec<Element>,
     root: Option<Element>,
-    /// Elements and attributes of one event.
-    most: usize,
+    /// Elements and attributes that may still be held in memory. An event gives its share back when it ends.
     left: usize,
     on_event: OnEvent<'s>,
 }
@@ -80,11 +81,12 @@ impl Tree<'_, '_> {
         if self.open.len() == MAX_DEPTH {
             return Err(self.refuse(Rule::Depth, "fewer levels", tag.name().0));
         }
+        let nodes_left = self.left;
         self.count()?;
         let space = reader.resolver().resolve_element(tag.name()).0;
         let key = self.names.key(tag.name(), space).map_err(|error| self.unnamed(&error))?;
         let key = key.unwrap_or_else(|| tag.local_name().into_inner().into());
-        let mut element = Element { key, ..Element::default() };
+        let mut element = Element { key, nodes_left, ..Element::default() };
         for attribute in tag.attributes() {
             self.count()?;
             let attribute = attribute.map_err(|error| self.refuse(Rule::Syntax, WELL_FORMED, &error.to_string()))?;
@@ -108,7 +110,7 @@ impl Tree<'_, '_> {
         let Some(mut element) = self.open.pop() else { return Ok(()) };
         element.text.truncate(element.text.trim_end().len());
         if self.is_event(&element) {
-            self.left = self.most;
+            self.left = element.nodes_left;
             return (self.on_event)(element);
         }
         match self.open.last_mut() {
@@ -154,6 +156,9 @@ impl Tree<'_, '_> {
         match error {
             NameError::Undeclared(prefix) => self.refuse(Rule::Prefix, "a prefix that `xmlns` declares", prefix),
             NameError::TooMany => self.refuse(Rule::Elements, "fewer namespaces", ""),
+            NameError::TooLong(max) => {
+                self.refuse(Rule::Expansion, &format!("at most {max} bytes in a prefix or namespace"), "more")
+            }
         }
     }
 

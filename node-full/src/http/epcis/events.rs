@@ -86,6 +86,9 @@ fn named(app: &AppState, asked: &Asked, id: &str) -> Result<Vec<Kept>, Problem> 
     let member = asked.caller()?.member;
     let mut found = Vec::new();
     for (_, key) in places(&*app.events, member, Some((IndexField::EventId, id)), 0, MOST_DECLARED)? {
+        if found.iter().map(|kept: &Kept| kept.bytes.len()).sum::<usize>() > MAX_NAMED_BYTES {
+            return Err(Problem::new(Code::RequestTooLarge));
+        }
         found.extend(kept(&*app.events, member, &key)?);
     }
     if found.is_empty() {
@@ -103,9 +106,7 @@ pub(super) fn answer(
     (name, pairs): (&str, &[(String, String)]),
 ) -> Result<Response, Problem> {
     let most = query.per_page.min(Query::MAX_PER_PAGE);
-    let mut found = matching(app, asked.caller()?.member, &query, most)?;
-    let is_more = found.len() > most;
-    found.truncate(most);
+    let (found, is_more) = matching(app, asked.caller()?.member, &query, most)?;
     let mut response = document(app, asked, name, found.iter().map(|event| (&event.kept, &*event.context)))?;
     if let (true, Some(last)) = (is_more, found.last()) {
         let link = next_page(&asked.path, pairs, &last.token);
@@ -134,8 +135,8 @@ fn document<'a>(
     Ok(announced(answer::bytes(text.into_bytes(), JSON)))
 }
 
-/// The events behind the page token, in the order of the question: one more than a page where there are more.
-fn matching(app: &AppState, member: MemberId, query: &Query, most: usize) -> Result<Vec<Found>, Problem> {
+/// Returns the page of events after the page token, in the order of the query, and whether more follow.
+fn matching(app: &AppState, member: MemberId, query: &Query, most: usize) -> Result<(Vec<Found>, bool), Problem> {
     let mut candidates = candidates(app, member, query)?;
     if query.is_descending {
         candidates.reverse();
@@ -144,6 +145,7 @@ fn matching(app: &AppState, member: MemberId, query: &Query, most: usize) -> Res
         if query.is_descending { kept_token < token } else { kept_token > token }
     };
     let (mut found, mut seen) = (Vec::new(), 0_usize);
+    let (mut len_bytes, mut is_more) = (0, false);
     let total = query.event_count_limit.unwrap_or(usize::MAX);
     for (time, key) in candidates {
         let token = format!("{time:016x}{}", to_hex(&key));
@@ -157,14 +159,18 @@ fn matching(app: &AppState, member: MemberId, query: &Query, most: usize) -> Res
             return Err(Problem::new(Code::RequestTooLarge));
         }
         let is_on_page = query.next_page_token.as_deref().is_none_or(|from| is_behind(from, &token));
-        if is_on_page && seen <= total && found.len() <= most {
-            found.push(Found { token, kept, context });
+        if is_on_page && seen <= total {
+            is_more = found.len() >= most || len_bytes > MAX_PAGE_BYTES;
+            if !is_more {
+                len_bytes += kept.bytes.len() + kept.context.len();
+                found.push(Found { token, kept, context });
+            }
         }
-        if seen >= total || (found.len() > most && query.max_event_count.is_none()) {
+        if seen >= total || (is_more && query.max_event_count.is_none()) {
             break;
         }
     }
-    Ok(found)
+    Ok((found, is_more))
 }
 
 /// Time and key of the events among which the answer is, ascending by the time that orders it.
@@ -181,6 +187,9 @@ fn candidates(app: &AppState, member: MemberId, query: &Query) -> Result<Vec<(u6
         Some(lookup) => {
             for key in &lookup.keys {
                 all.extend(places(&*app.events, member, Some((lookup.field, key)), from_ms, MOST_SCANNED + 1)?);
+                if all.len() > MOST_SCANNED {
+                    break;
+                }
             }
         }
     }
@@ -229,6 +238,12 @@ const SIMPLE: &str = "SimpleEventQuery";
 
 /// An event and what declares it wrong.
 const MOST_DECLARED: usize = 100;
+
+/// Size after which a page ends early, with a link to the next.
+const MAX_PAGE_BYTES: usize = 16 << 20;
+
+/// Maximum size of the events under one identifier, which are not paged.
+const MAX_NAMED_BYTES: usize = 64 << 20;
 
 /// Events that one question looks through.
 const MOST_SCANNED: usize = 100_000;

@@ -31,7 +31,7 @@ pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Re
 
 /// Keeps one. The same again changes nothing; another one under the same name is refused.
 pub(in crate::http) async fn keep(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let named: NamedQuery = ask::json(&asked, &bytes)?;
+    let named: NamedQuery = ask::json_with_names(&asked, &bytes)?;
     let member = asked.caller()?.member;
     let is_name = !named.name.is_empty() && named.name.len() <= MAX_NAME && !named.name.chars().any(char::is_control);
     if !is_name {

@@ -61,7 +61,7 @@ pub(in crate::http) async fn begin(
 ) -> Result<Response, Problem> {
     let member = asked.caller()?.member;
     queries::named(&app, &asked, &name)?;
-    let body: Body = ask::json(&asked, &bytes)?;
+    let body: Body = ask::json_with_names(&asked, &bytes)?;
     let epc_format = asked.headers.get(EPC_FORMAT).and_then(|format| format.to_str().ok()).map(str::to_owned);
     events::format(&asked)?;
     let wanted = Wanted {

@@ -24,7 +24,7 @@ use super::{
     replay::Passing,
 };
 use crate::{
-    api::{code::Code, problem::Problem},
+    api::{code::Code, problem::Problem, text},
     service::records::{By, Id, Kept, Kind, Resource, Search, version_in},
 };
 use axum::{
@@ -149,7 +149,9 @@ fn read(manner: &Manner, asked: &Asked, kind: Kind, bytes: &[u8]) -> Result<Reso
 /// A JSON document, as this node keeps it.
 fn document(manner: &Manner, asked: &Asked, bytes: &[u8]) -> Result<String, Problem> {
     ask::require_json(asked)?;
-    Ok(manner.at_home(&ask::body_text(asked, bytes)?))
+    let document = ask::body_text(asked, bytes)?;
+    text::check_json(&document)?;
+    Ok(manner.at_home(&document))
 }
 
 /// The version that the caller has seen, as `ETag` named it.

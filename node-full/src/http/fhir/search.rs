@@ -77,7 +77,7 @@ pub(in crate::http) async fn accesses(
     let search = Search::read(None, &ask::pairs(&written.text)?, manner.is_strict())?;
     let (by, (patient, part)) = (by(&app, &asked)?, search.accesses()?);
     let accesses = block_in_place(|| app.records.accesses(by, patient, part))?;
-    let next = (accesses.len() == part.most).then(|| ("_offset", (part.from + part.most).to_string()));
+    let next = (accesses.len() == part.most).then(|| ("_offset", part.from.saturating_add(part.most).to_string()));
     let links = written.links(&app, &manner, next, |_| true)?;
     shown(&asked, &view::audit_events(&accesses, patient, by.caller.member, links))
 }

@@ -84,7 +84,9 @@ pub(in crate::http) async fn header(
 
 fn bare(view: &View, header: Header) -> Result<Update, Problem> {
     let certificate = view.certificate(header.height()).map_err(crate::api::fault::Fault::from)?;
-    let certificate = certificate.ok_or_else(|| Problem::new(Code::ProofNoBlock))?;
+    // The genesis header has no certificate, and never will.
+    let code = if header.height() < tip(view)?.height() { Code::RequestNotFound } else { Code::ProofNoBlock };
+    let certificate = certificate.ok_or_else(|| Problem::new(code))?;
     Ok(Update { hand_overs: Vec::new(), header, certificate, consistency: None })
 }
 

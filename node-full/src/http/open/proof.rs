@@ -45,6 +45,7 @@ pub(in crate::http) async fn one(State(app): State<Shared>, asked: Asked) -> Res
 pub(in crate::http) async fn many(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let form = choose(&asked.headers, FORMS)?;
     let many: ProofRequest = ask::json(&asked, &bytes)?;
+    proofs::check_scan_count(many.codes.len())?;
     // Thousands of leaves take a while: other calls go on meanwhile.
     let work = tokio::task::spawn_blocking(move || {
         let codes: Vec<&str> = many.codes.iter().map(String::as_str).collect();

@@ -10,7 +10,7 @@ use super::{
     recorded,
 };
 use crate::{
-    api::{code::Code, fault::Fault, problem::Problem, proof::StreamedEvent},
+    api::{code::Code, fault::Fault, problem::Problem, proof::StreamedEvent, text},
     ledger::index::Index,
     service::call::placed,
 };
@@ -30,6 +30,7 @@ use medproof_core::{
     header::{Header, Height},
     log::LeafIndex,
 };
+use medproof_rules::body::Body;
 use serde_json::json;
 use std::{convert::Infallible, time::Duration};
 use tokio::{sync::watch, time::timeout};
@@ -48,6 +49,10 @@ pub(in crate::http) async fn submit(
         return Err(Problem::new(Code::AccessMemberOther));
     }
     let (id, kind) = (event.head().id(), event.head().kind);
+    // The rules refuse a body that cannot be decoded.
+    if let Ok(body) = Body::decode(kind, event.body()) {
+        text::check_act(&body.act)?;
+    }
     let receipt = match app.node.submit(event).await {
         Ok(receipt) => receipt,
         Err(fault) => match Index::new(&app.node.view()).event_index(&id)? {

@@ -11,6 +11,7 @@ use crate::{
         goods::{NewLot, NewPackAliases, NewPacks, UnitContents},
         problem::Problem,
     },
+    ledger::proofs::check_scan_count,
     service::units,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
@@ -35,6 +36,7 @@ pub(in crate::http) async fn register(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let NewPacks { product, lot, quantity, serials } = ask::json(&asked, &bytes)?;
+    check_scan_count(serials.len())?;
     let serials: Result<Vec<_>, _> = serials.iter().map(|serial| Serial::new(serial)).collect();
     let serials = serials.map_err(|_| parameter("serials"))?;
     let packs = PackRegister { product: ask::product(&product)?, lot: ask::lot(&lot)?, quantity, serials };
@@ -44,6 +46,7 @@ pub(in crate::http) async fn register(
 /// Registers other codes on packs; the codes are those of an alias of the product.
 pub(in crate::http) async fn alias(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let NewPackAliases { aliases } = ask::json(&asked, &bytes)?;
+    check_scan_count(aliases.len())?;
     let aliases = aliases.iter().map(|new| (&*new.alias, &*new.pack));
     let act = units::aliases(&app.node, aliases)?;
     created(&app, &asked, || Ok(act)).await

@@ -24,7 +24,7 @@ pub(in crate::http) async fn wards(State(app): State<Shared>, asked: Asked) -> A
 
 /// Names a ward, or takes it off the list; the wards that there are then.
 pub(in crate::http) async fn name_ward(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
-    let new: NewWard = ask::json(&asked, &bytes)?;
+    let new: NewWard = ask::json_with_names(&asked, &bytes)?;
     app.house.name_ward(asked.caller()?.member, &new)?;
     wards(State(app), asked).await
 }

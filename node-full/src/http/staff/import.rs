@@ -19,7 +19,10 @@ use crate::{
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{Code as ListCode, DateOrder, List, Options, written_day};
 use serde_json::{Value, json};
-use tokio::task::block_in_place;
+use tokio::{sync::Mutex, task::block_in_place};
+
+/// Held while a list is read. A small workbook can take hundreds of megabytes, which the gate does not count.
+static READING: Mutex<()> = Mutex::const_new(());
 
 /// What registering the list of the body would do; with `parts` also the list as it goes to [`register`] part by part.
 pub(in crate::http) async fn preview(
@@ -27,6 +30,7 @@ pub(in crate::http) async fn preview(
     asked: Asked,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
+    let _reading = READING.lock().await;
     let plan = block_in_place(|| plan(&app, &asked, &bytes))?;
     let most = asked.optional("most")?.unwrap_or(MOST_ROWS).min(MOST_ROWS);
     let mut answer = view(&plan, &asked, most);
@@ -42,8 +46,9 @@ pub(in crate::http) async fn register(
     asked: Asked,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
+    let reading = READING.lock().await;
     let plan = block_in_place(|| plan(&app, &asked, &bytes))?;
-    drop(bytes);
+    drop((bytes, reading));
     let preview = view(&plan, &asked, 0);
     if plan.list().refused_rows > 0 && asked.text("proceed") != Some("true") {
         let problem = Problem::new(ListCode::Refused).with("count", plan.list().refused_rows);

@@ -16,6 +16,7 @@ use crate::{
         code::Code,
         member::{KeyUpdate, MemberKey, MemberUpdate, NewMember},
         problem::Problem,
+        text,
     },
     ledger::{
         genesis_file::Role,
@@ -135,6 +136,7 @@ pub(super) fn keys_of(index: &Index<'_>, member: MemberId, newest: KeyNumber) ->
 
 /// Sends what somebody of the authority does in the authority's office, and what others do in their own.
 async fn done(app: &AppState, asked: &Asked, act: Act) -> Result<Response, Problem> {
+    text::check_act(&act)?;
     let is_own = matches!(act, Act::KeyRotate(_));
     let is_office = role::is_office(&app.node, asked.caller()?)?;
     let (call, body) = (call(asked)?, Body::new(asked.call, act));

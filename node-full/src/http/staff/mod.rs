@@ -21,7 +21,7 @@ pub(super) mod verify;
 
 use super::{app_state::AppState, ask::Asked};
 use crate::{
-    api::{problem::Problem, recorded::Recorded},
+    api::{problem::Problem, recorded::Recorded, text},
     ledger::{keyring::to_hex, pool::Receipt},
     service::call::Call,
 };
@@ -34,6 +34,7 @@ fn call(asked: &Asked) -> Result<Call<'_>, Problem> {
 
 /// Signs and sends one deed of the caller's member.
 async fn deed(app: &AppState, asked: &Asked, act: Act) -> Result<Receipt, Problem> {
+    text::check_act(&act)?;
     call(asked)?.send(app, Body::new(asked.call, act), None).await
 }
 

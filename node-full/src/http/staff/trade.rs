@@ -13,7 +13,7 @@ use crate::{
     api::{
         code::Code,
         problem::Problem,
-        trade::{KeptDocument, NewStep, Step, TakenStep, TradeStep, Trades},
+        trade::{KeptDocument, NewStep, Step, TakenStep, TradeStep},
     },
     ledger::{
         clock,
@@ -33,10 +33,19 @@ use medproof_rules::{
     body::{self, Act, TradeId},
     kind,
 };
+use serde::Serialize;
+use serde_json::value::{RawValue, to_raw_value};
+
+/// [`Trades`](crate::api::trade::Trades) with each step already serialised: a parsed document can take 80 times its length.
+#[derive(Serialize)]
+struct Page {
+    steps: Vec<Box<RawValue>>,
+    next: Option<u64>,
+}
 
 /// Takes a step of a trade: keeps its document and puts its commitment on the ledger.
 pub(in crate::http) async fn step(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let new: NewStep = ask::json(&asked, &bytes)?;
+    let new: NewStep = ask::json_with_names(&asked, &bytes)?;
     let follows = new.follows.as_deref().map(|text| id(text).ok_or_else(|| parameter("follows"))).transpose()?;
     let call = call(&asked)?;
     let receipt = match call.sent_before(&app)? {
@@ -71,17 +80,20 @@ pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Re
         (_, true) => Which::Unsent,
         _ => Which::All,
     };
-    let (mut steps, mut next) = (Vec::new(), None);
+    let (mut steps, mut next, mut len_bytes) = (Vec::new(), None, 0);
     for place in app.parties.steps(&index, (member, which), before, most)? {
         let Some(event) = index.event(place)? else { continue };
         let Some((fields, documents)) = parties::read(&event) else { continue };
-        steps.push(step_view(&app, place, &event, &fields, &documents)?);
-        if steps.len() >= most {
+        let step = to_raw_value(&step_view(&app, place, &event, &fields, &documents)?);
+        let step = step.map_err(|_| Problem::new(Code::NodeIndex))?;
+        len_bytes += step.get().len();
+        steps.push(step);
+        if steps.len() >= most || len_bytes > MAX_PAGE_BYTES {
             next = Some(place.0);
             break;
         }
     }
-    Ok(answer::json(&Trades { steps, next }))
+    Ok(answer::json(&Page { steps, next }))
 }
 
 /// The id that the caller chose, if no step has it yet, or another one.
@@ -147,3 +159,6 @@ const fn act(step: Step, fields: body::TradeStep) -> Act {
 
 /// The most steps in one answer.
 const MOST: usize = 500;
+
+/// Size after which a page ends early.
+const MAX_PAGE_BYTES: usize = 32 << 20;

@@ -11,9 +11,11 @@
 //! together or not at all. So `rollback` covers what the rules refuse. A document that fits into no block is taken in
 //! parts with `proceed`, and not at all with `rollback`. What was asked for is on disk before it is answered, and the
 //! signed events are before they are sent: a job that was cut off is taken up with the same bytes.
+//! A job during which the node went down twice is set aside.
 
 mod anchored;
 mod arrival;
+mod attempt;
 mod deed;
 mod event_id;
 mod found;
@@ -43,10 +45,11 @@ use crate::{
         keyring,
         node::Node,
         pool::{Bundle, Outcome},
-        rows::Rows,
+        rows::{Change, Rows},
     },
     service::access::Caller,
 };
+use attempt::{Attempt, MAX_CRASHES};
 use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
 use medproof_epcis::{
     document::{Document, Limits, Received},
@@ -66,12 +69,14 @@ pub struct Captures {
     node: Arc<Node>,
     rows: Arc<dyn Rows>,
     turns: Mutex<HashMap<MemberId, Arc<Turn<()>>>>,
+    /// Jobs that were running at a crash are retried one at a time, so that a second crash counts against only one.
+    retry_turn: Turn<()>,
 }
 
 impl Captures {
     /// On `node`, kept in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
-        Self { node, rows, turns: Mutex::default() }
+        Self { node, rows, turns: Mutex::default(), retry_turn: Turn::new(()) }
     }
 
     /// Reads a document; with `proceed`, faults of single events do not refuse the others.
@@ -130,9 +135,24 @@ impl Captures {
     }
 
     async fn run_in_turn(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
-        let document =
-            Document::read(bytes, &limits()).map_err(|_| Fault::new(Code::NodeIndex).with("table", "order"))?;
         let mut job = request.begun();
+        let crashes = storage::crashes(&*self.rows, &request)?;
+        if crashes >= MAX_CRASHES {
+            job.refuse("", Fault::new(Code::NodeCaptureCrashed));
+            return self.set_aside(&request, bytes, job);
+        }
+        let _retry_turn = if crashes > 0 { Some(self.retry_turn.lock().await) } else { None };
+        let attempt = Attempt::begin(&*self.rows, &request, crashes)?;
+        let document = match block_in_place(|| Self::check(bytes, request.proceed)) {
+            Ok(document) => document,
+            // An earlier version, with other limits, accepted the document.
+            Err(faults) => {
+                drop(attempt);
+                job.errors.extend(faults.iter().map(fault_view));
+                job.refused = faults.first().map(|fault| Fault::new(fault.rule));
+                return self.set_aside(&request, bytes, job);
+            }
+        };
         job.header = header(&document);
         for received in &document.events {
             let faults = received.event.as_ref().err();
@@ -148,12 +168,27 @@ impl Captures {
             Err(fault) => job.fail("", fault),
             Ok(()) => {}
         }
-        job.is_running = false;
-        job.finished = Some(self.now_text());
-        let mut rows = storage::without_order(&request);
-        rows.push(storage::job_row(request.member(), &job.id, job.to_json().to_string().into_bytes()));
+        attempt.finish(self.end(&request, &mut job))?;
+        Ok(job)
+    }
+
+    /// Ends a job that cannot be run, and preserves its document.
+    fn set_aside(&self, request: &CaptureRequest, bytes: &[u8], mut job: Job) -> Result<Job> {
+        let code = job.refused.as_ref().map(|fault| fault.code().as_str());
+        tracing::error!(job = job.id, code, "a capture job was set aside");
+        let mut rows = self.end(request, &mut job);
+        rows.push(storage::set_aside_row(request, bytes)?);
         self.rows.put(rows)?;
         Ok(job)
+    }
+
+    /// Marks `job` as ended, and returns the rows that record this.
+    fn end(&self, request: &CaptureRequest, job: &mut Job) -> Vec<Change> {
+        job.is_running = false;
+        job.finished = Some(self.now_text());
+        let mut rows = storage::without_order(request);
+        rows.push(storage::job_row(request.member(), &job.id, job.to_json().to_string().into_bytes()));
+        rows
     }
 
     /// What is to be planned: nothing of a document with an identifier that is taken, or with `proceed` the rest of it.

@@ -8,6 +8,8 @@
 //! | epcis-job | member u32 ‖ job | the job as JSON |
 //! | epcis-order | member u32 ‖ job | what was asked for, as JSON, a line feed, the document; until the job has ended |
 //! | epcis-plan | member u32 ‖ job | what becomes of the events, so, and the signed events; until they are kept |
+//! | epcis-crashes | member u32 ‖ job | the number of runs that began and never ended, u8; until the job has ended |
+//! | epcis-set-aside | member u32 ‖ job | the order of a job that will not be run again |
 
 use super::{job::Done, plan::Plan, request::CaptureRequest};
 use crate::{
@@ -191,7 +193,23 @@ pub(super) fn without_plan(request: &CaptureRequest) -> Change {
 /// The rows that forget what was asked for.
 pub(super) fn without_order(request: &CaptureRequest) -> Vec<Change> {
     let gone = Change { table: ORDER, key: job_key(request.member(), &request.job), value: None };
-    vec![gone, without_plan(request)]
+    vec![gone, without_plan(request), crashes_row(request, 0)]
+}
+
+/// Returns how often the node went down while it ran the job.
+pub(super) fn crashes(rows: &dyn Rows, request: &CaptureRequest) -> Result<u8> {
+    let value = rows.get(CRASHES, &job_key(request.member(), &request.job))?;
+    Ok(value.and_then(|value| value.first().copied()).unwrap_or(0))
+}
+
+/// Builds the row that holds that count.
+pub(super) fn crashes_row(request: &CaptureRequest, count: u8) -> Change {
+    Change { table: CRASHES, key: job_key(request.member(), &request.job), value: (count > 0).then(|| vec![count]) }
+}
+
+/// Builds the row that preserves the document of a job that will not be run again.
+pub(super) fn set_aside_row(request: &CaptureRequest, bytes: &[u8]) -> Result<Change> {
+    Ok(Change { table: SET_ASIDE, ..order_row(request, bytes)? })
 }
 
 fn job_key(member: MemberId, job: &str) -> Vec<u8> {
@@ -234,3 +252,5 @@ const KEY: &str = "epcis-key";
 const JOB: &str = "epcis-job";
 const ORDER: &str = "epcis-order";
 const PLAN: &str = "epcis-plan";
+const CRASHES: &str = "epcis-crashes";
+const SET_ASIDE: &str = "epcis-set-aside";

@@ -2,12 +2,16 @@
 
 pub use crate::api::list::{Count, Fate};
 
-use crate::{api::fault::Result, ledger::index::Index};
+use crate::{
+    api::{fault::Result, text::unsafe_in_product},
+    ledger::index::Index,
+};
 use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode},
     info::ProductInfo,
     leaf::{Leaf, State},
 };
+use medproof_epcis::text::code_point;
 use medproof_lists::{Code as ListCode, Fault, List, ListedLot, ListedPack, ListedProduct, product_text, written_day};
 use medproof_rules::was_taken_back;
 use std::collections::HashSet;
@@ -169,8 +173,11 @@ type Found = std::result::Result<Fate, Fault>;
 impl Looking<'_> {
     fn product(self, listed: &ListedProduct) -> Result<(ProductCode, Found)> {
         let Some((code, _)) = self.index.product(&listed.code)? else {
-            let found = match listed.info {
-                Some(_) => Ok(Fate::New),
+            let found = match listed.info.as_ref().map(unsafe_in_product) {
+                Some(None) => Ok(Fate::New),
+                Some(Some((field, c))) => {
+                    Err(Fault::new(ListCode::Character).with("column", field).with("found", code_point(c)))
+                }
                 None => Err(Fault::new(ListCode::ProductAbsent).with("found", product_text(&listed.code))),
             };
             return Ok((listed.code.clone(), found));

@@ -1,6 +1,6 @@
 //! A pack that was given out, as FHIR has it: the pack is a medication within the record, with its identity, lot and expiry.
 
-use crate::ledger::clock;
+use crate::{api::text::printable_name, ledger::clock};
 use medproof_core::{
     header::UnixMillis,
     identity::{Day, PackId, Scheme},
@@ -33,7 +33,9 @@ impl Given<'_> {
         let mut code = json!({ "coding": [{ "system": of_products, "code": self.pack.product.code() }] });
         let mut batch = json!({});
         let known = |text: &&str| !text.is_empty();
-        put(&mut code, "text", Some(self.name.trim()).filter(known));
+        // An old ledger may hold a name that a new record must not.
+        let name = printable_name(self.name);
+        put(&mut code, "text", Some(name.trim()).filter(known));
         put(&mut batch, "lotNumber", self.lot.filter(known));
         put(&mut batch, "expirationDate", self.expiry.map(clock::written_day));
         let mut medication = json!({

@@ -44,10 +44,10 @@ impl Search {
             } else if is_strict {
                 return Err(wrong(name));
             }
-        }
-        // Each of them is looked up for itself.
-        if search.sought.len() > MOST_SOUGHT {
-            return Err(wrong("name"));
+            // Each of them is looked up for itself.
+            if search.sought.len() > MOST_SOUGHT {
+                return Err(wrong("name"));
+            }
         }
         Ok(search)
     }
@@ -68,6 +68,11 @@ impl Search {
     /// Whether a parameter says something here, and what.
     fn take(&mut self, name: &str, value: &str) -> Result<bool> {
         let is_record = self.kind.is_none_or(|kind| Parameter::of(kind).is_empty());
+        // Every value is looked up, and every sort key is held for all that is found.
+        let max_values = if name == "_sort" { MAX_SORT_KEYS } else { MAX_VALUES };
+        if value.split(',').count() > max_values {
+            return Err(wrong(&format!("{name} (≤ {max_values})")));
+        }
         let number = || value.parse::<usize>().map_err(|_| wrong(name));
         match name {
             "_count" => {
@@ -115,7 +120,7 @@ impl Search {
 
     /// Where in what was found the next part begins, as a parameter of the next search, if there is more.
     pub fn next(&self, found: &Found) -> Option<(&'static str, String)> {
-        let next = self.part.from + found.kept.len();
+        let next = self.part.from.saturating_add(found.kept.len());
         let is_more = !found.kept.is_empty() && found.total.is_some_and(|total| next < total);
         let behind = found.behind.map(|id| ("_after", id.to_string()));
         behind.or_else(|| is_more.then(|| ("_offset", next.to_string())))
@@ -197,3 +202,8 @@ const fn most(kind: Option<Kind>) -> usize {
 
 /// The most words and parameters of one search.
 const MOST_SOUGHT: usize = 16;
+
+/// Maximum number of comma-separated values in one parameter.
+const MAX_VALUES: usize = 200;
+
+const MAX_SORT_KEYS: usize = 8;

@@ -1,0 +1,121 @@
+//! Limits on what a small document can grow into.
+//!
+//! Hashing an event writes every prefix as its namespace, repeats a list's key for each element and writes numbers in
+//! full. Storing it adds a copy of its context. The budget measures all of this before any of it is done. It applies to
+//! new documents only: stored events are always readable.
+
+use crate::{
+    context::Context,
+    fault::{Fault, Rule},
+    json::Json,
+    pointer::Trail,
+    pre_hash,
+};
+
+/// The bytes to which the rest of a document may still expand.
+pub(crate) struct Budget {
+    left_bytes: usize,
+}
+
+impl Budget {
+    /// Returns the budget for `text`, or refuses a text whose JSON tree alone would take too much memory.
+    pub(crate) fn new(text: &str) -> Result<Self, Fault> {
+        let (mut values, mut containers) = (0_usize, 0_usize);
+        let (mut in_string, mut escaped) = (false, false);
+        for byte in text.bytes() {
+            match byte {
+                _ if escaped => escaped = false,
+                b'"' => in_string = !in_string,
+                b'\\' => escaped = in_string,
+                b',' if !in_string => values += 1,
+                b'[' | b'{' if !in_string => containers += 1,
+                _ => {}
+            }
+        }
+        let root = Trail::Root("");
+        require(containers, MAX_CONTAINERS, "objects and lists", &root)?;
+        require(values + containers, MAX_VALUES, "values", &root)?;
+        Ok(Self { left_bytes: MAX_EXPANDED_BYTES })
+    }
+
+    /// Charges for copying `context`, which an event with its own `@context` does.
+    pub(crate) fn charge_copy(&mut self, context: &Context, trail: &Trail<'_>) -> Result<(), Fault> {
+        self.charge(context.len_bytes() + context.entries() * ENTRY_BYTES, trail)
+    }
+
+    /// Charges for hashing and storing `event`.
+    pub(crate) fn charge_event(&mut self, event: &Json<'_>, context: &Context, trail: &Trail<'_>) -> Result<(), Fault> {
+        let len_bytes = expanded_len(event, 0, context);
+        // The hash of earlier versions makes one pass over the event for each long number.
+        let passes = pre_hash::long_numbers(event).len().saturating_mul(len_bytes) / PASSES_PER_COPY;
+        self.charge(len_bytes.saturating_add(passes).saturating_add(context.len_bytes()), trail)
+    }
+
+    fn charge(&mut self, len_bytes: usize, trail: &Trail<'_>) -> Result<(), Fault> {
+        let exceeded = || {
+            let expected = format!("at most {MAX_EXPANDED_BYTES} bytes with all prefixes and contexts written out");
+            Fault::new(trail, Rule::Expansion, expected, "more")
+        };
+        self.left_bytes = self.left_bytes.checked_sub(len_bytes).ok_or_else(exceeded)?;
+        Ok(())
+    }
+}
+
+/// Refuses a `@context` or a list of ignored fields that has too many entries, or too long ones.
+pub(crate) fn check_declarations(declarations: &Json<'_>, trail: &Trail<'_>) -> Result<(), Fault> {
+    let parts = if let Json::List(parts) = declarations { parts } else { std::slice::from_ref(declarations) };
+    let entries = parts.iter().map(|part| part.members().len().max(1)).sum();
+    require(entries, MAX_CONTEXT_ENTRIES, "entries", trail)?;
+    let terms = parts.iter().flat_map(Json::members);
+    let terms = terms.flat_map(|(term, meaning)| [Some(term), meaning.as_text(), meaning.text("@id")]);
+    let longest = parts.iter().map(Json::as_text).chain(terms).flatten().map(|text| text.len()).max();
+    require(longest.unwrap_or(0), MAX_NAMESPACE_BYTES, "bytes in a term or namespace", trail)
+}
+
+/// Refuses `count` of `what` if that exceeds `max`.
+pub(crate) fn require(count: usize, max: usize, what: &str, trail: &Trail<'_>) -> Result<(), Fault> {
+    if count > max {
+        return Err(Fault::new(trail, Rule::Expansion, format!("at most {max} {what}"), &count.to_string()));
+    }
+    Ok(())
+}
+
+/// Returns an upper estimate of the bytes of `value` in the pre-hash string, under a key of `key_bytes`.
+fn expanded_len(value: &Json<'_>, key_bytes: usize, context: &Context) -> usize {
+    let full_len = |text: &str| {
+        let namespace = text.split_once(':').and_then(|(prefix, _)| context.namespace(prefix));
+        text.len() + namespace.map_or(0, str::len)
+    };
+    let content = match value {
+        Json::List(elements) => {
+            elements.iter().map(|element| expanded_len(element, key_bytes, context)).fold(0, usize::saturating_add)
+        }
+        Json::Object(members) => {
+            let members = members.iter().map(|(key, member)| expanded_len(member, full_len(key), context));
+            members.fold(0, usize::saturating_add)
+        }
+        Json::Text(text) => full_len(text).max(text.trim().parse().map_or(0, digits)),
+        Json::Number(number) => digits(*number),
+        _ => 0,
+    };
+    content.saturating_add(key_bytes)
+}
+
+/// Returns the number of digits before the decimal point.
+fn digits(number: f64) -> usize {
+    if number.is_finite() { number.abs().log10() as usize + 1 } else { 0 }
+}
+
+/// Maximum length of a namespace, a term or the URL of a context.
+pub(crate) const MAX_NAMESPACE_BYTES: usize = 2_048;
+
+const MAX_EXPANDED_BYTES: usize = 64 << 20;
+const MAX_VALUES: usize = 2_000_000;
+const MAX_CONTAINERS: usize = 400_000;
+const MAX_CONTEXT_ENTRIES: usize = 256;
+
+/// Approximate memory of a context entry, without its text.
+const ENTRY_BYTES: usize = 64;
+
+/// Number of passes over an event that are charged like one copy of it.
+const PASSES_PER_COPY: usize = 16;

@@ -1,0 +1,31 @@
+//! Limits the memory of a table, which can be far larger than its file.
+
+use crate::{
+    fault::{Code, Fault, Result},
+    limits::{MAX_CELLS, MAX_TEXT_BYTES},
+};
+
+/// The cells and text that a file has produced so far.
+#[derive(Default)]
+pub(crate) struct Budget {
+    cells: usize,
+    text_bytes: usize,
+}
+
+impl Budget {
+    /// Counts more cells and text, and refuses the file once it exceeds a limit.
+    pub(crate) fn charge(&mut self, cells: usize, text_bytes: usize) -> Result {
+        self.cells += cells;
+        self.text_bytes += text_bytes;
+        require(self.cells, MAX_CELLS)?;
+        if self.text_bytes > MAX_TEXT_BYTES {
+            return Err(Fault::new(Code::Large).with("most", MAX_TEXT_BYTES >> 20));
+        }
+        Ok(())
+    }
+}
+
+/// Refuses a file that has more than `max` of something.
+pub(crate) fn require(count: usize, max: usize) -> Result {
+    if count > max { Err(Fault::new(Code::Complex).with("most", max)) } else { Ok(()) }
+}

@@ -1,0 +1,167 @@
+//! Measures the parts of a workbook before calamine loads them.
+//!
+//! Calamine has no limits of its own. It keeps all shared strings, styles and merged ranges in memory, copies a font
+//! name and a number format into every style, and reads a part once for each sheet that points to it. The workbook
+//! chooses the names of its parts, so every part is measured, whatever it is called.
+
+use crate::{
+    budget::{Budget, require},
+    fault::{Code, Fault, Result},
+    limits::MAX_UNPACKED_BYTES,
+};
+use quick_xml::{
+    Reader,
+    events::{BytesStart, Event},
+};
+use std::{
+    collections::HashSet,
+    io::{self, BufReader, Cursor, Read},
+};
+use zip::ZipArchive;
+
+/// Refuses a workbook that would take too much memory or time, whatever it says about its size.
+pub(crate) fn check(bytes: &[u8]) -> Result {
+    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
+    if archive.index_for_name("[Content_Types].xml").is_none() {
+        return Err(Fault::new(Code::Kind));
+    }
+    require(archive.len(), MAX_PARTS)?;
+    let mut left = MAX_UNPACKED_BYTES;
+    for index in 0..archive.len() {
+        let part = archive.by_index(index).map_err(damaged)?;
+        let len = io::copy(&mut part.take(left + 1), &mut io::sink()).map_err(damaged)?;
+        left = left.checked_sub(len).ok_or_else(|| Fault::new(Code::Large).with("most", MAX_UNPACKED_BYTES >> 20))?;
+    }
+    let mut totals = Totals::default();
+    (0..archive.len()).try_for_each(|index| totals.add_part(archive.by_index(index).map_err(damaged)?))
+}
+
+/// Running totals over all parts.
+#[derive(Default)]
+struct Totals {
+    text: Budget,
+    shared_strings: usize,
+    definitions: usize,
+    styles: usize,
+    /// Length of the longest font name or number format.
+    style_bytes: usize,
+    sheet_ids: HashSet<String>,
+    sheet_files: HashSet<String>,
+}
+
+impl Totals {
+    fn add_part(&mut self, part: impl Read) -> Result {
+        let mut reader = Reader::from_reader(BufReader::new(part).take(0));
+        // Calamine's setting: this pass must not stop where calamine reads on.
+        reader.config_mut().check_end_names = false;
+        let (mut buffer, mut depth) = (Vec::new(), 0_usize);
+        loop {
+            buffer.clear();
+            reader.get_mut().set_limit(MAX_TOKEN_BYTES);
+            let event = reader.read_event_into(&mut buffer);
+            if reader.get_ref().limit() == 0 {
+                let is_binary = std::str::from_utf8(&buffer).is_err_and(|error| error.error_len().is_some());
+                return if is_binary {
+                    Ok(())
+                } else {
+                    Err(Fault::new(Code::Large).with("most", MAX_TOKEN_BYTES >> 20))
+                };
+            }
+            match event {
+                Ok(Event::Start(tag)) => {
+                    depth += 1;
+                    require(depth, MAX_DEPTH)?;
+                    self.add_tag(&tag)?;
+                }
+                Ok(Event::Empty(tag)) => self.add_tag(&tag)?,
+                Ok(Event::End(_)) => depth = depth.saturating_sub(1),
+                // A picture, or broken XML that calamine reports if it needs the part.
+                Ok(Event::Eof) | Err(_) => return Ok(()),
+                Ok(text) => self.text.charge(0, text.len())?,
+            }
+        }
+    }
+
+    fn add_tag(&mut self, tag: &BytesStart<'_>) -> Result {
+        match tag.local_name().into_inner() {
+            "si" => count(&mut self.shared_strings, MAX_SHARED_STRINGS),
+            "xf" => {
+                self.styles += 1;
+                self.check_styles()
+            }
+            "name" | "numFmt" => {
+                self.style_bytes = self.style_bytes.max(tag.len());
+                self.check_styles()?;
+                self.add_definition(tag)
+            }
+            "sheet" => {
+                attributes(tag, "id").try_for_each(|id| add_sheet(&mut self.sheet_ids, id))?;
+                self.add_definition(tag)
+            }
+            "Relationship" => {
+                self.add_definition(tag)?;
+                if !attributes(tag, "Type").any(|kind| kind.ends_with("worksheet")) {
+                    return Ok(());
+                }
+                attributes(tag, "Target").try_for_each(|target| {
+                    let file = target.rsplit(['/', '\\']).next().unwrap_or_default();
+                    add_sheet(&mut self.sheet_files, file.to_lowercase())
+                })
+            }
+            "font" | "fill" | "border" | "definedName" | "mergeCell" => self.add_definition(tag),
+            _ => Ok(()),
+        }
+    }
+
+    fn add_definition(&mut self, tag: &BytesStart<'_>) -> Result {
+        count(&mut self.definitions, MAX_DEFINITIONS)?;
+        self.text.charge(0, tag.len())
+    }
+
+    fn check_styles(&self) -> Result {
+        require(self.style_bytes, MAX_STYLE_BYTES)?;
+        require(self.styles, MAX_STYLES.min(MAX_COPIED_STYLE_BYTES / self.style_bytes.max(1)))
+    }
+}
+
+fn count(counter: &mut usize, max: usize) -> Result {
+    *counter += 1;
+    require(*counter, max)
+}
+
+/// Records a reference to a sheet. No spreadsheet program writes the same one twice.
+fn add_sheet(known: &mut HashSet<String>, reference: String) -> Result {
+    if !known.insert(reference) {
+        return Err(damaged("two sheets share one part"));
+    }
+    require(known.len(), MAX_SHEETS)
+}
+
+/// Returns the raw values of the attributes with this local name.
+fn attributes<'t>(tag: &'t BytesStart<'_>, name: &'t str) -> impl Iterator<Item = String> + 't {
+    let mut all = tag.attributes();
+    all.with_checks(false);
+    all.flatten().filter(move |found| found.key.local_name().into_inner() == name).map(|found| found.value.into_owned())
+}
+
+fn damaged(cause: impl std::fmt::Display) -> Fault {
+    Fault::new(Code::Damaged).with("cause", cause)
+}
+
+const MAX_PARTS: usize = 10_000;
+const MAX_SHEETS: usize = 256;
+const MAX_SHARED_STRINGS: usize = 2_000_000;
+
+/// Maximum number of merged ranges, fonts, fills, borders, number formats, names and relationships together.
+const MAX_DEFINITIONS: usize = 500_000;
+
+/// Excel allows just under 65,536 cell formats, and as many named styles.
+const MAX_STYLES: usize = 131_072;
+const MAX_STYLE_BYTES: usize = 2_048;
+const MAX_COPIED_STYLE_BYTES: usize = 32 << 20;
+
+/// Maximum length of one tag or one run of text. Excel's longest cell has 32,767 characters.
+const MAX_TOKEN_BYTES: u64 = 1 << 20;
+
+/// Generous, because the drawings of old comments leave their `<br>` tags open.
+const MAX_DEPTH: usize = 65_536;

@@ -1,0 +1,24 @@
+//! A date in one of Excel's built-in formats is read as that format shows it.
+
+use medproof_lists::{Options, read, written_day};
+use rust_xlsxwriter::{Format, Workbook};
+
+/// Returns the expiry that a cell with 1 May 2035 gives in this built-in format.
+fn expiry(format_id: u8) -> String {
+    let mut workbook = Workbook::new();
+    let sheet = workbook.add_worksheet();
+    sheet.write_row(0, 0, ["GTIN", "批号", "有效期至"]).unwrap().write_row(1, 0, ["09504000059101", "L1"]).unwrap();
+    sheet.write_number_with_format(1, 2, 49_430, &Format::new().set_num_format_index(format_id)).unwrap();
+    let list = read(&workbook.save_to_buffer().unwrap(), &Options::default()).expect("a list");
+    written_day(list.lots[0].expiry.expect("an expiry"))
+}
+
+#[test]
+fn a_format_without_a_day_means_the_end_of_the_month() {
+    for format_id in [17, 27, 36, 50, 52, 57] {
+        assert_eq!(expiry(format_id), "2035-05-31", "{format_id}");
+    }
+    for format_id in [14, 15, 28, 30, 31, 58] {
+        assert_eq!(expiry(format_id), "2035-05-01", "{format_id}");
+    }
+}

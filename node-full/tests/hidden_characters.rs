@@ -1,0 +1,110 @@
+//! Control and bidirectional characters are refused in new names, and replaced where an old ledger has them.
+
+use crate::{
+    capture::{document, object},
+    goods::amoxicillin,
+    http_alone::{Alone, GTIN, ME},
+    place::Place,
+};
+use medproof_core::{encoding::Message, hash::Digest, identity::ProductCode, info::ProductInfo};
+use medproof_node::{
+    http::limits::Quotas,
+    ledger::{clock::Clock, config::Config, folder::Folder, genesis_file::Role, node::Node},
+    service::access::{Purpose, Staff},
+};
+use medproof_rules::body::{Act, Body, ProductRegister};
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+const OTHER_GTIN: &str = "09504000059118";
+const SPOOFED: &str = "Zq\u{202e}gm 005";
+
+fn registration(name: &str) -> Act {
+    let (product, info) = (ProductCode::from_gtin14(OTHER_GTIN).expect("a GTIN"), amoxicillin());
+    let info = ProductInfo { name_en: name.into(), ..info };
+    Act::ProductRegister(ProductRegister { product, info, random_serials: false })
+}
+
+/// Returns calls that carry `name`, each with the field that holds it.
+fn calls(name: &str) -> Vec<(&'static str, Value, &'static str)> {
+    let medicine = |product| json!({ "product": product, "name_zh": "药", "name_en": "A", "holder": "H", "form": "tablet", "strength": name, "pack_size": "1" });
+    let patient = json!({ "resourceType": "Patient", "name": [{ "family": "Li", "given": [name] }] });
+    let entry = json!({ "resource": patient, "request": { "method": "POST", "url": "Patient" } });
+    let member = json!({ "member": 9, "roles": ["pharmacy"], "name_zh": name, "name_en": "A", "key": "00".repeat(32), "signature": "00".repeat(64) });
+    let mut event = object("OBSERVE", "storing", "in_progress", &[]);
+    event["urn:example:note"] = name.into();
+    let part =
+        json!({ "products": [{ "row": 2, "product": OTHER_GTIN, "info": { "name_zh": "药", "name_en": name } }] });
+    vec![
+        ("/v1/medicines", medicine(OTHER_GTIN), "strength"),
+        ("/v1/medicines/change", medicine(GTIN), "strength"),
+        ("/v1/members", member, "name_zh"),
+        ("/v1/wards", json!({ "name": name }), "field name"),
+        ("/v1/accounts", json!({ "name": name, "staff": ["nurse"] }), "field name"),
+        (
+            "/v1/orders",
+            json!({ "step": "order", "counterparty": 2, "document": { "lines": [name] } }),
+            "document.lines[0]",
+        ),
+        ("/v1/import", part, "name_en"),
+        ("/epcis/queries", json!({ "name": name, "query": {} }), "field name"),
+        ("/epcis/capture", serde_json::from_str(&document(&[event])).expect("JSON"), "urn:example:note"),
+        ("/fhir/Patient", patient, "name[0].given[0]"),
+        (
+            "/fhir",
+            json!({ "resourceType": "Bundle", "type": "transaction", "entry": [entry] }),
+            "entry[0].resource.name",
+        ),
+    ]
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_entrance_refuses_them_and_names_the_field() {
+    let alone = Alone::new(&Quotas { change: 100_000, ..Quotas::default() }).await;
+    let token = alone.token(&[Staff::Machine, Staff::Admin], Purpose::Treat);
+    for c in ['\u{202e}', '\u{2067}', '\u{200f}', '\u{61c}', '\u{2028}', '\u{1b}', '\u{9b}', '\u{8}'] {
+        for (path, body, field) in calls(&format!("1{c}mg")) {
+            let answer = alone.call("POST", path, Some(&token), &body.to_string()).await;
+            let (text, point) = (answer.text(), format!("U+{:04X}", u32::from(c)));
+            assert!(answer.status.is_client_error() && text.contains(field) && text.contains(&point), "{path}: {text}");
+        }
+    }
+    let list = format!("GTIN,Name\n{OTHER_GTIN},{SPOOFED}\n");
+    let preview = alone.call_bytes("POST", "/v1/import/preview", &[("authorization", &token)], list.into_bytes()).await;
+    assert_eq!(preview.json()["refused"][0]["type"], "list.character", "{}", preview.text());
+    let event =
+        alone.node.sign(ME, Role::Manufacturer, &Body::new(Digest::ZERO, registration(SPOOFED))).expect("signed");
+    let headers = [("authorization", token.as_str()), ("content-type", "application/vnd.medproof.event")];
+    assert_eq!(alone.call_bytes("POST", "/v1/events", &headers, event.to_bytes()).await.code(), "request.character");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn right_to_left_names_and_notes_of_several_lines_are_accepted() {
+    let alone = Alone::new(&Quotas::default()).await;
+    let patient = json!({ "resourceType": "Patient", "name": [{ "text": "علی\u{200c}رضا" }], "address": [{ "text": "a\r\n\tb" }] });
+    let answer = alone
+        .call("POST", "/fhir/Patient", Some(&alone.token(&[Staff::Machine], Purpose::Treat)), &patient.to_string())
+        .await;
+    assert_eq!(answer.status, 201, "{}", answer.text());
+}
+
+#[test]
+fn commands_do_not_print_them_from_an_old_ledger() {
+    let place = Place::new();
+    tokio::runtime::Runtime::new().expect("a runtime").block_on(async {
+        let folder = Folder::new(place.data());
+        let config = Config::load(&folder).expect("a configuration");
+        let node = Arc::new(Node::open(folder, config, Clock::wall()).expect("opened"));
+        let consensus = node.start().await.expect("started");
+        node.deed(ME, Role::Manufacturer, registration(SPOOFED)).await.expect("the rules accept it");
+        consensus.stop().await.expect("stopped");
+    });
+    let _running = place.run();
+    let printed = |arguments: &[&str]| String::from_utf8(place.call(arguments).stdout).expect("UTF-8");
+    let (text, json) =
+        (printed(&["medicine", "show", OTHER_GTIN]), printed(&["medicine", "show", OTHER_GTIN, "--json"]));
+    assert!(text.contains("Zq\u{fffd}gm 005") && !text.contains('\u{202e}'), "{text}");
+    assert!(json.contains("Zq\\u202egm 005") && !json.contains('\u{202e}'), "{json}");
+    let refused = place.call(&["token", "--subject", SPOOFED, "--staff", "nurse"]);
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("--subject contains U+202E"));
+}
