@@ -200,6 +200,11 @@ impl Turn<'_, '_> {
         let (Cell::Prior, Some(undone)) = (item.cell, ask.undone) else { return Ok(()) };
         require(matches!(item.prior, Some(Prior::Undo { .. })), Rule::UndoNothing)?;
         require(kind_that_made(item.known_state()?) == Some(undone.0), Rule::UndoKind)?;
+        self.require_undo_days(item)
+    }
+
+    /// Refuses if the item's last change is older than the chain's undo days.
+    pub(crate) fn require_undo_days(&mut self, item: &Item) -> Result<(), Fault> {
         let last = item.since.0.saturating_add(self.parameters()?.undo_days.into());
         require(self.today.0 <= last, Rule::UndoDays)
     }

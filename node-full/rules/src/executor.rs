@@ -5,7 +5,8 @@ use crate::{
     effect::Effect,
     envelope::{self, Signed},
     kinds::{
-        cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, records, trade, units,
+        cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, records, returns,
+        trade, units,
     },
     overlay::{Overlay, ReadError, State},
     refusal::Fault,
@@ -201,6 +202,7 @@ fn run(turn: &mut Turn<'_, '_>, body: &Body) -> Result<(), Fault> {
         Act::Stolen(fields) => outcome::report_stolen(turn, fields),
         Act::Undo(fields) => outcome::undo(turn, fields),
         Act::TakeBack(fields) => outcome::take_back(turn, fields),
+        Act::DispenseReturn(fields) => returns::put_back(turn, fields),
         Act::Lock(fields) => holds::lock(turn, fields),
         Act::Unlock(fields) => holds::unlock(turn, fields),
         Act::Quarantine(fields) => holds::quarantine(turn, fields),

@@ -133,6 +133,7 @@ pub const KINDS: &[Kind] = &[
     items(1005, "stolen", ["r", "h i s", "h i s", "h i s", "h s"], AS_ALL),
     items(1006, "undo", ["s"; 5], AS_SHIPPER),
     packs(1007, "take-back", ["", "h", "h", "h", ""], AS_HOLDER).since(1),
+    packs(1008, "dispense-return", DISPENSER, AS_HOLDER).since(3),
     items(1100, "lock", ["r", "h i", "h i", "h i", "h"], AS_ALL_BUT_SHIPPER),
     items(1101, "unlock", ["r", "h i", "h i", "h i", "h"], AS_ALL_BUT_SHIPPER),
     items(1102, "quarantine", HOLDER, AS_HOLDER),

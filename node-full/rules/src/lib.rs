@@ -38,4 +38,4 @@ pub use overlay::{ReadError, State};
 pub use refusal::{CODES, Fault, Level, Refusal, Rule};
 
 /// The newest version of the rules that this program knows; a new chain begins with it.
-pub const RULES_VERSION: u32 = 2;
+pub const RULES_VERSION: u32 = 3;

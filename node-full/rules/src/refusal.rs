@@ -164,7 +164,7 @@ macro_rules! rules {
             }
         }
 
-        /// Every code with which the rules refuse, in the order of `docs/EVENTS.md` section 14.
+        /// Every code with which the rules refuse, as `docs/EVENTS.md` section 14 lists them.
         pub const CODES: &[&str] = &[$($code,)* $($state,)*];
     };
 }
@@ -250,6 +250,9 @@ rules! {
     TradeSelf = "rules.trade.self",
     RecordPresent = "rules.record.present",
     RecordDocument = "rules.record.document",
+    KeyLast = "rules.key.last",
+    QuantityOver = "rules.quantity.over",
+    UndoChanged = "rules.undo.changed",
     ;
     "rules.state.active-pack",
     "rules.state.in-transit-pack",

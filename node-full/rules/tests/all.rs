@@ -17,5 +17,6 @@ mod packs;
 mod page;
 mod proofs;
 mod refusals;
+mod returns;
 mod state_tables;
 mod units;

@@ -50,7 +50,7 @@ fn capacities_are_those_of_the_page() {
         assert_eq!(kind.is_packs_only, row[3].contains("items (packs)"), "{}", kind.name);
         seen += 1;
     }
-    assert_eq!(seen, 6 + 8 + 4);
+    assert_eq!(seen, 6 + 9 + 4);
 }
 
 #[test]

@@ -50,11 +50,12 @@ impl Met {
 #[test]
 fn every_code_is_reached() {
     let mut met = Met::default();
-    let scenarios: [fn(&mut Met); 17] = [
+    let scenarios: [fn(&mut Met); 19] = [
         envelope,
         numbers,
         members,
         keys,
+        governance::last_key,
         approvals,
         repair,
         time,
@@ -66,6 +67,7 @@ fn every_code_is_reached() {
         units,
         contents,
         movement_and_outcome,
+        returns,
         holds_and_readings,
         trade_and_records,
     ];
@@ -256,10 +258,19 @@ fn aliases(met: &mut Met) {
     let items = ledger.held(&["S2"]);
     ledger.ok(MANUFACTURER, Act::PutAway(at_site(items)));
     met.meet("rules.alias.late", ledger.refused(MANUFACTURER, alias("A2", "S2")));
-    let path = ledger.paths().rules();
-    ledger.values.insert(path, Leaf::Rules(1).to_value());
+    ledger.force_rules(1);
     let act = Act::TakeBack(TakeBack { items: ledger.held(&["S2"]) });
     met.meet("rules.pack.moved", ledger.refused(MANUFACTURER, act));
+}
+
+fn returns(met: &mut Met) {
+    use crate::returns::{dispense, put_back, stocked};
+    let mut ledger = stocked();
+    dispense(&mut ledger, 6);
+    met.meet("rules.quantity.over", ledger.refused(HOSPITAL, put_back(&ledger, 7)));
+    let act = put_back(&ledger, 2);
+    ledger.ok(HOSPITAL, act.clone());
+    met.meet("rules.undo.changed", ledger.refused(HOSPITAL, act));
 }
 
 /// Packs of product 1 go into a unit that this makes.

@@ -40,6 +40,7 @@ pub use crate::kinds::{
         ProductRegister, RecallReason, Severity,
     },
     records::{AuditAnchor, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
+    returns::DispenseReturn,
     trade::{TradeId, TradeStep},
     units::{Aggregate, Disaggregate, Dissolve},
 };
@@ -231,6 +232,7 @@ acts! {
     1005 STOLEN Stolen(AtSite),
     1006 UNDO Undo(Undo),
     1007 TAKE_BACK TakeBack(TakeBack),
+    1008 DISPENSE_RETURN DispenseReturn(DispenseReturn),
     1100 LOCK Lock(Lock),
     1101 UNLOCK Unlock(Unlock),
     1102 QUARANTINE Quarantine(Quarantine),
@@ -256,6 +258,7 @@ impl Act {
             | Self::Undo(Undo { items, .. })
             | Self::Lock(Lock { items, .. })
             | Self::TakeBack(TakeBack { items })
+            | Self::DispenseReturn(DispenseReturn { items, .. })
             | Self::Unlock(Unlock { items })
             | Self::Quarantine(Quarantine { items, .. })
             | Self::Release(Release { items, .. })
@@ -280,6 +283,7 @@ impl Act {
             | Self::Destroy(Destroy { site, .. })
             | Self::Undo(Undo { site, .. })
             | Self::DispensePartly(DispensePartly { site, .. })
+            | Self::DispenseReturn(DispenseReturn { site, .. })
             | Self::ShipCancel(AtSite { site, .. })
             | Self::PutAway(AtSite { site, .. })
             | Self::WardIssue(AtSite { site, .. })

@@ -59,7 +59,8 @@ fields! {
         member: MemberId,
         /// Which.
         number: KeyNumber,
-        /// The validators' approval, exactly if the sender is not the member.
+        /// The validators' approval, exactly if the sender is not the member, or from rules version 3 on if the key is the
+        /// member's last.
         approval: Option<Approval>,
     }
 }
@@ -89,6 +90,7 @@ pub(crate) fn rotate(turn: &mut Turn<'_, '_>, fields: &KeyRotate) -> Result<(), 
     require(turn.sender() == member, Rule::MemberOther)?;
     let old = unrevoked(turn, member, fields.old)?;
     add(turn, &fields.new)?;
+    require(!is_last_key(turn, fields.old)?, Rule::KeyLast)?;
     let revoked_at = Some(turn.now);
     put(turn, member, fields.old, Key { revoked_at, ..old });
     Ok(())
@@ -96,7 +98,10 @@ pub(crate) fn rotate(turn: &mut Turn<'_, '_>, fields: &KeyRotate) -> Result<(), 
 
 pub(crate) fn revoke(turn: &mut Turn<'_, '_>, body: &Body, fields: &KeyRevoke) -> Result<(), Fault> {
     let key = unrevoked(turn, fields.member, fields.number)?;
-    require_own_or_approved(turn, body, turn.sender() == fields.member, fields.approval.as_ref())?;
+    let is_own = turn.sender() == fields.member;
+    let is_last = is_own && is_last_key(turn, fields.number)?;
+    require(!is_last || fields.approval.is_some(), Rule::KeyLast)?;
+    require_own_or_approved(turn, body, is_own && !is_last, fields.approval.as_ref())?;
     let revoked_at = Some(turn.now);
     put(turn, fields.member, fields.number, Key { revoked_at, ..key });
     Ok(())
@@ -135,6 +140,23 @@ fn require_own_or_approved(
     if is_own && approval.is_none() { Ok(()) } else { require_approval(turn, body, approval, !is_own) }
 }
 
+/// Returns true if the sender could sign nothing without this key of its own. Always false before rules version 3.
+fn is_last_key(turn: &mut Turn<'_, '_>, number: KeyNumber) -> Result<bool, Fault> {
+    // The key that signed this event is valid, so no other key can be the last.
+    if number != turn.head.key_number || turn.rules_version()? < LAST_KEY_SINCE {
+        return Ok(false);
+    }
+    let member = turn.sender();
+    let newest = not_excluded(turn, member)?.newest_key;
+    for other in (1..=newest.0).rev().map(KeyNumber).filter(|other| *other != number) {
+        let key = turn.key(member, other)?;
+        if key.valid_from <= turn.now && key.revoked_at.is_none() {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
 fn add(turn: &mut Turn<'_, '_>, fields: &NewKey) -> Result<(), Fault> {
     let before = not_excluded(turn, fields.member)?;
     let Some(number) = before.newest_key.0.checked_add(1).map(KeyNumber) else { return refuse(Rule::KeyFull) };
@@ -153,3 +175,6 @@ fn unrevoked(turn: &mut Turn<'_, '_>, member: MemberId, number: KeyNumber) -> Re
     require(key.revoked_at.is_none(), Rule::KeyRevoked)?;
     Ok(key)
 }
+
+/// First version of the rules in which a member cannot revoke its last key alone.
+const LAST_KEY_SINCE: u32 = 3;

@@ -11,5 +11,6 @@ pub(crate) mod outcome;
 pub(crate) mod packs;
 pub(crate) mod products;
 pub(crate) mod records;
+pub(crate) mod returns;
 pub(crate) mod trade;
 pub(crate) mod units;

@@ -143,6 +143,12 @@ impl Ledger {
         Day((self.now.0 / DAY_MS) as u32)
     }
 
+    /// Puts a version of the rules in force, without an approval.
+    pub fn force_rules(&mut self, version: u32) {
+        let path = self.paths().rules();
+        self.values.insert(path, Leaf::Rules(version).to_value());
+    }
+
     pub fn pass_days(&mut self, days: u64) {
         self.now.0 += days * DAY_MS;
     }

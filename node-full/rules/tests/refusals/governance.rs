@@ -75,6 +75,37 @@ fn change(member: u32) -> MemberChange {
     MemberChange { member: MemberId(member), info: member_info("changed") }
 }
 
+pub(super) fn last_key(met: &mut Met) {
+    let (member, number) = (MemberId(HOSPITAL), KeyNumber(1));
+    let under = |version| {
+        let mut ledger = Ledger::new();
+        ledger.force_rules(version);
+        ledger
+    };
+    let second = |ledger: &Ledger, valid_from| {
+        let key = signing_key("hospital key 2");
+        let key_signature = registration(&ledger.chain_id, HOSPITAL, 2, &key);
+        NewKey { member, key: public_key(&key), key_signature, valid_from: UnixMillis(valid_from) }
+    };
+    let revoke = Act::KeyRevoke(KeyRevoke { member, number, approval: None });
+    under(2).ok(HOSPITAL, revoke.clone());
+    let mut ledger = under(3);
+    met.meet("rules.key.last", ledger.refused(HOSPITAL, revoke.clone()));
+    // A key that counts only from tomorrow does not replace it.
+    let new = second(&ledger, ledger.now.0 + DAY_MS);
+    met.meet("rules.key.last", ledger.refused(HOSPITAL, Act::KeyRotate(KeyRotate { new: new.clone(), old: number })));
+    ledger.ok(HOSPITAL, Act::KeyRegister(KeyRegister { new, approval: None }));
+    met.meet("rules.key.last", ledger.refused(HOSPITAL, revoke.clone()));
+    ledger.pass_days(1);
+    ledger.ok(HOSPITAL, revoke.clone());
+    under(3).ok(HOSPITAL, Act::KeyRotate(KeyRotate { new: second(&ledger, 0), old: number }));
+    let since = under(3).now;
+    under(3).ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
+    for (sender, role) in [(HOSPITAL, 4), (REGULATOR, 1)] {
+        under(3).approved(sender, role, revoke.clone(), 3, set_approval).expect("approved");
+    }
+}
+
 pub(super) fn keys(met: &mut Met) {
     let mut ledger = Ledger::new();
     let chain_id = ledger.chain_id;

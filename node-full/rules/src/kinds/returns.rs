@@ -1,0 +1,56 @@
+//! Kind 1008: units that were dispensed from a pack go back into it.
+//!
+//! An undo (1006) restores the pack as it was before its last event, so it reverses only the newest dispensing, and only all
+//! of it. A return adds an amount instead. It leaves the pack opened: only an undo makes a pack whole again.
+
+use crate::{
+    body::{Items, Site, field::fields},
+    check::Ask,
+    refusal::{Fault, Rule, refuse, require},
+    table::Column,
+    turn::Turn,
+};
+use medproof_core::{
+    hash::Digest,
+    leaf::{Prior, State},
+};
+use std::num::NonZeroU16;
+
+fields! {
+    /// Reversal of one dispensing, or of a part of it. Needs rules version 3.
+    DispenseReturn {
+        /// Place of the return.
+        site: Site,
+        /// Id of the event that dispensed the units. Auditors use it; the rules cannot read earlier events.
+        dispensing: Digest,
+        /// Number of the pack's events that the sender has seen.
+        events: u32,
+        /// Units in the pack before the return.
+        left: u16,
+        /// Units that go back.
+        amount: NonZeroU16,
+        /// Exactly one pack.
+        items: Items,
+    }
+}
+
+pub(crate) fn put_back(turn: &mut Turn<'_, '_>, fields: &DispenseReturn) -> Result<(), Fault> {
+    require(fields.items.len() == 1, Rule::EventBody)?;
+    turn.each(&fields.items, Ask::new(Column::Undo, fields.items.capacity), |turn, item| {
+        require(matches!(item.known_state()?, State::PartlyDispensed | State::Dispensed), Rule::UndoKind)?;
+        // The sender derived the amount from the pack's history. This stops two returns of the same units.
+        require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
+        turn.require_undo_days(item)?;
+        let is_below_whole = |quantity: &u16| match item.prior {
+            Some(Prior::Undo { state, quantity: whole, .. }) if state == State::Active.into() => *quantity < whole,
+            _ => true,
+        };
+        let Some(quantity) = fields.left.checked_add(fields.amount.get()).filter(is_below_whole) else {
+            return refuse(Rule::QuantityOver);
+        };
+        // `since` stays, so that a return does not extend the undo days.
+        (item.state, item.prior) = (State::PartlyDispensed.into(), None);
+        item.set_quantity(quantity);
+        Ok(())
+    })
+}
