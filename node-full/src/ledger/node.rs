@@ -393,7 +393,9 @@ impl Node {
                 }
                 Ok(Err(fault)) => {
                     self.author.give_back(event.head());
-                    return Err(fault);
+                    let is_repeat = fault.code() == Code::RequestKeyReused;
+                    let first = if is_repeat { self.receipt_of_deed(&event)? } else { None };
+                    return first.map(Acted::Accepted).ok_or(fault);
                 }
             }
         }

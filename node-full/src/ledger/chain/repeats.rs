@@ -1,7 +1,8 @@
-//! A step of a trade counts once for its call, even if it was signed twice.
+//! Keeps a request from counting twice when it was signed twice.
 //!
-//! A node that restarts forgets what it has spread, and signs the caller's next try anew. The rules refuse a second registration
-//! or dispense, but not a second order. So no node proposes one. A block that has one stays valid: old chains replay.
+//! A node that restarts forgets what it has sent, and signs the caller's retry as a new event. The first one can still arrive,
+//! from the consensus log or from another validator. The rules would accept both if the action can be repeated, such as an
+//! order or taking two tablets. So no node proposes the second. A block that has one stays valid: old chains replay.
 
 use crate::{
     api::{
@@ -10,42 +11,73 @@ use crate::{
     },
     ledger::{
         index::Index,
+        items,
         pool::{Bundle, Pool},
     },
 };
-use medproof_core::{encoding::Message, event::Event, hash::Digest, identity::MemberId};
+use medproof_core::{
+    encoding::Message,
+    event::{Event, EventKind},
+    hash::Digest,
+    identity::MemberId,
+};
 use medproof_rules::body::{Body, number};
 use medproof_store::View;
 use std::collections::HashSet;
 
-/// `bundles` with the first step of each call. Those whose call is on the ledger leave `pool`.
+/// Returns `bundles` with one event for each request. Repeats of events on the ledger leave `pool`.
 pub(super) fn left_out(view: &View, pool: &Pool, bundles: Vec<Bundle>) -> Result<Vec<Bundle>> {
-    let (mut calls, mut kept) = (HashSet::new(), Vec::new());
+    let (mut requests, mut kept) = (HashSet::new(), Vec::new());
     for bundle in bundles {
         if let Some(fault) = refusal(view, &bundle)? {
             pool.refuse(bundle.name(), 0, fault);
-        } else if call(&bundle).is_none_or(|call| calls.insert(call)) {
+        } else if request(&bundle).is_none_or(|request| requests.insert(request)) {
             kept.push(bundle);
         }
     }
     Ok(kept)
 }
 
-/// Refuses a step if the ledger has another of its kind for the same call.
+/// Refuses an event if the ledger has another that does the same for the same request.
 pub(super) fn refusal(view: &View, bundle: &Bundle) -> Result<Option<Fault>> {
-    let (Some((member, call)), [event], index) = (call(bundle), bundle.events(), Index::new(view)) else {
-        return Ok(None);
-    };
-    // Steps of trades never leave the node's own file.
-    let first = index.of_call(member, &call)?.map(|place| view.own_event(place)).transpose()?.flatten();
+    let (Some((member, request)), [event]) = (request(bundle), bundle.events()) else { return Ok(None) };
+    // Consensus never waits for object storage. An event that is only there is old, and the retry finds it before signing.
+    let first = Index::new(view).of_call(member, &request)?.map(|index| view.own_event(index)).transpose()?.flatten();
     let first = first.and_then(|bytes| Event::from_bytes(&bytes).ok());
-    let is_repeat = first.is_some_and(|first| first.head().kind == event.head().kind && first != *event);
-    Ok(is_repeat.then(|| Fault::new(Code::RequestKeyReused)))
+    Ok(first.filter(|first| first != event && is_repeat(first, event)).map(|_| Fault::new(Code::RequestKeyReused)))
 }
 
-fn call(bundle: &Bundle) -> Option<(MemberId, Digest)> {
-    let [event] = bundle.events() else { return None };
-    let head = Some(event.head()).filter(|head| (number::ORDER.0..=number::DISCREPANCY.0).contains(&head.kind.0))?;
-    let call = Body::decode(head.kind, event.body()).ok()?.idempotency;
-    (call != Digest::ZERO).then_some((head.member, call))
+fn is_repeat(first: &Event, second: &Event) -> bool {
+    let kinds = [first, second].map(|event| event.head().kind);
+    if kinds.iter().any(|kind| [number::DISPENSE_PARTLY, number::DISPENSE_RETURN].contains(kind)) {
+        // The retry saw another quantity, so its kind and body may differ.
+        return shares_item(first, second);
+    }
+    let [first_kind, second_kind] = kinds;
+    first_kind == second_kind && (is_trade(first_kind) || first.body() == second.body())
 }
+
+fn shares_item(first: &Event, second: &Event) -> bool {
+    let [first, second] = [first, second].map(|event| {
+        let body = Body::decode(event.head().kind, event.body());
+        body.iter().flat_map(|body| items::of(&body.act)).map(items::Subject::from).collect::<HashSet<_>>()
+    });
+    !first.is_disjoint(&second)
+}
+
+/// Returns the sender and request id of a single event that has one.
+fn request(bundle: &Bundle) -> Option<(MemberId, Digest)> {
+    let [event] = bundle.events() else { return None };
+    let (head, (id, rest)) = (event.head(), event.body().split_first_chunk()?);
+    // Events of EPCIS documents have a lane of their own, where a retry takes the same number.
+    let is_captured = rest.first() != Some(&0) && !is_trade(head.kind);
+    let is_covered = !is_captured && !REGISTRATIONS.contains(&head.kind) && Digest(*id) != Digest::ZERO;
+    is_covered.then_some((head.member, Digest(*id)))
+}
+
+fn is_trade(kind: EventKind) -> bool {
+    (number::ORDER.0..=number::DISCREPANCY.0).contains(&kind.0)
+}
+
+/// The rules refuse these the second time, and a list may be imported again after its packs were taken back.
+const REGISTRATIONS: [EventKind; 3] = [number::PRODUCT_REGISTER, number::LOT_RELEASE, number::PACK_REGISTER];
