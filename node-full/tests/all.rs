@@ -21,6 +21,8 @@ mod chance;
 mod cli;
 mod cold_chain;
 mod demo;
+mod dispensing;
+mod dispensing_kills;
 mod documents;
 mod epcis;
 mod epcis_calls;

@@ -199,6 +199,19 @@ async fn about_patients(alone: &Alone, token: &str) -> Vec<Call> {
     ]
 }
 
+/// One pack goes to a patient, and another comes back.
+async fn about_dispensings(alone: &Alone, token: &str) -> Vec<Call> {
+    let patient = json!({ "resourceType": "Patient", "name": [{ "text": "Mei" }] });
+    let entered = alone.call("POST", "/fhir/Patient", Some(token), &patient.to_string()).await;
+    let patient = entered.headers["location"].to_str().expect("a place").split('/').nth(3).expect("an id");
+    let to_patient = |serial| json!({ "code": scan(serial), "patient": patient });
+    let earlier = alone.call("POST", "/v1/dispensings", Some(token), &to_patient("S00015").to_string()).await.json();
+    vec![
+        call("/v1/dispensings", "", to_patient("S00016")),
+        call("/v1/dispensings/undo", "", json!({ "code": scan("S00015"), "dispensing": earlier["id"] })),
+    ]
+}
+
 /// A bundle that enters one resource.
 fn together(resource: &Value) -> Value {
     let request = json!({ "method": "POST", "url": resource["resourceType"] });
@@ -230,7 +243,7 @@ async fn ended(alone: &Alone, answer: &Answer) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_change_that_is_sent_three_times_counts_once() {
-    let alone = Alone::stocked(15).await;
+    let alone = Alone::stocked(17).await;
     // Whoever is a patient, too, sees the own records alone.
     let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
     let token = alone.token(&roles, Purpose::Treat);
@@ -256,6 +269,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     };
     let mut calls = about_packs();
     calls.push(list);
+    calls.extend(about_dispensings(&alone, &token).await);
     calls.extend(about_a_product());
     calls.push(settle);
     calls.push(signed);
@@ -294,7 +308,8 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         for _ in 0..2 {
             let again = alone.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
             assert_eq!((again.status, again.text()), (first.status, first.text()), "{}", call.uri);
-            assert_eq!(again.headers.contains_key("idempotency-replayed"), !is_secret, "{}", call.uri);
+            let is_cached = !is_secret && call.row != "/v1/dispensings";
+            assert_eq!(again.headers.contains_key("idempotency-replayed"), is_cached, "{}", call.uri);
         }
         ended(&alone, &first).await;
         assert_eq!(state(&alone).await, after, "{}", call.uri);

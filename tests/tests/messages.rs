@@ -93,7 +93,7 @@ const GENERAL: [&str; 47] = [
 ];
 
 /// Which placeholders a client can fill, by the beginning of the key; others take none.
-const PLACEHOLDERS: [(&str, &[&str]); 46] = [
+const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ("access.limit", &["most", "seconds"]),
     ("access.login-account", &["name"]),
     ("access.login-service", &["cause"]),
@@ -133,6 +133,7 @@ const PLACEHOLDERS: [(&str, &[&str]); 46] = [
     ("cli.anchor.", &["day"]),
     ("cli.capture.fault", &["expected", "found"]),
     ("cli.demo", &["console"]),
+    ("cli.dispensings", &["left"]),
     ("cli.run.everywhere", &["port"]),
     ("cli.testnet.", &["name"]),
     ("cli.import.", &["known", "lots", "packs", "products", "refused"]),

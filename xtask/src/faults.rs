@@ -13,7 +13,11 @@ struct Counts {
 }
 
 /// A kind of harm: the tests that do it, and the variable that says how often.
-const HARMS: [(&str, &str); 2] = [("killed::", "MEDPROOF_NODE_KILLS"), ("flipped::", "MEDPROOF_NODE_FLIPS")];
+const HARMS: [(&str, &str); 3] = [
+    ("killed::", "MEDPROOF_NODE_KILLS"),
+    ("dispensing_kills::", "MEDPROOF_NODE_KILLS"),
+    ("flipped::", "MEDPROOF_NODE_FLIPS"),
+];
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let harms: Vec<(&str, &str, OsString)> = match arguments {
@@ -26,7 +30,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["simulation"] => vec![(SIMULATION, "MEDPROOF_SEEDS", "0..1000".into())],
         _ => {
             let Counts { kills, flips } = Counts::read(arguments)?;
-            let harms = HARMS.into_iter().zip([kills, flips]).filter(|(_, count)| *count > 0);
+            let harms = HARMS.into_iter().zip([kills, kills, flips]).filter(|(_, count)| *count > 0);
             harms.map(|((test, variable), count)| (test, variable, count.to_string().into())).collect()
         }
     };

@@ -7,6 +7,7 @@ pub mod alert;
 pub mod api_key;
 pub mod chain;
 pub mod code;
+pub mod dispensing;
 pub mod fault;
 pub mod goods;
 pub mod health;

@@ -1,13 +1,16 @@
 //! What is done to packs and units.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{
+    Deserialize, Deserializer, Serialize,
+    de::{MapAccess, Visitor, value::MapAccessDeserializer},
+};
 use serde_json::{Map, Value};
-use std::num::NonZeroU16;
+use std::{fmt, num::NonZeroU16};
 
 /// A scan of a pack or unit, or a scan with how much is taken from the pack.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-#[serde(untagged)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[serde(untagged, deny_unknown_fields)]
 pub enum PackItem {
     /// A scan.
     Code(String),
@@ -27,6 +30,36 @@ impl PackItem {
         match self {
             Self::Code(code) | Self::Portion { code, .. } => code,
         }
+    }
+}
+
+/// Written by hand, because the derived one of an untagged enum does not say which field is wrong.
+impl<'de> Deserialize<'de> for PackItem {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        #[serde(deny_unknown_fields)]
+        struct Portion {
+            code: String,
+            amount: Option<NonZeroU16>,
+        }
+        struct ItemVisitor;
+        impl<'de> Visitor<'de> for ItemVisitor {
+            type Value = PackItem;
+
+            fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+                formatter.write_str("a scan, or an object with `code` and `amount`")
+            }
+
+            fn visit_str<E>(self, code: &str) -> Result<PackItem, E> {
+                Ok(PackItem::Code(code.to_owned()))
+            }
+
+            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<PackItem, A::Error> {
+                let Portion { code, amount } = Portion::deserialize(MapAccessDeserializer::new(map))?;
+                Ok(PackItem::Portion { code, amount })
+            }
+        }
+        deserializer.deserialize_any(ItemVisitor)
     }
 }
 

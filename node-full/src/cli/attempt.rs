@@ -62,11 +62,6 @@ impl Attempt {
         self.with(|begun| sha256(&begun.seed).0)
     }
 
-    /// When the first run began.
-    pub(super) fn time(&self) -> Result<UnixMillis> {
-        self.with(|begun| begun.time)
-    }
-
     /// Keeps or drops the seed. Returns what the person should know about that.
     pub(super) fn end(&self) -> Option<Told> {
         let begun =

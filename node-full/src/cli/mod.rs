@@ -31,6 +31,7 @@ mod capture;
 mod check;
 mod control;
 mod demo;
+mod dispensing;
 mod doctor;
 mod entry;
 mod export;

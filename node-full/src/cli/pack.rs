@@ -1,7 +1,7 @@
 //! `medproof pack`.
 
 use super::{
-    Context,
+    Context, dispensing,
     node_client::NodeClient,
     output::{Answer, Result, Told, is_done, item_lines},
     progress, serials,
@@ -9,7 +9,7 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use medproof_node::{
-    api::{code::Code, fault::Fault, goods::NewPacks},
+    api::{code::Code, dispensing::UndoDispensing, fault::Fault, goods::NewPacks},
     ledger::folder,
 };
 use serde_json::{Value, json};
@@ -61,6 +61,11 @@ pub(crate) enum Pack {
     WardIssue(Deed),
     /// Give out to a patient.
     Dispense(Deed),
+    /// List the dispensings from a pack.
+    Dispensings {
+        /// The code, as a scanner reads it or as printed on the pack.
+        scan: String,
+    },
     /// Take as a sample.
     Sample(Deed),
     /// Export to another country.
@@ -80,6 +85,12 @@ pub(crate) enum Pack {
         /// What to undo: 1000 dispensing (the default), 1001 partial dispensing, 1002 sample, 1003 export.
         #[arg(long)]
         kind: Option<u16>,
+        /// Reverse this dispensing, as `pack dispensings` names it, and update the patient's record.
+        #[arg(long, value_name = "ID", conflicts_with = "kind")]
+        dispensing: Option<String>,
+        /// Number of units that go back; without it, all of the dispensing.
+        #[arg(long, requires = "dispensing")]
+        amount: Option<NonZeroU16>,
         #[command(flatten)]
         deed: Deed,
     },
@@ -159,7 +170,9 @@ impl Pack {
             Self::Export { country, deed } => ("export", vec![("country", country)], deed),
             Self::Destroy(Reasoned { reason, deed }) => ("destroy", named("reason", reason), deed),
             Self::Stolen(deed) => ("stolen", Vec::new(), deed),
-            Self::Undo { kind, deed } => ("undo", named("kind", kind), deed),
+            Self::Dispensings { scan } => return dispensing::list(&NodeClient::new(context)?, &scan),
+            Self::Undo { dispensing: Some(id), amount, deed, .. } => return deed.undo_dispensing(context, id, amount),
+            Self::Undo { kind, deed, .. } => ("undo", named("kind", kind), deed),
             Self::TakeBack(deed) => ("take-back", Vec::new(), deed),
             Self::Lock(Reasoned { reason, deed }) => ("lock", named("reason", reason), deed),
             Self::Unlock(deed) => ("unlock", Vec::new(), deed),
@@ -171,6 +184,15 @@ impl Pack {
 }
 
 impl Deed {
+    fn undo_dispensing(self, context: &Context, dispensing: String, amount: Option<NonZeroU16>) -> Result<Answer> {
+        let Ok([code]) = <[String; 1]>::try_from(self.scans.required()?) else {
+            return Err(Fault::new(Code::CliOnePack).into());
+        };
+        let query = [named("site", self.site), named("as", self.role)].concat();
+        let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
+        dispensing::undo(&NodeClient::new(context)?, &query, &UndoDispensing { code, dispensing, amount })
+    }
+
     fn perform(self, context: &Context, path: &str, mut query: Vec<(&'static str, String)>) -> Result<Answer> {
         let scans = self.scans.required()?;
         query.extend(named("site", self.site));

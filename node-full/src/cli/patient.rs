@@ -1,9 +1,9 @@
 //! `medproof patient`: patients and their records, which stay with the hospital.
 
 use super::{
-    Context, check, lan,
+    Context, check, dispensing, lan,
     node_client::NodeClient,
-    output::{Answer, Result, Told, is_done, item_text},
+    output::{Answer, Result, Told},
     run_file::RunFile,
 };
 use clap::{Args, Subcommand};
@@ -11,18 +11,16 @@ use jiff::{Timestamp, tz::TimeZone};
 use medproof_core::{
     disclosure::Disclosure,
     encoding::Message,
-    identity::Day,
     plain::{Client, Problem},
-    proof::Key,
 };
 use medproof_node::{
-    api::{code::Code, fault::Fault},
-    ledger::{anchors, clock::Clock, folder, keyring::to_hex, proofs},
-    service::records::Given,
+    api::{code::Code, dispensing::NewDispensing, fault::Fault},
+    ledger::{anchors, clock::Clock, folder, keyring::to_hex},
 };
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
+    num::NonZeroU16,
     path::{Path, PathBuf},
 };
 
@@ -44,6 +42,9 @@ pub(crate) enum Patient {
         patient: String,
         /// The code, as a scanner reads it or as printed on the pack.
         scan: String,
+        /// Number of units, such as tablets; without it, all that is left in the pack.
+        #[arg(long)]
+        amount: Option<NonZeroU16>,
     },
     /// Enter a record about a patient.
     Record {
@@ -137,7 +138,9 @@ impl Patient {
             Self::Add(add) => entered(&node, "Patient", &add.document()?),
             Self::Find(find) => find.perform(&node),
             Self::Show { patient } => show(&node, &patient),
-            Self::Dispense { patient, scan } => dispense(context, &node, &patient, &scan),
+            Self::Dispense { patient, scan, amount } => {
+                dispensing::dispense(&node, &NewDispensing { code: scan, patient, amount })
+            }
             Self::Record { file } => {
                 let bytes = folder::read(&file)?;
                 // Windows programs put a byte-order mark in front.
@@ -297,35 +300,6 @@ fn invite(context: &Context, node: &NodeClient, patient: &str) -> Result<Answer>
     let told = Told::new("cli.patient.invited").with("code", text(&invitation, "/code"));
     let lines = vec![link.clone(), lan::qr(&link)?];
     Ok(Answer { lines, ..Answer::told(told, json!({ "link": link, "invitation": invitation })) })
-}
-
-/// Gives a pack out, then enters it for the patient, who has to be there before.
-fn dispense(context: &Context, node: &NodeClient, patient: &str, code: &str) -> Result<Answer> {
-    node.get(&format!("/fhir/Patient/{patient}"), &[])?;
-    let keys = proofs::questions(code)?;
-    let pack = keys.into_iter().find_map(|key| if let Key::Pack(pack) = key { Some(pack) } else { None });
-    let pack = pack.ok_or_else(|| Fault::new(Code::CliPatientNoPack))?;
-    let anchor = anchors::stored(&context.folder)?;
-    let proof = check::proof(node, &anchor, ("code", code))?;
-    let verdict = check::verdict(&anchor.to_bytes(), code, &proof, (check::For::Dispenser, "online"))?;
-    let medicines = node.get("/v1/medicines", &[("q", pack.product.code())])?;
-    let info = medicines.pointer("/medicines/0/info").cloned().unwrap_or_default();
-    let answer = node.post("/v1/packs/dispense", &[], &json!([code]))?;
-    let item = answer.pointer("/items/0").cloned().unwrap_or_default();
-    if !is_done(&item) {
-        return Err(Fault::new(Code::CliPatientNotGiven).with("cause", item_text(&item)).into());
-    }
-    let name = format!("{} {} {}", text(&info, "/name_zh"), text(&info, "/name_en"), text(&info, "/strength"));
-    let (lot, expiry) = (verdict.axes.lot_ledger.as_deref(), verdict.axes.expiry_day.map(Day));
-    let given = Given { patient, pack: &pack, name: &name, lot, expiry, time: context.attempt.time()? };
-    let record = given.to_fhir().to_string();
-    entered(node, "MedicationDispense", record.as_bytes()).or_else(|_| {
-        // The pack is out: what is to be entered must not be lost with the call.
-        let chance = medproof_node::ledger::keyring::random()?;
-        let path = PathBuf::from(format!("dispensed-{}.json", to_hex(chance.get(..4).unwrap_or_default())));
-        folder::write_private(&path, record.as_bytes())?;
-        Err(Fault::new(Code::CliPatientNotEntered).with("path", path.display()).into())
-    })
 }
 
 fn identifier(text: &str) -> Value {

@@ -23,7 +23,7 @@ use medproof_node::{
         node::{Node, peers, validator_key},
         silence,
     },
-    service::{mirror, network},
+    service::{dispensing, mirror, network},
 };
 use medproof_store::{Mark, write_newest};
 use serde_json::json;
@@ -87,6 +87,7 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
     let chores = [
         tokio::spawn(Arc::clone(&app.services).keep()),
         tokio::spawn(Arc::clone(&app.services).keep_commitments()),
+        tokio::spawn(dispensing::sync::run(Arc::clone(&app.services))),
         tokio::spawn(Arc::clone(&app.subscriptions).keep()),
         tokio::spawn(Arc::clone(&app.gate).keep()),
         tokio::spawn(Arc::clone(&app.witnesses).keep()),

@@ -2,13 +2,13 @@
 
 pub(super) use crate::api::names::{day, lot, parameter, product, product_text};
 
-use super::{gate::Origin, limits::Key, replay};
+use super::{gate::Origin, limits::Key, openapi, replay};
 use crate::{
     api::{code::Code, messages::Language, problem::Problem, text},
-    service::access::Caller,
+    service::access::{self, Caller, Verb},
 };
 use axum::{
-    extract::{FromRequestParts, Query},
+    extract::{FromRequestParts, MatchedPath, Query},
     http::{HeaderMap, header, request::Parts},
 };
 use medproof_core::hash::Digest;
@@ -40,6 +40,7 @@ impl<S: Sync> FromRequestParts<S> for Asked {
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
         let query = Query::<HashMap<String, String>>::try_from_uri(&parts.uri).map_err(|_| parameter("query"))?;
+        refuse_ignored_parameters(parts)?;
         let caller = parts.extensions.get::<Caller>().cloned();
         let address = parts.extensions.get::<Origin>().map_or(IpAddr::from([0, 0, 0, 0]), |origin| origin.address);
         Ok(Self {
@@ -74,6 +75,22 @@ impl Asked {
     pub(super) fn text(&self, name: &'static str) -> Option<&str> {
         self.query.get(name).map(String::as_str)
     }
+}
+
+/// Refuses a change whose query has a parameter that its handler would ignore: `?amount=3` must not dispense a whole pack.
+///
+/// FHIR and EPCIS have their own rules for parameters.
+fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
+    let path = parts.extensions.get::<MatchedPath>().map(MatchedPath::as_str).filter(|path| path.starts_with("/v1/"));
+    let row = Verb::of(&parts.method).zip(path).and_then(|(verb, path)| access::find(verb, path));
+    let (Some(row), Some(query)) = (row.filter(|row| row.is_change()), parts.uri.query()) else { return Ok(()) };
+    let mut seen = HashMap::new();
+    for (name, value) in pairs(query)? {
+        if !openapi::takes(row, &name) || *seen.entry(name.clone()).or_insert_with(|| value.clone()) != value {
+            return Err(Problem::new(Code::RequestUnknownParameter).with("name", name));
+        }
+    }
+    Ok(())
 }
 
 /// A JSON body.

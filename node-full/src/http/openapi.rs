@@ -86,13 +86,7 @@ fn parameters(row: &Endpoint) -> Vec<Value> {
     let in_path = row.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
     let mut parameters: Vec<Value> =
         in_path.map(|name| parameter("path", name.trim_start_matches('*'), true, "")).collect();
-    for (path, name, is_required, about) in QUERY {
-        let is_named = *path == row.path || (path.ends_with('*') && row.path.starts_with(path.trim_end_matches('*')));
-        let is_for_bodies = !["/v1/proofs", "/fhir/"].iter().any(|start| path.starts_with(start));
-        if is_named && (row.verb == crate::service::access::Verb::Get || is_for_bodies) {
-            parameters.push(parameter("query", name, *is_required, about));
-        }
-    }
+    parameters.extend(query_of(row).map(|(_, name, is_required, about)| parameter("query", name, *is_required, about)));
     if row.is_change() {
         parameters.push(parameter(
             "header",
@@ -102,6 +96,20 @@ fn parameters(row: &Endpoint) -> Vec<Value> {
         ));
     }
     parameters
+}
+
+/// Returns true if the endpoint reads a query parameter of this name.
+pub(super) fn takes(row: &Endpoint, name: &str) -> bool {
+    // Every change accepts the member role in which to act.
+    name == "as" || query_of(row).any(|(_, known, ..)| *known == name)
+}
+
+fn query_of(row: &Endpoint) -> impl Iterator<Item = &'static (&'static str, &'static str, bool, &'static str)> {
+    QUERY.iter().filter(|(path, name, ..)| {
+        let is_named = *path == row.path || (path.ends_with('*') && row.path.starts_with(path.trim_end_matches('*')));
+        let is_for_bodies = *name != "code" && !["/v1/proofs", "/fhir/"].iter().any(|start| path.starts_with(start));
+        is_named && (row.verb == crate::service::access::Verb::Get || is_for_bodies)
+    })
 }
 
 fn parameter(place: &str, name: &str, is_required: bool, about: &str) -> Value {
@@ -237,6 +245,8 @@ const QUERY: &[(&str, &str, bool, &str)] = &[
     ("/v1/packs/receive", "trade", false, "the step of a trade that it belongs to"),
     ("/v1/packs/export", "country", true, "ISO 3166-1, two letters"),
     ("/v1/packs/undo", "kind", false, "the kind that is undone; 1000 without it"),
+    ("/v1/dispensings", "code", true, "the scan of the pack"),
+    ("/v1/dispensings*", "site", false, "a GLN as a number; the node's own without it"),
     ("/fhir/{kind}", "name", false, "patients: the beginning of names, or initials or pinyin of a Chinese one"),
     ("/fhir/{kind}", "identifier", false, "patients, medicines: `value`, `system|value` or `system|`"),
     ("/fhir/{kind}", "birthdate", false, "patients: the day of birth, its month or year, or from when on: `ge1950`"),

@@ -105,6 +105,8 @@ fn staff_routes() -> Router<Shared> {
         .route("/v1/units/unpack", post(staff::goods::unpack))
         .route("/v1/packs/verify", post(staff::verify::verify))
         .route("/v1/packs/opened", get(staff::figures::opened))
+        .route("/v1/dispensings", get(staff::dispensing::list).post(staff::dispensing::create))
+        .route("/v1/dispensings/undo", post(staff::dispensing::undo))
         .route("/v1/orders", get(staff::trade::list).post(staff::trade::step))
         .route("/v1/deliveries/check", post(staff::delivery::check))
         .route("/v1/recalls", get(staff::recall::list).post(staff::recall::measure))

@@ -2,14 +2,27 @@
 
 use super::access::Caller;
 use crate::{
-    api::{code::Code, problem::Problem},
+    api::{code::Code, member::KeyUpdate, problem::Problem},
     ledger::{index::Index, node::Node},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber, leaf::Leaf};
 use medproof_rules::body::{KeyRotate, NewKey};
 
-/// Whether it is the one key of the member that counts: without it, it could not even register another.
-pub(crate) fn is_last(index: &Index<'_>, member: MemberId, number: KeyNumber) -> Result<bool, Problem> {
+/// Refuses a member's change to its own last key before it is signed.
+///
+/// The rules refuse the revocation only from version 3 on. They always let the key be marked as compromised; the node does too,
+/// unless no other member is left to bring the approval of a new key.
+pub(crate) fn protect_last(index: &Index<'_>, member: MemberId, update: &KeyUpdate) -> Result<(), Problem> {
+    let number = match update {
+        KeyUpdate::Revoke { number } => *number,
+        KeyUpdate::Compromised { number, .. } if index.members()?.len() == 1 => *number,
+        _ => return Ok(()),
+    };
+    if is_last(index, member, KeyNumber(number))? { Err(Problem::new(Code::RequestLastKey)) } else { Ok(()) }
+}
+
+/// Returns true if the member has no other unrevoked key.
+fn is_last(index: &Index<'_>, member: MemberId, number: KeyNumber) -> Result<bool, Problem> {
     let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))? else { return Ok(false) };
     let mut counting = Vec::new();
     for known in (1..=leaf.newest_key.0).map(KeyNumber) {

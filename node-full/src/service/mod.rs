@@ -2,6 +2,7 @@
 
 pub mod access;
 pub mod accounts;
+mod actor;
 pub(crate) mod alert;
 pub mod approval;
 pub(crate) mod approving;
@@ -13,9 +14,11 @@ pub(crate) mod checkpoint;
 mod commitments;
 pub(crate) mod deed;
 pub(crate) mod delivery;
+pub mod dispensing;
 pub mod documents;
 pub mod export;
 pub(crate) mod handed_in;
+mod history;
 pub mod house;
 pub mod import;
 mod initials;

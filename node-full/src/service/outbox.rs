@@ -60,6 +60,8 @@ pub struct Outbox {
     freed: Notify,
     /// How high the ledger was when each event that waits was first handed in again.
     handed_in: Mutex<HashMap<Digest, Height>>,
+    /// Height of the block that a node without peers was deciding when it stopped.
+    interrupted: Option<Height>,
 }
 
 /// What one call gives out or sets aside; others wait for it until this is dropped.
@@ -81,12 +83,20 @@ pub struct Waiting {
 impl Outbox {
     /// The outbox of `node`, kept in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
-        Self { node, rows, held: Mutex::default(), freed: Notify::new(), handed_in: Mutex::default() }
+        let standing =
+            chain::standing(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
+        let interrupted = standing.map(|standing| standing.next.height);
+        Self { node, rows, held: Mutex::default(), freed: Notify::new(), handed_in: Mutex::default(), interrupted }
     }
 
     /// Takes `items` for one call, as soon as no other call has one of them. Refused if one of them waits for the
     /// ledger, with its place.
     pub async fn hold(&self, items: &[Canonical]) -> Result<Held<'_>> {
+        if let Some(height) = self.interrupted {
+            // That block may change these items, and without peers its events are not in the outbox.
+            let mut tip = self.node.ledger().tip();
+            let _ = timeout(RESUME_TIMEOUT, tip.wait_for(|header| header.height() >= height)).await;
+        }
         let items = self.paths(items);
         loop {
             let freed = self.freed.notified();
@@ -128,7 +138,7 @@ impl Outbox {
         match &acted {
             Ok(Acted::Waiting(event)) => keep(event)?,
             // The node is being stopped, say: other validators may have it.
-            Err(fault) if !fault.is_of_rules() => {}
+            Err(fault) if !is_final(fault) => {}
             _ => {
                 kept.into_inner().unwrap_or_else(PoisonError::into_inner).map_or(Ok(()), |event| self.forget(&event))?
             }
@@ -214,7 +224,7 @@ impl Outbox {
                 // It counts once those before it do; signed anew it might count twice.
                 Err(fault) if node::is_ahead(&fault) => {}
                 Err(fault) if node::is_about_number(&fault) || RENEWED.contains(&fault.code()) => self.renew(waiting),
-                Err(fault) if fault.is_of_rules() => {
+                Err(fault) if is_final(&fault) => {
                     self.node.author().give_back(waiting.event.head());
                     let mut changes = self.removed(&waiting.event)?;
                     changes.extend(told(&waiting.event, &fault)?);
@@ -348,6 +358,11 @@ pub fn refusal(kind: EventKind) -> Fault {
     Fault::new(if is_out { Code::NodeOutboxWaiting } else { Code::NodeOutboxAside })
 }
 
+/// Returns true if no block will take the event.
+fn is_final(fault: &Fault) -> bool {
+    fault.is_of_rules() || fault.code() == Code::RequestKeyReused
+}
+
 fn broken() -> Fault {
     Fault::new(Code::NodeIndex).with("table", OUTBOX)
 }
@@ -369,3 +384,6 @@ const RENEWED: [Code; 2] = [Code::Rule(Rule::EventLate), Code::Rule(Rule::EventK
 
 /// How long one more try may take.
 const PATIENCE: Duration = Duration::from_secs(5);
+
+/// Maximum wait for the block that a restart interrupted.
+const RESUME_TIMEOUT: Duration = Duration::from_secs(5);

@@ -18,7 +18,7 @@ use medproof_core::{
     leaf::{Leaf, State},
 };
 use medproof_rules::body::{Body, number};
-use std::collections::HashSet;
+use std::{cmp::Reverse, collections::HashSet};
 
 /// The packs of `member` by product and lot, with how long each lot may be used and what is in force about it.
 pub(crate) fn own(index: &Index<'_>, member: MemberId, product: Option<&ProductCode>) -> Result<Vec<StockRow>> {
@@ -50,7 +50,10 @@ pub(crate) fn row(row: &Stock) -> StockRow {
 /// Packs of `member` of which a part was given out, the last one first.
 pub(crate) fn opened(index: &Index<'_>, member: MemberId) -> Result<Vec<OpenedPack>> {
     let (mut seen, mut opened) = (HashSet::new(), Vec::new());
-    for place in index.newest_of_kind(number::DISPENSE_PARTLY, MOST_EVENTS)? {
+    let mut places = index.newest_of_kind(number::DISPENSE_PARTLY, MOST_EVENTS)?;
+    places.extend(index.newest_of_kind(number::DISPENSE_RETURN, MOST_EVENTS)?);
+    places.sort_by_key(|place| Reverse(place.0));
+    for place in places {
         let Some(event) = index.event(place)? else { continue };
         let Ok(body) = Body::decode(event.head().kind, event.body()) else { continue };
         for item in items::of(&body.act) {

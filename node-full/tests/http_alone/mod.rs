@@ -20,7 +20,7 @@ use medproof_node::{
         clock::Clock,
         config::Config,
         folder::Folder,
-        genesis_file::Role,
+        genesis_file::{self, Role},
         node::{self, Node},
     },
     service::{
@@ -83,6 +83,21 @@ impl Alone {
         let then = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(hours);
         let time = UnixMillis(then.as_millisecond().try_into().expect("after 1970"));
         Self::made(then, Clock::injected(time), &Quotas::default()).await
+    }
+
+    /// A node whose chain starts with this version of the rules.
+    pub(crate) async fn under_rules(rules_version: u32) -> Self {
+        let place = tempfile::tempdir().expect("a folder");
+        let folder = Folder::new(place.path().join("data"));
+        let mut file = genesis_file::GenesisFile::new("Hospital", jiff::Timestamp::now());
+        file.rules_version = rules_version;
+        let (key, _) = node::founding_keys(&folder, ME).expect("keys");
+        file.members.push(genesis_file::MemberEntry::new(&key, &Role::ALL, "Hospital"));
+        node::init_with(&folder, file).expect("made");
+        let mut me = Self::opened(place, Clock::wall(), &Quotas::default());
+        me.start_consensus().await;
+        me.product(GTIN, false).await;
+        me
     }
 
     async fn made(genesis: jiff::Timestamp, clock: Clock, quotas: &Quotas) -> Self {
@@ -187,6 +202,12 @@ impl Alone {
 
     pub(crate) fn token_of(&self, member: MemberId, staff: &[Staff], purpose: Purpose) -> String {
         self.token_from(member, staff, purpose, 0)
+    }
+
+    /// A token of the person with this name.
+    pub(crate) fn token_named(&self, subject: &str, staff: &[Staff], purpose: Purpose) -> String {
+        let caller = Caller { subject: subject.into(), member: ME, staff: staff.to_vec(), purpose: Some(purpose) };
+        format!("Bearer {}", self.issuer.issue(&caller, Clock::wall().now(), 1).expect("a token"))
     }
 
     /// A token that ends in so many seconds.

@@ -13,7 +13,6 @@ use super::{
 };
 use crate::{
     api::{
-        code::Code,
         member::{KeyUpdate, MemberKey, MemberUpdate, NewMember},
         problem::Problem,
         text,
@@ -95,11 +94,9 @@ pub(in crate::http) async fn keys(
         // The key that is the next one now is another.
         return Ok(answer::with_status(StatusCode::CREATED, &recorded(&receipt)));
     }
-    if let KeyUpdate::Revoke { number } | KeyUpdate::Compromised { number, .. } = asks
-        && member == asked.caller()?.member
-        && keys::is_last(&Index::new(&app.node.view()), member, KeyNumber(number))?
-    {
-        return Err(Problem::new(Code::RequestLastKey));
+    // The rules decide about a request for approval, and versions 0 to 2 answer that none is needed.
+    if member == asked.caller()?.member && asked.text("approval").is_none() {
+        keys::protect_last(&Index::new(&app.node.view()), member, &asks)?;
     }
     let act = match asks {
         KeyUpdate::Rotate => Act::KeyRotate(keys::rotation(&app.node, asked.caller()?, member)?),

@@ -4,6 +4,7 @@ pub(super) mod alert;
 pub(super) mod approval;
 pub(super) mod audit;
 pub(super) mod delivery;
+pub(super) mod dispensing;
 pub(super) mod event;
 pub(super) mod export;
 pub(super) mod figures;

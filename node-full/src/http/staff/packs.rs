@@ -18,6 +18,7 @@ use crate::{
     ledger::{keyring::to_hex, node::Acted},
     service::{
         deed::Said,
+        dispensing,
         packs::{self, Asks, Done},
     },
 };
@@ -35,7 +36,8 @@ use medproof_rules::{
 use serde_json::{Map, Value, json};
 
 /// What the query says of the deed.
-struct Query<'a> {
+#[derive(Clone, Copy)]
+pub(super) struct Query<'a> {
     asked: &'a Asked,
     /// Where this node stands.
     own_site: u64,
@@ -49,9 +51,13 @@ pub(in crate::http) async fn act(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let items: Vec<PackItem> = ask::json(&asked, &bytes)?;
-    let said = Query { asked: &asked, own_site: app.node.config().member.site };
+    let said = Query::new(&app, &asked);
     let asks = Asks { kind, call: call(&asked)?, capacity: asked.text("capacity"), said };
-    let done = packs::act(&app, asks, items.into_iter().map(packs::Item::from).collect()).await?;
+    let items = items.into_iter().map(packs::Item::from).collect();
+    if kind != number::UNDO {
+        return Ok(answer(&asked, kind, packs::act(&app, asks, items).await?));
+    }
+    let (kind, done) = dispensing::undo_items(&app, asks, items).await?;
     Ok(answer(&asked, kind, done))
 }
 
@@ -103,6 +109,12 @@ impl From<PackItem> for packs::Item {
             PackItem::Code(code) => Self { code, amount: None },
             PackItem::Portion { code, amount } => Self { code, amount },
         }
+    }
+}
+
+impl<'a> Query<'a> {
+    pub(super) fn new(app: &Shared, asked: &'a Asked) -> Self {
+        Self { asked, own_site: app.node.config().member.site }
     }
 }
 

@@ -29,7 +29,8 @@ pub(super) fn may_leave(event: &[u8]) -> bool {
     let Some(kind) = Event::from_bytes(event).ok().and_then(|event| kind::find(event.head().kind)) else {
         return false;
     };
-    kind.number == number::PACK_REGISTER || !kind.capacities.is_empty() && kind.number != number::DISPENSE_PARTLY
+    let opens_box = [number::DISPENSE_PARTLY, number::DISPENSE_RETURN].contains(&kind.number);
+    kind.number == number::PACK_REGISTER || !kind.capacities.is_empty() && !opens_box
 }
 
 impl Archive {

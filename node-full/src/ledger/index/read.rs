@@ -124,6 +124,15 @@ impl<'a> Index<'a> {
         }
     }
 
+    /// Returns the units left in a registered pack, given by its canonical identity.
+    pub(crate) fn quantity_left(&self, pack: &PackId) -> Result<Option<u16>> {
+        Ok(if let Some(Leaf::Pack(leaf)) = self.leaf(&self.paths.pack(pack))? {
+            Some(leaf.quantity_left)
+        } else {
+            None
+        })
+    }
+
     /// The current generation of an SSCC.
     pub fn unit(&self, sscc: medproof_core::identity::Sscc) -> Result<Option<Parent>> {
         match self.leaf(&self.paths.unit_head(sscc))? {

@@ -119,7 +119,13 @@ pub const TABLE: &[Endpoint] = &[
         purposes: TREATING,
         ..change("/v1/packs/dispense-partly", &[Nurse, Pharmacist, Machine], CARERS, "some of a pack given out")
     },
-    change("/v1/packs/undo", &[Nurse, Pharmacist, Qa, Machine], ANY, "take the last change back"),
+    change("/v1/packs/undo", UNDOERS, ANY, "take the last change back; of several dispensings, the caller's newest"),
+    Endpoint {
+        purposes: TREATING,
+        ..change("/v1/dispensings", &[Nurse, Pharmacist, Machine], CARERS, "dispense to a patient and write the record")
+    },
+    get("/v1/dispensings", UNDOERS, "the member's dispensings from a pack"),
+    change("/v1/dispensings/undo", UNDOERS, CARERS, "reverse one dispensing or a part of it, and update the record"),
     change(
         "/v1/packs/take-back",
         &[Qa, GoodsIn, Machine],
@@ -279,6 +285,7 @@ const HANDLERS: &[Role] = &NO_REGULATOR;
 const CARERS: &[Role] = &[Role::Hospital, Role::Pharmacy];
 const MAKERS: &[Role] = &[Role::Regulator, Role::Manufacturer, Role::Wholesaler, Role::Hospital];
 const TREATING: &[Purpose] = &[Purpose::Treat, Purpose::Etreat];
+const UNDOERS: &[Staff] = &[Nurse, Pharmacist, Qa, Machine];
 const EVENT_READERS: &[Staff] = &[Qa, Auditor, Machine];
 const STOCK_READERS: &[Staff] = &[Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine];
 const RECORD_KEEPERS: &[Staff] = &[Nurse, Pharmacist, Staff::Records, Machine];

@@ -154,6 +154,10 @@ impl Known {
             }
             Act::Receive(_) => self.count(event, changes, |flow| flow.received += packs.len() as u64),
             Act::Dispense(_) => self.count(event, changes, |flow| flow.given += packs.len() as u64),
+            // An emptied pack is in stock again, and counts anew when it is emptied.
+            Act::DispenseReturn(fields) if fields.left == 0 => {
+                self.count(event, changes, |flow| flow.given = flow.given.saturating_sub(1));
+            }
             Act::Undo(undo) => self.count(event, changes, |flow| match undo.undone {
                 number::RECEIVE => flow.received = flow.received.saturating_sub(packs.len() as u64),
                 number::DISPENSE => flow.given = flow.given.saturating_sub(packs.len() as u64),
@@ -215,7 +219,8 @@ fn damaged() -> Fault {
     Fault::new(Code::NodeStore).with("cause", "what is known of a house is damaged")
 }
 
-const KINDS: [EventKind; 5] = [number::RECEIVE, number::PUT_AWAY, number::WARD_ISSUE, number::DISPENSE, number::UNDO];
+const KINDS: [EventKind; 6] =
+    [number::RECEIVE, number::PUT_AWAY, number::WARD_ISSUE, number::DISPENSE, number::UNDO, number::DISPENSE_RETURN];
 
 /// Events whose rows are written together.
 const AT_ONCE: usize = 1_000;

@@ -10,7 +10,7 @@ use medproof_rules::{body::number, kind};
 use std::num::NonZeroU16;
 
 /// A scan of a pack or unit, with how much is taken from the pack where that is not all.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Item {
     pub(crate) code: String,
     pub(crate) amount: Option<NonZeroU16>,

@@ -2,16 +2,18 @@
 //! reason.
 
 mod entry;
+mod mismatch;
 
 pub(crate) use entry::Item;
 
 use super::{
     access::{Caller, Staff},
+    actor::{self, Actor},
     alert::Alert,
     call::Call,
     deed::{self, Said},
-    outbox::refusal,
-    scanned::{disagreement, item_view},
+    outbox::Held,
+    scanned::item_view,
     services::Services,
 };
 use crate::{
@@ -68,7 +70,11 @@ pub(crate) async fn act<S: Said<Error = Problem>>(
     if items.is_empty() || items.len() > MOST_ITEMS {
         return Err(Problem::new(Code::ProofKeys).with("most", MOST_ITEMS));
     }
-    let Asks { kind, call, capacity: named, said } = asks;
+    let Asks { kind, mut call, capacity: named, said } = asks;
+    if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
+        call = actor::identified(call)?;
+        block_in_place(|| Actor::save(&*services.rows, &call))?;
+    }
     let deed = Deed { services, kind, call, capacity: capacity(kind, call.caller, named)?, said };
     let mut entries = deed.entries(items);
     let acted = deed.act(&mut entries).await?;
@@ -95,7 +101,17 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         if let Some(event) = services.sent.waiting(&services.node, &call.id) {
             self.leave_out(&event, entries)?;
         }
-        let acted = self.send_fitting(entries).await?;
+        let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
+        let sent = self.send_fitting(entries).await;
+        // An attempt from before a restart may have reached the ledger meanwhile, and be the cause of the refusal.
+        if !matches!(sent, Ok(Some(_)))
+            && let Some((event, receipt)) = call.sent_before(services)?
+        {
+            entries.iter_mut().zip(problems).for_each(|(entry, problem)| entry.problem = problem);
+            self.leave_out(&event, entries)?;
+            return Ok(Some(Acted::Accepted(receipt)));
+        }
+        let acted = sent?;
         self.raise_alerts(entries)?;
         Ok(acted)
     }
@@ -130,12 +146,14 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             if items.is_empty() {
                 return Ok(None);
             }
-            let body = Body::new(self.call.id, self.build(items, entries, &places)?);
+            let body = Body::new(self.call.id, self.build(items.clone(), entries, &places)?);
             let order = in_body_order(&body);
-            let sent = if cannot_wait(self.kind) {
-                self.enter(&body, &order).await
-            } else {
-                self.call.send(self.services, body, Some(self.capacity)).await.map(Acted::Accepted)
+            let sent = match self.hold(&order).await {
+                // The request that had the packs before may have changed their quantity or history.
+                Ok(Some(_)) if self.depends_on_quantity(entries) && self.name(entries)?.0 != items => continue,
+                Ok(Some(held)) if cannot_wait(self.kind) => self.enter(&held, &body).await,
+                Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(Acted::Accepted),
+                Err(problem) => Err(problem),
             };
             let problem = match sent {
                 Ok(acted) => return Ok(Some(acted)),
@@ -180,13 +198,24 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         Ok(())
     }
 
+    /// Locks the items against other requests, for the kinds that need it.
+    async fn hold(&self, items: &[Canonical]) -> Result<Option<Held<'_>>, Problem> {
+        if !cannot_wait(self.kind) && self.kind != number::UNDO {
+            return Ok(None);
+        }
+        self.services.outbox.hold(items).await.map(Some).map_err(|fault| Problem::from(fault).of_kind(self.kind))
+    }
+
+    fn depends_on_quantity(&self, entries: &[Entry]) -> bool {
+        self.kind == number::UNDO || entries.iter().any(|entry| entry.amount.is_some())
+    }
+
     /// Sends what is given out or set aside. A ward does not wait for a quorum: what the ledger does not have soon is kept
     /// until it does.
-    async fn enter(&self, body: &Body, order: &[Canonical]) -> Result<Acted, Problem> {
+    async fn enter(&self, held: &Held<'_>, body: &Body) -> Result<Acted, Problem> {
         let told = |fault| Problem::from(fault).of_kind(self.kind);
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
-        let held = self.services.outbox.hold(order).await.map_err(told)?;
-        let acted = self.services.outbox.enter(&held, (self.call.caller.member, role), body, PATIENCE).await;
+        let acted = self.services.outbox.enter(held, (self.call.caller.member, role), body, PATIENCE).await;
         acted.map_err(told)
     }
 
@@ -226,32 +255,6 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             }
         }
         self.name(entries)
-    }
-
-    /// Packs on whose box stands another lot or expiry than on the ledger, checked where the pack leaves the trade; and what
-    /// was given out or set aside, and waits for the ledger.
-    fn mismatches(
-        &self,
-        index: &Index<'_>,
-        entries: &[Entry],
-        places: &[(usize, Canonical)],
-    ) -> Result<Vec<(usize, Problem)>, Problem> {
-        let (kind, mut found) = (self.kind, Vec::new());
-        if !is_outcome(kind) && !cannot_wait(kind) {
-            return Ok(found);
-        }
-        for (place, canonical) in places {
-            if let Some(done) = self.services.outbox.waiting(canonical)? {
-                found.push((*place, Problem::from(refusal(done)).of_kind(kind)));
-            } else if is_outcome(kind)
-                && let (Canonical::Pack(_), Some(Ok((_, reading)))) =
-                    (canonical, entries.get(*place).map(|entry| &entry.read))
-                && let Some(code) = disagreement(index, reading)?
-            {
-                found.push((*place, Problem::new(code).of_kind(kind)));
-            }
-        }
-        Ok(found)
     }
 
     fn build(&self, items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> Result<Act, Problem> {
@@ -310,11 +313,6 @@ fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Cap
         }
         _ => Capacity::Holder,
     })
-}
-
-/// Kinds after which a pack has left the trade.
-const fn is_outcome(kind: EventKind) -> bool {
-    matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::SAMPLE | number::EXPORT)
 }
 
 /// Kinds that are kept where no quorum answers: what happened to a patient's pack, and what keeps one from patients.

@@ -45,6 +45,10 @@ impl Records {
         while let Some(start) = from {
             from = self.lock()?.renew(&self.rows, &start)?;
         }
+        let mut from = Some(Vec::new());
+        while let Some(start) = from {
+            from = self.renew_links(&start)?;
+        }
         self.lock()?.end_before(epoch)
     }
 
@@ -77,7 +81,13 @@ impl Records {
 
     /// Whether there was such a patient, who was erased.
     pub(super) fn was_erased(&self, patient: Id) -> Result<bool> {
-        Ok(self.rows.get(ERASED, &patient.to_bytes())?.is_some())
+        Ok(self.erased_at(patient)?.is_some())
+    }
+
+    /// Returns the time at which a patient was erased.
+    pub(super) fn erased_at(&self, patient: Id) -> Result<Option<UnixMillis>> {
+        let time = |bytes: Vec<u8>| UnixMillis(bytes.try_into().map_or(u64::MAX, u64::from_be_bytes));
+        Ok(self.rows.get(ERASED, &patient.to_bytes())?.map(time))
     }
 
     /// Removals of all rows whose keys begin so.

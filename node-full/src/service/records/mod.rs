@@ -7,6 +7,7 @@
 //! | record-access | patient 16 ‖ time, ms, u64 ‖ chance 8 | [`Access`], sealed by the patient's secret |
 //! | record-due | time, ms, u64 ‖ name on the ledger 32 | member u32 ‖ commitment 32 |
 //! | record-erased | patient 16 | time, ms, u64 |
+//! | record-found | the id that a conditional create would have given 16 | the patient that it found instead 16 |
 //!
 //! ```text
 //! epoch's secret (a file, in no backup) ─► a secret for each resource ─► its versions
@@ -17,6 +18,7 @@
 
 mod bundle;
 mod commitment;
+mod dispensing;
 mod due;
 mod element;
 mod epoch;
@@ -44,6 +46,7 @@ mod tests;
 mod write;
 
 pub use bundle::{Bundle, version_in};
+pub(crate) use dispensing::DispensingKey;
 pub use due::Due;
 pub use fact::Parameter;
 pub use given::Given;

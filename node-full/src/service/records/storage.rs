@@ -92,8 +92,21 @@ impl Storage {
 
     /// The row that keeps what is known of a resource.
     pub(super) fn row(&mut self, id: Id, known: &Known) -> Result<Change> {
+        self.seal(TABLE, &id.to_bytes(), &known.to_bytes())
+    }
+
+    /// Builds a row whose value is `text`, sealed by the newest epoch's secret.
+    pub(super) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<Change> {
         let (epoch, secret) = self.epochs.newest()?;
-        sealed_row(epoch, &secret, id, known)
+        let sealed = secret.seal(Place { table, key }, text)?;
+        Ok(Change { table, key: key.to_vec(), value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
+    }
+
+    /// Opens the value of a row that [`Self::seal`] built.
+    pub(super) fn unseal(&self, table: &'static str, key: &[u8], value: &[u8]) -> Result<Zeroizing<Vec<u8>>> {
+        let (epoch, sealed) = epoch_of(value).ok_or_else(damaged)?;
+        let missing = || Fault::new(Code::RecordSealed).with("path", self.epochs.file(epoch).display());
+        self.epochs.secret(epoch).ok_or_else(missing)?.open(Place { table, key }, sealed).ok_or_else(damaged)
     }
 
     /// Every resource with what is known of it, from the rows whose keys begin with `prefix`.
@@ -134,13 +147,13 @@ impl Storage {
 
     /// Seals some secrets anew, from the row `from` on, under the newest epoch's; answers where the next ones begin.
     pub(super) fn renew(&mut self, rows: &dyn Rows, from: &[u8]) -> Result<Option<Vec<u8>>> {
-        let (epoch, secret) = self.epochs.newest()?;
         let page = rows.from(TABLE, from, PAGE)?;
         let Some((last, _)) = page.last() else { return Ok(None) };
         let next = [&last[..], &[0]].concat();
         let renew = |(key, value): &(Vec<u8>, Vec<u8>)| {
             let id = Id::from_bytes(key).ok_or_else(damaged)?;
-            sealed_row(epoch, &secret, id, &self.open(id, value)?)
+            let known = self.open(id, value)?;
+            self.row(id, &known)
         };
         rows.put(page.iter().map(renew).collect::<Result<_>>()?)?;
         Ok(Some(next))
@@ -212,11 +225,7 @@ impl Storage {
     }
 
     fn open(&self, id: Id, value: &[u8]) -> Result<Known> {
-        let (epoch, sealed) = epoch_of(value).ok_or_else(damaged)?;
-        let missing = || Fault::new(Code::RecordSealed).with("path", self.epochs.file(epoch).display());
-        let secret = self.epochs.secret(epoch).ok_or_else(missing)?;
-        let text = secret.open(Place { table: TABLE, key: &id.to_bytes() }, sealed);
-        text.and_then(|text| Known::from_bytes(&text)).ok_or_else(damaged)
+        Known::from_bytes(&self.unseal(TABLE, &id.to_bytes(), value)?).ok_or_else(damaged)
     }
 }
 
@@ -253,12 +262,6 @@ fn rows_of(member: MemberId, id: Id, Facts(facts): Facts) -> impl Iterator<Item 
 /// Where the rows behind a resource's begin.
 pub(super) fn after(id: Id) -> Vec<u8> {
     [&id.to_bytes()[..], &[0]].concat()
-}
-
-fn sealed_row(epoch: u32, secret: &Secret, id: Id, known: &Known) -> Result<Change> {
-    let key = id.to_bytes();
-    let sealed = secret.seal(Place { table: TABLE, key: &key }, &known.to_bytes())?;
-    Ok(Change { table: TABLE, key, value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
 }
 
 fn epoch_of(value: &[u8]) -> Option<(u32, &[u8])> {

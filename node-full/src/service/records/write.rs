@@ -65,7 +65,11 @@ impl Records {
         }
         let known = self.known(storage, by, kind, id)?;
         let (kept, _) = self.version(id, &known, known.version)?;
-        self.rows.put(self.entries(storage, by, &[(id, &known)], Deed::Read)?)?;
+        let mut changes = self.entries(storage, by, &[(id, &known)], Deed::Read)?;
+        if kind == Kind::Patient && *call != Digest::ZERO {
+            changes.push(Change { table: FOUND, key: Id::new_patient(call)?.to_bytes(), value: Some(id.to_bytes()) });
+        }
+        self.rows.put(changes)?;
         Ok(Written { kept, is_new: false })
     }
 
@@ -78,8 +82,7 @@ impl Records {
     ) -> Result<Kept> {
         let patient = resource.subject();
         if let Some(patient) = patient {
-            let nobody = || Fault::new(Code::RecordPatient);
-            self.known(storage, by, Kind::Patient, patient).map_err(|fault| absent(fault, nobody))?;
+            self.require_patient(storage, by, patient)?;
         }
         let name = |call| match patient {
             Some(patient) => patient.new_record(call),
@@ -87,6 +90,7 @@ impl Records {
             None => Id::new_patient(call),
         };
         let mut id = name(call)?;
+        self.refuse_repeat_after_erasure(by, id)?;
         if let Some(known) = storage.known(&self.rows, id)? {
             if by.now.0 < known.since.0.saturating_add(KEPT_MS) {
                 return self.version(id, &known, 1).map(|(kept, _)| kept);
@@ -133,9 +137,32 @@ impl Records {
         Ok(kept)
     }
 
+    /// Refuses an id that names no patient of the caller's member.
+    pub(super) fn require_patient(&self, storage: &Storage, by: By<'_>, patient: Id) -> Result {
+        let known = self.known(storage, by, Kind::Patient, patient);
+        known.map(drop).map_err(|fault| absent(fault, || Fault::new(Code::RecordPatient)))
+    }
+
+    /// Refuses to create `id` if the same request created or found a patient who was erased in the last 30 days.
+    fn refuse_repeat_after_erasure(&self, by: By<'_>, id: Id) -> Result {
+        let found = self.rows.get(FOUND, &id.to_bytes())?.and_then(|bytes| Id::from_bytes(&bytes));
+        for patient in [id].into_iter().chain(found) {
+            if self.erased_at(patient)?.is_some_and(|time| by.now.0 < time.0.saturating_add(KEPT_MS)) {
+                return Err(Fault::new(Code::RecordErased));
+            }
+        }
+        Ok(())
+    }
+
     /// Writes a version with everything that belongs to it, in one step. Refused where another patient has one of its
     /// numbers.
-    fn write(&self, storage: &mut Storage, by: By<'_>, (id, known): (Id, Known), resource: Resource) -> Result<Kept> {
+    pub(super) fn write(
+        &self,
+        storage: &mut Storage,
+        by: By<'_>,
+        (id, known): (Id, Known),
+        resource: Resource,
+    ) -> Result<Kept> {
         let known = Known { lots: resource.lots(), ..known };
         for identifier in resource.own_identifiers().filter(|_| id.is_patient()) {
             let sought = [vec![Sought::whole(Parameter::Identifier, &identifier)]];
@@ -170,6 +197,8 @@ impl Records {
 fn absent(fault: Fault, told: impl FnOnce() -> Fault) -> Fault {
     if fault.code() == Code::RequestNotFound { told() } else { fault }
 }
+
+const FOUND: &str = "record-found";
 
 /// How long a call is known by its idempotency value, as for every other change.
 const KEPT_MS: u64 = 30 * 86_400_000;

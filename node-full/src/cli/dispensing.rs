@@ -1,0 +1,42 @@
+//! Commands that dispense to a patient, list a pack's dispensings, and reverse one.
+
+use super::{
+    node_client::{NodeClient, typed},
+    output::{Answer, Result, Told},
+};
+use jiff::{Timestamp, tz::TimeZone};
+use medproof_node::api::dispensing::{Dispensing, Dispensings, NewDispensing, UndoDispensing};
+use serde_json::json;
+
+/// Dispenses to a patient, and prints the name of the record.
+pub(super) fn dispense(node: &NodeClient, request: &NewDispensing) -> Result<Answer> {
+    let response = node.post("/v1/dispensings", &[], request)?;
+    let Dispensing { record, ledger, .. } = typed(&response)?;
+    let lines = record.iter().map(|record| format!("{RECORD}/{record}")).collect();
+    let told = ledger.map(|_| Told::new("cli.pending").with("done", 1).with("count", 1));
+    Ok(Answer { told, ..Answer::lines(lines, json!({ "resourceType": RECORD, "id": record, "dispensing": response })) })
+}
+
+/// Prints the dispensings of a pack, one a line.
+pub(super) fn list(node: &NodeClient, scan: &str) -> Result<Answer> {
+    let response = node.get("/v1/dispensings", &[("code", scan)])?;
+    let Dispensings { left, dispensings, .. } = typed(&response)?;
+    let told = Told::new("cli.dispensings").with("count", dispensings.len()).with("left", left);
+    Ok(Answer { lines: dispensings.iter().map(line).collect(), ..Answer::told(told, response) })
+}
+
+/// Reverses a dispensing, or a part of it.
+pub(super) fn undo(node: &NodeClient, query: &[(&str, &str)], request: &UndoDispensing) -> Result<Answer> {
+    let response = node.post("/v1/dispensings/undo", query, request)?;
+    let Dispensing { amount, returned, .. } = typed(&response)?;
+    Ok(Answer::told(Told::new("cli.dispensing-returned").with("done", returned).with("count", amount), response))
+}
+
+fn line(dispensing: &Dispensing) -> String {
+    let Dispensing { id, time_ms, amount, returned, staff, .. } = dispensing;
+    let time = i64::try_from(*time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok()).unwrap_or_default();
+    let time = TimeZone::system().to_datetime(time).strftime("%Y-%m-%d %H:%M");
+    format!("{id}  {time}  {amount:>5}  {returned:>5}  {}", staff.as_deref().unwrap_or("-"))
+}
+
+const RECORD: &str = "MedicationDispense";

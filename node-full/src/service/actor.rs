@@ -1,0 +1,66 @@
+//! The staff member behind each dispensing and each undo.
+//!
+//! The ledger names only the member. The node stores who made the request before it signs the event, under the request id
+//! that the event's body carries.
+//!
+//! | table | key | value |
+//! |---|---|---|
+//! | actor | member u32 ‖ request id 32 | [`Actor`] as JSON |
+
+use super::{
+    access::{Caller, Purpose},
+    call::Call,
+};
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::{
+        keyring::random,
+        rows::{Change, Rows},
+    },
+};
+use medproof_core::{hash::Digest, identity::MemberId};
+use serde::{Deserialize, Serialize};
+
+/// The person or program that made a request.
+#[derive(Debug, Deserialize, Serialize)]
+pub(crate) struct Actor {
+    pub(crate) subject: String,
+    pub(crate) purpose: Option<Purpose>,
+}
+
+impl Actor {
+    /// Reads the actor of a request. Returns `None` for events from documents, other nodes and older programs.
+    pub(crate) fn find(rows: &dyn Rows, member: MemberId, request: &Digest) -> Result<Option<Self>> {
+        let row = rows.get(TABLE, &key(member, request))?;
+        row.map(|value| serde_json::from_slice(&value).map_err(store_fault)).transpose()
+    }
+
+    /// Stores the caller as the actor of `call`, unless an earlier attempt did.
+    pub(crate) fn save(rows: &dyn Rows, call: &Call<'_>) -> Result {
+        let Caller { subject, member, purpose, .. } = call.caller;
+        let key = key(*member, &call.id);
+        if rows.get(TABLE, &key)?.is_some() {
+            return Ok(());
+        }
+        let value = serde_json::to_vec(&Self { subject: subject.clone(), purpose: *purpose }).map_err(store_fault)?;
+        rows.put(vec![Change { table: TABLE, key, value: Some(value) }])
+    }
+}
+
+/// Gives a request without an idempotency key a random id.
+pub(crate) fn identified(call: Call<'_>) -> Result<Call<'_>> {
+    Ok(if call.id == Digest::ZERO { Call { id: Digest(random()?), ..call } } else { call })
+}
+
+fn key(member: MemberId, request: &Digest) -> Vec<u8> {
+    [&member.0.to_be_bytes()[..], &request.0].concat()
+}
+
+fn store_fault(cause: serde_json::Error) -> Fault {
+    Fault::new(Code::NodeStore).with("cause", cause)
+}
+
+const TABLE: &str = "actor";

@@ -1,0 +1,156 @@
+//! Links from dispensings on the ledger to patients' records.
+//!
+//! The node stores a link before it signs the event. After a crash the link tells it which record to write. Links are sealed
+//! by the epoch's secret and removed with their patient, so no backup connects an erased patient to a pack.
+//!
+//! | table | key | value |
+//! |---|---|---|
+//! | record-dispensing | [`DispensingKey`] | epoch u32 ‖ sealed (units returned u16 ‖ record [`Id`] 32) |
+
+use super::{
+    By, Deed, Id, Kind, PAGE, Records, Resource, damaged,
+    seal::Secret,
+    storage::{Known, Storage},
+};
+use crate::{
+    api::{
+        code::Code,
+        fault::{Fault, Result},
+    },
+    ledger::rows::{Change, Rows},
+};
+use medproof_core::{hash::Digest, identity::MemberId, state::Path};
+use serde_json::{Value, json};
+
+/// Names a dispensing: member u32 ‖ request id 32 ‖ path of the pack 32.
+#[derive(Debug)]
+pub(crate) struct DispensingKey(Vec<u8>);
+
+struct Link {
+    record: Id,
+    /// Returned units that the record already accounts for.
+    returned: u16,
+}
+
+impl DispensingKey {
+    pub(crate) fn new(member: MemberId, request: &Digest, pack: &Path) -> Self {
+        Self([&member.0.to_be_bytes()[..], &request.0, pack.as_bytes()].concat())
+    }
+}
+
+impl Records {
+    /// Returns true if any dispensing has a link.
+    pub(crate) fn has_links(&self) -> Result<bool> {
+        Ok(!self.rows.below().from(TABLE, &[], 1)?.is_empty())
+    }
+
+    /// Returns true if the dispensing was made for a patient of this node. It needs no key file.
+    pub(crate) fn is_linked(&self, key: &DispensingKey) -> Result<bool> {
+        Ok(self.rows.below().get(TABLE, &key.0)?.is_some())
+    }
+
+    /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown patient.
+    pub(crate) fn link(&self, by: By<'_>, key: &DispensingKey, patient: Id) -> Result {
+        let mut storage = self.lock()?;
+        self.require_patient(&storage, by, patient)?;
+        if self.is_linked(key)? {
+            return Ok(());
+        }
+        let link = Link { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
+        self.rows.put(vec![link.row(&mut storage, &key.0)?])
+    }
+
+    /// Writes the record of a linked dispensing unless it exists, and returns its id. `build` gets the patient's id.
+    pub(crate) fn record_dispensing(
+        &self,
+        by: By<'_>,
+        key: &DispensingKey,
+        build: impl FnOnce(Id) -> Result<Value>,
+    ) -> Result<Option<Id>> {
+        let mut storage = self.lock()?;
+        let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        if storage.known(&self.rows, record)?.is_none() {
+            let resource = Resource::stored(KIND, &build(record.patient())?.to_string())?;
+            let (secret, member) = (Secret::generate()?, by.caller.member);
+            let known = Known { secret, kind: KIND, version: 1, member, since: by.now, lots: 0 };
+            self.write(&mut storage, by, (record, known), resource)?;
+        }
+        Ok(Some(record))
+    }
+
+    /// Writes a new version of the record after `returned` of its `amount` units came back, unless it says so already.
+    pub(crate) fn record_return(&self, by: By<'_>, key: &DispensingKey, amount: u16, returned: u16) -> Result {
+        let mut storage = self.lock()?;
+        let Some(link) = self.read_link(&storage, key)?.filter(|link| link.returned < returned) else { return Ok(()) };
+        let known = self.known(&storage, by, KIND, link.record)?;
+        let (newest, _) = self.version(link.record, &known, known.version)?;
+        let resource = with_outstanding(&newest.resource, amount.saturating_sub(returned))?;
+        let staged = self.rows.begin();
+        self.write(&mut storage, by, (link.record, Known { version: known.version + 1, ..known }), resource)?;
+        self.rows.put(vec![Link { returned, ..link }.row(&mut storage, &key.0)?])?;
+        staged.keep()
+    }
+
+    /// Returns the id of a dispensing's record. The id names the patient, so this is logged as a read.
+    pub(crate) fn linked_record(&self, by: By<'_>, key: &DispensingKey) -> Result<Option<Id>> {
+        let storage = self.lock()?;
+        let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        let Some(known) = storage.known(&self.rows, record)? else { return Ok(None) };
+        self.rows.put(self.entries(&storage, by, &[(record, &known)], Deed::Read)?)?;
+        Ok(Some(record))
+    }
+
+    /// Seals a page of links under the newest epoch, and removes those of erased patients. Returns where the next page starts.
+    pub(super) fn renew_links(&self, from: &[u8]) -> Result<Option<Vec<u8>>> {
+        let mut storage = self.lock()?;
+        let page = self.rows.from(TABLE, from, PAGE)?;
+        let Some(next) = page.last().map(|(last, _)| [&last[..], &[0]].concat()) else { return Ok(None) };
+        let mut changes = Vec::with_capacity(page.len());
+        for (key, value) in page {
+            changes.push(match self.open_link(&storage, &key, &value)? {
+                Some(link) => link.row(&mut storage, &key)?,
+                None => Change { table: TABLE, key, value: None },
+            });
+        }
+        self.rows.put(changes)?;
+        Ok(Some(next))
+    }
+
+    fn read_link(&self, storage: &Storage, key: &DispensingKey) -> Result<Option<Link>> {
+        self.rows.get(TABLE, &key.0)?.map_or(Ok(None), |value| self.open_link(storage, &key.0, &value))
+    }
+
+    /// Opens a link. Returns `None` if its patient was erased, or its key file was given up as lost.
+    fn open_link(&self, storage: &Storage, key: &[u8], value: &[u8]) -> Result<Option<Link>> {
+        let text = match storage.unseal(TABLE, key, value) {
+            Err(fault) if fault.code() == Code::RecordSealed => return Ok(None),
+            text => text?,
+        };
+        let (returned, record) = text.split_first_chunk().ok_or_else(damaged)?;
+        let link =
+            Link { record: Id::from_bytes(record).ok_or_else(damaged)?, returned: u16::from_be_bytes(*returned) };
+        Ok(storage.known(&self.rows, link.record.patient())?.map(|_| link))
+    }
+}
+
+impl Link {
+    fn row(&self, storage: &mut Storage, key: &[u8]) -> Result<Change> {
+        storage.seal(TABLE, key, &[&self.returned.to_be_bytes()[..], &self.record.to_bytes()].concat())
+    }
+}
+
+/// Sets the quantity that the patient still has, or marks the record as an error if that is none. Other elements stay.
+fn with_outstanding(record: &Resource, outstanding: u16) -> Result<Resource> {
+    let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else {
+        return Err(Fault::new(Code::RecordDamaged));
+    };
+    if outstanding == 0 {
+        members.insert("status".into(), "entered-in-error".into());
+    } else if let Value::Object(quantity) = members.entry("quantity").or_insert_with(|| json!({})) {
+        quantity.insert("value".into(), outstanding.into());
+    }
+    Resource::stored(KIND, &Value::Object(members).to_string())
+}
+
+const TABLE: &str = "record-dispensing";
+const KIND: Kind = Kind::MedicationDispense;

@@ -1,0 +1,347 @@
+//! Several staff dispense, undo and repeat requests while the real program is killed at random.
+//!
+//! The model is built from the responses alone. After each restart the ledger, the stock and the patients' records must all
+//! agree with it. `MEDPROOF_NODE_KILLS` sets the number of kills, otherwise 5.
+
+use crate::{
+    chance::{Chance, figure, setting},
+    place::{GTIN, Place},
+};
+use serde_json::{Value, json};
+use std::{
+    collections::BTreeMap,
+    fs,
+    sync::{
+        Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
+    thread,
+    time::{Duration, Instant},
+};
+
+const STAFF: [&str; 3] = ["anna", "bo", "chen"];
+const BOXES: u64 = 4;
+const TABLETS: u64 = 12;
+
+/// Kills before a new chain starts, so that each comparison stays quick.
+const KILLS_PER_CHAIN: u64 = 10;
+const TIMEOUT: Duration = Duration::from_secs(180);
+
+#[test]
+fn ledger_stock_and_records_agree_after_every_kill() {
+    let (kills, mut chance) = (setting("MEDPROOF_NODE_KILLS", 5), Chance::new("dispensing"));
+    let mut totals = BTreeMap::<&str, u64>::new();
+    for first in (0..kills).step_by(KILLS_PER_CHAIN as usize) {
+        let place = Place::new();
+        let mut running = place.run();
+        let ward = Ward::new(&place);
+        for _ in first..kills.min(first + KILLS_PER_CHAIN) {
+            let stop = AtomicBool::new(false);
+            running = thread::scope(|scope| {
+                for staff in 0..STAFF.len() {
+                    let (ward, stop, mut chance) = (&ward, &stop, Chance(chance.below(u64::MAX)));
+                    scope.spawn(move || {
+                        while !stop.load(Ordering::SeqCst) {
+                            ward.act(staff, &mut chance);
+                        }
+                    });
+                }
+                // Count responses and not time, so that a slow machine tests as much as a fast one.
+                let enough = ward.count("responses") + 3 + chance.below(25);
+                let _ = eventually(|| (ward.count("responses") >= enough).then_some(()).ok_or_else(String::new));
+                thread::sleep(Duration::from_micros(chance.below(30_000)));
+                drop(running);
+                stop.store(true, Ordering::SeqCst);
+                ward.restart(&place)
+            });
+            eventually(|| ward.compare()).unwrap_or_else(|difference| panic!("{difference}"));
+        }
+        ward.model.lock().unwrap().counts.iter().for_each(|(what, count)| *totals.entry(what).or_default() += count);
+    }
+    assert!(totals.contains_key("dispensings"), "{totals:?}");
+    figure("dispensing", "kill -9 under load", kills);
+    totals.iter().for_each(|(what, count)| figure("dispensing", what, count));
+}
+
+#[derive(Clone)]
+struct Request {
+    staff: usize,
+    path: &'static str,
+    key: String,
+    body: Value,
+}
+
+/// A dispensing that the node confirmed.
+#[derive(Clone, Debug)]
+struct Expected {
+    id: String,
+    staff: usize,
+    serial: u64,
+    amount: u64,
+    /// Sum of the confirmed partial returns.
+    returned: u64,
+    is_undone: bool,
+}
+
+#[derive(Default)]
+struct Model {
+    dispensings: Vec<Expected>,
+    /// Staff, box and amount of requests whose caller gave up. Each may count once or not at all.
+    abandoned: Vec<(usize, u64, u64)>,
+    confirmed: Vec<Request>,
+    counts: BTreeMap<&'static str, u64>,
+}
+
+struct Ward {
+    agent: ureq::Agent,
+    /// The node's address, which changes at each start. `None` while it is down.
+    api: Mutex<Option<String>>,
+    tokens: Vec<String>,
+    /// One patient for each member of staff.
+    patients: Vec<String>,
+    model: Mutex<Model>,
+}
+
+impl Ward {
+    fn new(place: &Place) -> Self {
+        place.add_medicine();
+        let serials: Vec<_> = (0..BOXES).map(|serial| format!("B{serial}")).collect();
+        let quantity = TABLETS.to_string();
+        let mut register = vec!["pack", "register", "--product", GTIN, "--lot", "L1", "--quantity", &quantity];
+        register.extend(serials.iter().map(String::as_str));
+        place.json(&register);
+        let text = |arguments: &[&str], name: &str| place.json(arguments)[name].as_str().unwrap().to_owned();
+        let token = |name| text(&["token", "--subject", name, "--staff", "pharmacist", "--purpose", "TREAT"], "token");
+        let config =
+            ureq::Agent::config_builder().http_status_as_error(false).timeout_global(Some(TIMEOUT)).proxy(None);
+        Self {
+            agent: config.max_idle_connections(0).build().into(),
+            api: Mutex::new(Some(address(place))),
+            tokens: STAFF.map(token).into(),
+            patients: STAFF.map(|name| text(&["patient", "add", "--family", name], "id")).into(),
+            model: Mutex::default(),
+        }
+    }
+
+    fn restart(&self, place: &Place) -> crate::place::Running {
+        *self.api.lock().unwrap() = None;
+        let running = place.run();
+        *self.api.lock().unwrap() = Some(address(place));
+        running
+    }
+
+    fn act(&self, staff: usize, chance: &mut Chance) {
+        let model = self.model.lock().unwrap();
+        let open: Vec<_> = model.dispensings.iter().filter(|one| !one.is_undone && one.returned < one.amount).collect();
+        let target = open.get(chance.below(open.len().max(1) as u64) as usize).map(|one| (*one).clone());
+        let earlier = model.confirmed.get(chance.below(model.confirmed.len().max(1) as u64) as usize).cloned();
+        drop(model);
+        match (chance.below(10), target, earlier) {
+            (0..=2, Some(target), _) => self.undo_by_id(staff, &target, chance),
+            (3, Some(target), _) => self.undo_newest(staff, target.serial, chance),
+            (4, _, Some(earlier)) => {
+                assert!(self.until_answered(&earlier).is_some(), "a repeat is refused: {}", earlier.body);
+                self.note("repeats");
+            }
+            _ => self.dispense(staff, chance),
+        }
+        self.note("responses");
+    }
+
+    fn dispense(&self, staff: usize, chance: &mut Chance) {
+        let (serial, amount) = (chance.below(BOXES), 1 + chance.below(4));
+        let body = json!({ "code": scan(serial), "patient": self.patients[staff], "amount": amount });
+        let request = Request::new(staff, "/v1/dispensings", body, chance);
+        // Some callers reload the page instead of sending the request again.
+        let response = if chance.below(3) == 0 { self.send(&request) } else { Ok(self.until_answered(&request)) };
+        let mut model = self.model.lock().unwrap();
+        match response {
+            Ok(Some(done)) => {
+                assert_eq!(done["amount"], amount, "{done}");
+                let id = done["id"].as_str().unwrap().to_owned();
+                model.dispensings.push(Expected { id, staff, serial, amount, returned: 0, is_undone: false });
+                model.confirm("dispensings", request);
+            }
+            Ok(None) => {}
+            Err(_) => {
+                model.abandoned.push((staff, serial, amount));
+                *model.counts.entry("requests abandoned").or_default() += 1;
+            }
+        }
+    }
+
+    fn undo_by_id(&self, staff: usize, target: &Expected, chance: &mut Chance) {
+        let amount = Some(chance.below(3)).filter(|amount| *amount > 0);
+        let body = json!({ "code": scan(target.serial), "dispensing": target.id, "amount": amount });
+        self.undo(Request::new(staff, "/v1/dispensings/undo", body, chance), &target.id, amount);
+    }
+
+    /// Undoes through the route that names no dispensing.
+    fn undo_newest(&self, staff: usize, serial: u64, chance: &mut Chance) {
+        let model = self.model.lock().unwrap();
+        let newest = model.dispensings.iter().rfind(|one| (one.staff, one.serial) == (staff, serial)).cloned();
+        let is_known = !model.abandoned.iter().any(|one| (one.0, one.1) == (staff, serial));
+        drop(model);
+        if let Some(newest) = newest.filter(|_| is_known) {
+            self.undo(Request::new(staff, "/v1/packs/undo?kind=1001", json!([scan(serial)]), chance), &newest.id, None);
+        }
+    }
+
+    fn undo(&self, request: Request, id: &str, amount: Option<u64>) {
+        if self.until_answered(&request).is_some() {
+            let mut model = self.model.lock().unwrap();
+            let target = model.dispensings.iter_mut().find(|one| one.id == id).unwrap();
+            target.returned += amount.unwrap_or(0);
+            target.is_undone |= amount.is_none();
+            model.confirm(if amount.is_some() { "partial returns" } else { "undos" }, request);
+        }
+    }
+
+    /// Sends a request with the same key until the node confirms or refuses it.
+    fn until_answered(&self, request: &Request) -> Option<Value> {
+        let first = self.send(request);
+        if first.is_err() {
+            self.note("requests sent again");
+        }
+        first.or_else(|_| eventually(|| self.send(request))).unwrap()
+    }
+
+    /// Returns the response, `None` for a final refusal, or an error if the outcome is unknown.
+    fn send(&self, request: &Request) -> Result<Option<Value>, String> {
+        let api = self.api.lock().unwrap().clone().ok_or("the node is down")?;
+        let sent = self.agent.post(format!("{api}{}", request.path)).content_type("application/json");
+        let sent = sent.header("authorization", self.bearer(request.staff)).header("idempotency-key", &request.key);
+        let (status, body) = read(sent.send(request.body.to_string()))?;
+        match status {
+            200 | 201 => Ok(Some(body)),
+            409 if body["type"].as_str().is_some_and(|code| code.starts_with("rules.")) => Ok(None),
+            202 | 409 | 429 | 503 => Err(body.to_string()),
+            _ => panic!("{} {}: {status} {body}", request.path, request.body),
+        }
+    }
+
+    fn get(&self, path: &str) -> Result<Value, String> {
+        let api = self.api.lock().unwrap().clone().unwrap();
+        let (status, body) =
+            read(self.agent.get(format!("{api}{path}")).header("authorization", self.bearer(0)).call())?;
+        if status == 200 { Ok(body) } else { Err(body.to_string()) }
+    }
+
+    fn compare(&self) -> Result<(), String> {
+        let model = self.model.lock().unwrap();
+        let (mut abandoned, mut records, mut emptied) = (model.abandoned.clone(), BTreeMap::new(), 0);
+        for serial in 0..BOXES {
+            let listed = self.get(&format!("/v1/dispensings?code={}", scan(serial)))?;
+            let mut expected: Vec<_> = model.dispensings.iter().filter(|one| one.serial == serial).collect();
+            let mut left = TABLETS as i64;
+            for found in listed["dispensings"].as_array().unwrap() {
+                let staff = STAFF.iter().position(|name| found["staff"] == *name).unwrap();
+                let (amount, returned) = (found["amount"].as_u64().unwrap(), found["returned"].as_u64().unwrap());
+                if let Some(at) = expected.iter().position(|one| found["id"] == *one.id) {
+                    let one = expected.swap_remove(at);
+                    let wanted = (one.staff, one.amount, if one.is_undone { one.amount } else { one.returned });
+                    same("a dispensing", (staff, amount, returned), wanted)?;
+                } else {
+                    let at = abandoned.iter().position(|one| *one == (staff, serial, amount) && returned == 0);
+                    abandoned.swap_remove(at.ok_or(format!("nobody asked for {found}"))?);
+                }
+                left -= (amount - returned) as i64;
+                records.insert(found["record"].as_str().unwrap_or("missing").to_owned(), (staff, amount - returned));
+            }
+            same("confirmed dispensings that the ledger lacks", expected.len(), 0)?;
+            same("tablets on the ledger", listed["left"].as_i64(), Some(left))?;
+            emptied += u64::from(left == 0);
+        }
+        same("records", self.records()?, records)?;
+        let packs = |rows: &Value, is_counted: &dyn Fn(&Value) -> bool| -> u64 {
+            rows.as_array()
+                .unwrap()
+                .iter()
+                .filter(|row| is_counted(row))
+                .map(|row| row["packs"].as_u64().unwrap())
+                .sum()
+        };
+        same(
+            "boxes in stock",
+            packs(&self.get("/v1/stock")?["stock"], &|row| row["standing"] == "held"),
+            BOXES - emptied,
+        )?;
+        same("boxes given out", packs(&self.get("/v1/stock/given")?["months"], &|_| true), emptied)
+    }
+
+    /// Returns each record's patient and the tablets that it says the patient has.
+    fn records(&self) -> Result<BTreeMap<String, (usize, u64)>, String> {
+        let mut records = BTreeMap::new();
+        for (staff, patient) in self.patients.iter().enumerate() {
+            let mut next = Some(format!("/fhir/MedicationDispense?patient={patient}"));
+            while let Some(path) = next {
+                let page = self.get(&path)?;
+                for record in page["entry"].as_array().into_iter().flatten().map(|entry| &entry["resource"]) {
+                    let tablets =
+                        if record["status"] == "completed" { record["quantity"]["value"].as_u64().unwrap() } else { 0 };
+                    records.insert(record["id"].as_str().unwrap().to_owned(), (staff, tablets));
+                }
+                let link = page["link"].as_array().into_iter().flatten().find(|link| link["relation"] == "next");
+                next = link
+                    .and_then(|link| link["url"].as_str()?.split_once("/fhir/"))
+                    .map(|(_, rest)| format!("/fhir/{rest}"));
+            }
+        }
+        Ok(records)
+    }
+
+    fn bearer(&self, staff: usize) -> String {
+        format!("Bearer {}", self.tokens[staff])
+    }
+
+    fn note(&self, what: &'static str) {
+        *self.model.lock().unwrap().counts.entry(what).or_default() += 1;
+    }
+
+    fn count(&self, what: &str) -> u64 {
+        self.model.lock().unwrap().counts.get(what).copied().unwrap_or(0)
+    }
+}
+
+impl Model {
+    fn confirm(&mut self, what: &'static str, request: Request) {
+        self.confirmed.push(request);
+        *self.counts.entry(what).or_default() += 1;
+    }
+}
+
+impl Request {
+    fn new(staff: usize, path: &'static str, body: Value, chance: &mut Chance) -> Self {
+        Self { staff, path, key: chance.below(u64::MAX).to_string(), body }
+    }
+}
+
+fn scan(serial: u64) -> String {
+    format!("(01){GTIN}(21)B{serial}")
+}
+
+fn address(place: &Place) -> String {
+    let run: Value = serde_json::from_slice(&fs::read(place.data().join("run.json")).unwrap()).unwrap();
+    run["local"].as_str().unwrap().to_owned()
+}
+
+fn read(response: Result<ureq::http::Response<ureq::Body>, ureq::Error>) -> Result<(u16, Value), String> {
+    let mut response = response.map_err(|cause| cause.to_string())?;
+    let bytes = response.body_mut().read_to_vec().map_err(|cause| cause.to_string())?;
+    Ok((response.status().as_u16(), serde_json::from_slice(&bytes).map_err(|cause| cause.to_string())?))
+}
+
+fn same<T: PartialEq + std::fmt::Debug>(what: &str, found: T, expected: T) -> Result<(), String> {
+    if found == expected { Ok(()) } else { Err(format!("{what}: found {found:?}, expected {expected:?}")) }
+}
+
+/// Tries until `attempt` succeeds. Returns its last error after [`TIMEOUT`].
+fn eventually<T>(mut attempt: impl FnMut() -> Result<T, String>) -> Result<T, String> {
+    let deadline = Instant::now() + TIMEOUT;
+    loop {
+        match attempt() {
+            Err(_) if Instant::now() < deadline => thread::sleep(Duration::from_millis(10)),
+            result => return result,
+        }
+    }
+}
