@@ -207,14 +207,13 @@ test("quality assurance enters a medicine, and it is found", { timeout: 60_000 }
 test("what was given out is entered again until it is in, and once", { timeout: 60_000 }, async () => {
   const page = await arriveForAxe(browser, node, "pharmacist");
   const keys = [];
-  let lost = ["/v1/packs/dispense", "/fhir/MedicationDispense"];
-  await page.context().route(/packs\/dispense$|MedicationDispense$/, async (route) => {
-    const path = new URL(route.request().url()).pathname;
-    keys.push(`${path} ${route.request().headers()["idempotency-key"]}`);
+  let lost = 2;
+  await page.context().route(/dispensings$/, async (route) => {
+    keys.push(route.request().headers()["idempotency-key"]);
     // The node does it, and its answer is lost.
     const answer = await route.fetch();
-    if (!lost.includes(path)) return route.fulfill({ response: answer });
-    lost = lost.filter((name) => name !== path);
+    if (lost === 0) return route.fulfill({ response: answer });
+    lost -= 1;
     return route.abort();
   });
   await scanPack(page, packs.pop());
@@ -231,7 +230,7 @@ test("what was given out is entered again until it is in, and once", { timeout: 
   await page.locator("#problem h2").waitFor();
   await page.locator(".packs button.main").click();
   await screen(page, "done");
-  assert.deepEqual([keys.length, new Set(keys).size], [4, 2], "each is asked for again under its own key");
+  assert.deepEqual([keys.length, new Set(keys).size], [3, 1], "it is sent again under the same key");
   await page.locator("#records").click();
   await screen(page, "patient");
   assert.equal(await page.locator(".packs > li").count(), 1);

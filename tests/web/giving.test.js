@@ -16,7 +16,7 @@ withDemo(async (here) => {
   ({ node, browser } = here);
   const gtin = await newMedicine(node);
   packs = await newLot(node, gtin, "WARD7", 12);
-  boxes = await newLot(node, gtin, "BOX24", 3, undefined, 24);
+  boxes = await newLot(node, gtin, "BOX24", 4, undefined, 24);
   for (const [family, number] of [["Curie", "20001"], ["Hopper", "20002"], ["Noether", "20003"]]) await newWearer(node, family, number);
 });
 
@@ -103,6 +103,34 @@ test("what was given out is taken back where it was given, and the record says s
   assert.match(await page.locator(".packs > li").first().innerText(), /Not given: entered by mistake/);
   await home(page);
   assert.equal(await scanPack(page, pack), says("overall.ok.dispenser"));
+  await page.context().close();
+});
+
+test("a part of an earlier dispensing goes back, and the later one stays", { timeout: 120_000 }, async () => {
+  const page = await arriveForAxe(browser, node, "nurse");
+  const box = boxes.pop();
+  for (const [number, family, amount] of [["20001", "Curie", "6"], ["20002", "Hopper", "5"]]) {
+    await wristband(page, number, family);
+    await page.locator("#amount").fill(amount);
+    await scan(page, box);
+    await given(page);
+  }
+  await press(page, "#finish", "start");
+  await scanPack(page, box);
+  await press(page, "#do-undo", "returns");
+  assert.deepEqual(await page.locator("#returns h2").allInnerTexts(), ["Hopper", "Curie"]);
+  await inspect(page, "en", "returns");
+  const curie = page.locator("#returns > li").last();
+  await curie.locator("input").fill("7");
+  await curie.locator("button").click();
+  await page.getByText("The patient has only 6 from this dispensing.").waitFor();
+  await curie.locator("input").fill("2");
+  await press(page, "#returns > li:last-child button", "done");
+  assert.equal(await page.locator("h1").innerText(), "Taken back into the box: 2");
+  assert.deepEqual((await opened()).map(({ left }) => left), [15]);
+  await wristband(page, "20001", "Curie");
+  await press(page, "#records", "patient");
+  assert.match(await page.locator(".packs > li").first().innerText(), /Quantity\s+4/);
   await page.context().close();
 });
 

@@ -20,6 +20,7 @@ test("both languages have the same labels with the same placeholders", () => {
     [labels("patient/words/kept/en.ts"), labels("patient/words/kept/zh-hans.ts")],
     [labels("console/words/en.ts"), labels("console/words/zh-hans.ts")],
     [labels("console/words/api_keys/en.ts"), labels("console/words/api_keys/zh-hans.ts")],
+    [labels("console/words/returns/en.ts"), labels("console/words/returns/zh-hans.ts")],
     [labels("my/words/en.ts"), labels("my/words/zh-hans.ts")],
     [labels("playground/words/en.ts"), labels("playground/words/zh-hans.ts")],
     [labels("playground/words/fields/en.ts"), labels("playground/words/fields/zh-hans.ts")],

@@ -151,7 +151,7 @@ export interface Screen {
   instead?: ScreenName;
 }
 
-export const SCREENS = ["start", "pack", "confirm", "done", "patients", "patient-new", "patient", "invite", "give", "open", "medicines", "medicine-new", "import", "stock", "opened", "search",
+export const SCREENS = ["start", "pack", "confirm", "done", "returns", "patients", "patient-new", "patient", "invite", "give", "open", "medicines", "medicine-new", "import", "stock", "opened", "search",
   "ask", "goods-in", "delivery", "delivered", "recalls", "recall", "recall-new", "reached", "aside", "return", "sorted", "alerts", "alert", "waiting", "orders", "order", "order-new", "order-confirm", "order-send", "collected", "ward", "ward-scan", "wards", "levels", "level", "charts",
   "audit", "node", "accesses", "password", "accounts", "account", "account-new", "account-made", "api-keys", "api-key-new", "api-key-created"] as const;
 export type ScreenName = (typeof SCREENS)[number];

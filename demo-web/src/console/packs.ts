@@ -70,7 +70,8 @@ function fitting({ verdict: { overall, axes }, waits, undoable }: Seen): Deed[] 
     "put-away": isFit && HERE.includes(state),
     "ward-issue": isFit && HERE.includes(state),
     dispense: isFit && HERE.includes(state) && !isUnit,
-    undo: undoable !== null,
+    // An opened box has dispensings that can come back, even where its last event cannot be undone.
+    undo: undoable !== null || (!isUnit && state === OPENED),
     release: state === QUARANTINED,
     quarantine: [...HERE, IN_TRANSIT, LOCKED].includes(state) && axes.states.effective !== "quarantined",
   };
@@ -82,7 +83,7 @@ export const isInCase = ({ level, states }: Verdict["axes"]): boolean => level =
 
 /** States by their numbers: docs/FORMAT.md. Active and partly given out lie at their holder's. */
 const HERE = [1, 3];
-const [IN_TRANSIT, LOCKED, QUARANTINED] = [2, 7, 8];
+const [IN_TRANSIT, OPENED, LOCKED, QUARANTINED] = [2, 3, 7, 8];
 
 type Answered = Verdict & { waiting: number | null; undoable: number | null };
 

@@ -1,6 +1,7 @@
 import type { Patient } from "../shared/hospital/fhir.js";
 import { isEnd, Refusal } from "../shared/hospital/node.js";
 import type { App } from "./app.js";
+import { undo } from "./dispensings.js";
 import type { Errand } from "./errands.js";
 import { deedsFor, look, type Seen } from "./packs.js";
 import { given } from "./reader.js";
@@ -81,12 +82,13 @@ export class Round {
 
   /** Takes back what was given out. */
   takeBack(line: Line): void {
-    const { errand } = line;
-    if (!errand) return;
+    const { dispensing } = line.errand ?? {};
+    if (!dispensing) return;
     this.#after(async () => {
+      if (line.progress === "back") return;
       line.cause = undefined;
       try {
-        await this.#app.errands.takeBack(errand);
+        await undo(this.#app.node, line.scan, dispensing);
         line.progress = "back";
       } catch (cause) {
         line.cause = cause;
@@ -104,7 +106,7 @@ export class Round {
   async #trying(line: Line, task: () => Promise<void>): Promise<void> {
     [line.progress, line.cause] = ["asked", undefined];
     await task().catch((cause: unknown) => {
-      const isRefused = cause instanceof Refusal && cause.isFinal && !isEnd(cause) && !line.errand?.isGiven;
+      const isRefused = cause instanceof Refusal && cause.isFinal && !isEnd(cause);
       [line.progress, line.cause] = [isRefused ? "refused" : "failed", cause];
       this.#ended(cause);
     });

@@ -8,10 +8,10 @@ import type { ConsoleWords } from "../words/en.js";
 import { again, packPairs } from "./pack.js";
 
 /** What came of it. */
-export function done(app: App, { seen, deed = "receive", patient, waits }: About): Shown {
+export function done(app: App, { seen, deed = "receive", patient, waits, count }: About): Shown {
   const { text, opens, go } = app;
   return {
-    title: text[(seen?.verdict.axes.level === "unit" ? UNIT_TITLES : TITLES)[deed]],
+    title: count === undefined ? text[(seen?.verdict.axes.level === "unit" ? UNIT_TITLES : TITLES)[deed]] : filled(text.returnsDone, { count }),
     content: [
       waits ? element("p", { class: "notice" }, text.doneWaits) : null,
       patient ? element("p", {}, filled(text.doneEntered, { name: nameOf(patient) })) : null,

@@ -34,6 +34,7 @@ import { reached } from "./reached.js";
 import { recall } from "./recall.js";
 import { recallNew } from "./recall_new.js";
 import { recalls } from "./recalls.js";
+import { returns } from "./returns.js";
 import { search } from "./search.js";
 import { orderConfirm, orderSend } from "./sell.js";
 import { aside, giveBack, sorted } from "./sorting.js";
@@ -47,12 +48,13 @@ export const screens: Record<ScreenName, Screen> = {
   start: { draw: start },
   pack: { draw: pack, call: "post /v1/packs/verify", needs: "scan" },
   confirm: { draw: confirm, call: "post /v1/packs/verify", needs: "seen" },
+  returns: { draw: returns, call: "post /v1/dispensings/undo", needs: "seen" },
   done: { draw: done, needs: "seen" },
   patients: { draw: patients, call: "post /fhir/{kind}/_search" },
   "patient-new": { draw: patientNew, call: "post /fhir/{kind}" },
   patient: { draw: patient, call: "get /fhir/{kind}", needs: "patient", instead: "patients" },
   invite: { draw: invite, call: "post /fhir/Patient/{id}/$invite", needs: "patient", instead: "patients" },
-  give: { draw: give, call: "post /v1/packs/dispense", needs: "patient", instead: "patients" },
+  give: { draw: give, call: "post /v1/dispensings", needs: "patient", instead: "patients" },
   open: { draw: open, call: "post /fhir/{kind}" },
   medicines: { draw: medicines, call: "get /v1/medicines" },
   "medicine-new": { draw: medicineNew, call: "post /v1/medicines" },

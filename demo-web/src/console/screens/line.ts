@@ -29,7 +29,7 @@ export function lineItem(app: App, round: Round, line: Line): HTMLElement {
 /** What became of a pack, in a few words. */
 export function stateOf({ text }: App, round: Round, { progress, errand }: Line): string {
   const [, label] = LOOKS[progress];
-  return filled(progress === "given" && errand?.waits ? text.lineWaits : text[label], { name: nameOf(round.patient) });
+  return filled(progress === "given" && errand?.dispensing?.ledger ? text.lineWaits : text[label], { name: nameOf(round.patient) });
 }
 
 /** What a pack is called: by its medicine, as soon as that is known. */
@@ -65,7 +65,7 @@ function ways(app: App, round: Round, line: Line): (HTMLElement | null)[] {
     progress === "doubt" && button(text.lineAnyway, "main", () => round.goOn(line)),
     progress === "pause" && button(filled(text.linePauseYes, { name: nameOf(round.patient) }), "main", () => round.goOn(line)),
     progress === "failed" && button(text.openSend, "main", () => round.goOn(line)),
-    progress === "given" && errand && rights.may("post /v1/packs/undo") && button(text.deedUndo, "plain", () => round.takeBack(line)),
+    progress === "given" && errand && rights.may("post /v1/dispensings/undo") && button(text.deedUndo, "plain", () => round.takeBack(line)),
     ["refused", "doubt"].includes(progress) && inspect,
   ].filter((way) => way instanceof HTMLElement);
   return [buttons.length > 0 ? element("div", { class: "ways" }, ...buttons) : null];

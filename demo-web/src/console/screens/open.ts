@@ -1,5 +1,4 @@
 import { element } from "../../shared/dom.js";
-import { download } from "../../shared/download.js";
 import { button } from "../../shared/fields.js";
 import { nameOf } from "../../shared/hospital/fhir.js";
 import { Refusal } from "../../shared/hospital/node.js";
@@ -8,7 +7,7 @@ import type { Errand } from "../errands.js";
 import { deedsFor, look } from "../packs.js";
 import { packPairs } from "./pack.js";
 
-/** Packs that went to patients and are not in their records yet. */
+/** Dispensings to which the node has not responded. */
 export function open(app: App): Shown {
   const { text, errands } = app;
   const { open } = errands;
@@ -21,22 +20,22 @@ export function open(app: App): Shown {
 
 function item(app: App, errand: Errand): HTMLElement {
   const { text, errands } = app;
-  const { seen, patient, document, isGiven } = errand;
+  const { seen, patient } = errand;
   const send = () => app.work(async () => {
     await errands.finish(errand);
-    app.replace("done", { seen, patient, deed: "dispense", waits: errand.waits });
+    app.replace("done", { seen, patient, deed: "dispense", waits: errand.dispensing?.ledger !== undefined });
   });
   // The ledger knows better than memory does.
   const drop = () => app.work(async () => {
     const now = await look(app, seen.scan);
-    if (!deedsFor(app.rights, now).includes("dispense")) throw new Refusal(409, { code: "", title: text.openIsOut, detail: "", next: text.openIsOutNext });
+    const isUnchanged = now.verdict.axes.quantity_left === seen.verdict.axes.quantity_left;
+    if (!isUnchanged || !deedsFor(app.rights, now).includes("dispense")) throw new Refusal(409, { code: "", title: text.openIsOut, detail: "", next: text.openIsOutNext });
     errands.drop(errand);
     app.replace("open");
   });
-  const save = () => download("dispensed.json", "application/fhir+json", JSON.stringify(document));
   return element("li", {},
     element("h2", {}, nameOf(patient)),
-    element("p", {}, isGiven ? text.openGiven : text.openUnsure),
+    element("p", {}, text.openUnsure),
     packPairs(app, seen),
-    element("div", { class: "ways" }, button(text.openSend, "main", send), isGiven ? button(text.openSave, "plain", save) : button(text.openDrop, "plain", drop)));
+    element("div", { class: "ways" }, button(text.openSend, "main", send), button(text.openDrop, "plain", drop)));
 }

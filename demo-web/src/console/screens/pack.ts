@@ -7,13 +7,14 @@ import { dayOf } from "../../shared/hospital/days.js";
 import { nameOf } from "../../shared/hospital/fhir.js";
 import { filled } from "../../shared/language.js";
 import type { About, App, Shown } from "../app.js";
-import { strike, undoing } from "../errands.js";
+import { outstanding, returnable } from "../dispensings.js";
 import { recordOf } from "../given.js";
 import { wards } from "../house.js";
 import { judged, type Judged } from "../judged.js";
 import { codeOf, medicineName } from "../names.js";
 import { type Deed, type Seen, deedsFor, deedsOfOthers, isInCase, isSetAside, look } from "../packs.js";
 import type { ConsoleWords } from "../words/en.js";
+import { takeBack } from "./take_back.js";
 import { roleNames } from "./roles.js";
 
 type Receiver = Awaited<ReturnType<typeof recordOf>>;
@@ -37,7 +38,7 @@ export async function pack(app: App, { scan = "" }: About): Promise<Shown> {
       reasons.length > 0 && element("ul", {}, ...reasons.map(({ title }) => element("li", {}, element("strong", {}, title)))),
       overall.next !== null && !(isOut && receiver) && element("p", {}, overall.next),
       packPairs(app, seen),
-      ...nextSteps(app, seen, receiver),
+      ...nextSteps(app, seen),
       folded(text.packWhy, "why", await cardOf(app, seen, judgement)),
       button(text.packAgain, "link", () => app.go("start"), "again"),
     ],
@@ -91,7 +92,7 @@ async function cardOf({ text, catalogue }: App, { reading }: Seen, { explanation
   return under(answerCard(text, explanation, repairs, { lookup: text.packTold, node: location.host, fingerprint: null, notes: [], proof: null }));
 }
 
-function nextSteps(app: App, seen: Seen, receiver: Receiver): HTMLElement[] {
+function nextSteps(app: App, seen: Seen): HTMLElement[] {
   const { text, rights } = app;
   const { axes } = seen.verdict;
   if (axes.identifier === "registered" && isInCase(axes)) return [element("p", { class: "notice" }, text.packInCase)];
@@ -102,7 +103,7 @@ function nextSteps(app: App, seen: Seen, receiver: Receiver): HTMLElement[] {
   return [
     ...(deeds.length === 0 ? [] : [element("h2", {}, text.packNext), element("div", { class: "ways" },
       ...deeds.flatMap((deed) => (deed === "dispense" ? dispensing(app, seen, look(deed)) : [
-        button(text[LABELS[deed]], look(deed), () => begin(app, seen, deed, receiver), `do-${deed}`),
+        button(text[LABELS[deed]], look(deed), () => begin(app, seen, deed), `do-${deed}`),
       ])), deeds.includes("receive") && app.opens("goods-in") && button(text.packDelivery, "plain", () => count(app, seen), "count"))]),
     ...(deeds.length === 0 && others.length > 0 ? [element("h2", {}, text.packOthersTitle), element("ul", { id: "others" }, ...others.map((line) => element("li", {}, line)))] : []),
   ];
@@ -129,14 +130,17 @@ function count({ work, delivery, go }: App, { scan }: Seen): void {
 }
 
 /** What can be changed again is done at once; what cannot is asked for. */
-function begin(app: App, seen: Seen, deed: Deed, receiver: Receiver): void {
+function begin(app: App, seen: Seen, deed: Deed): void {
   if (deed === "quarantine" || deed === "release") return app.go("confirm", { seen, deed });
   app.work(async () => {
     // Where wards have names, somebody says which one it is.
     if (deed === "ward-issue" && (await wards(app.node)).length > 0) return app.go("ward", { seen });
-    const answer = await app.node.change(deed === "undo" ? undoing(seen.undoable ?? 0) : `/v1/packs/${deed}`, [seen.scan]);
-    // The patient does not have it: the record says so, and its older version is kept.
-    if (deed === "undo" && receiver) await strike(app.node, receiver.entry);
+    if (deed === "undo" && [OPENED, DISPENSED].includes(seen.verdict.axes.states.pack ?? 0)) {
+      const [first, second] = await returnable(app.node, seen.scan);
+      // With one unit out there is nothing to choose.
+      return first && !second && outstanding(first) === 1 ? takeBack(app, seen, first, 1) : app.go("returns", { seen });
+    }
+    const answer = await app.node.change(deed === "undo" ? `/v1/packs/undo?kind=${seen.undoable ?? 0}` : `/v1/packs/${deed}`, [seen.scan]);
     app.replace("done", { seen, deed, waits: answer.status === 202 });
   });
 }

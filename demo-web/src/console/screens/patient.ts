@@ -91,7 +91,7 @@ function entryPairs(text: ConsoleWords, entry: Entry, language: string): HTMLEle
   return element("div", {}, element("h3", {}, whatIn(entry)),
     wasGiven(entry) ? null : element("p", {}, element("strong", {}, text[NOT_GIVEN[entry.status ?? ""] ?? "notGiven"])),
     element("p", {}, dayOf(when, language)),
-    pairs([text.packIdentity, pack?.identifier?.[0]?.value], [text.packLot, pack?.batch?.lotNumber ?? entry.lotNumber]));
+    pairs([text.returnsDispensed, entry.quantity?.value?.toString()], [text.packIdentity, pack?.identifier?.[0]?.value], [text.packLot, pack?.batch?.lotNumber ?? entry.lotNumber]));
 }
 
 /** Why, as far as the record says it. */

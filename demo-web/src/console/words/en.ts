@@ -1,10 +1,12 @@
 import { english as page } from "../../shared/words/en.js";
 import { english as apiKeys } from "./api_keys/en.js";
+import { english as returns } from "./returns/en.js";
 
 /** The console's labels in English. What is said about a medicine, and what the node refuses, stands in the message catalogue. */
 export const english = {
   ...page,
   ...apiKeys,
+  ...returns,
   goOn: "Continue",
   find: "Find",
   again: "Try again",
@@ -167,14 +169,12 @@ export const english = {
 
   openTitle: "Not finished yet",
   openNotice: "Not finished yet: {count}. Do not close this page.",
-  openIntro: "These packs are not in the patients’ records yet. Send each again, or say that it was not given out. This page forgets them when it is closed.",
-  openGiven: "Given out, but not in the records",
+  openIntro: "The node did not answer for these packs. Send each again, or say that it was not given out. Sending again never counts twice.",
   openUnsure: "It is not known whether it was given out",
   openSend: "Send again",
   openDrop: "It was not given out",
-  openIsOut: "The node says that this pack can no longer be given out",
-  openIsOutNext: "Send it again, so that it gets into the records.",
-  openSave: "Save the record as a file",
+  openIsOut: "The node says that this pack has changed since",
+  openIsOutNext: "Send it again. If the patient did not get it, take it back afterwards.",
   openNone: "Everything is finished.",
 
   patientsTitle: "Patients",

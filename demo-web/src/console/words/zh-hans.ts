@@ -1,11 +1,13 @@
 import { chinese as page } from "../../shared/words/zh-hans.js";
 import { chinese as apiKeys } from "./api_keys/zh-hans.js";
+import { chinese as returns } from "./returns/zh-hans.js";
 import type { ConsoleWords } from "./en.js";
 
 /** 医院工作台的中文文字。 */
 export const chinese: ConsoleWords = {
   ...page,
   ...apiKeys,
+  ...returns,
   goOn: "继续",
   find: "查找",
   again: "重试",
@@ -168,14 +170,12 @@ export const chinese: ConsoleWords = {
 
   openTitle: "尚未完成",
   openNotice: "尚未完成：{count}。请不要关闭本页面。",
-  openIntro: "以下药品还没有记入患者病历。请逐一重新发送，或说明并未发出。关闭本页面后，这些内容会丢失。",
-  openGiven: "已发出，但未记入病历",
+  openIntro: "以下药品的发药请求未收到节点应答。请逐一重新发送，或确认并未发出。重新发送不会重复发药。",
   openUnsure: "不确定是否已发出",
   openSend: "重新发送",
   openDrop: "并未发出",
-  openIsOut: "节点显示这盒药已不能再发出",
-  openIsOutNext: "请重新发送，以便记入病历。",
-  openSave: "把记录保存为文件",
+  openIsOut: "节点显示该药盒的记录已有变动",
+  openIsOutNext: "请重新发送。如患者实际未领药，请随后办理退药。",
   openNone: "全部已完成。",
 
   patientsTitle: "患者",

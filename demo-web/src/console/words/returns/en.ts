@@ -1,0 +1,14 @@
+/** The labels of the screen that takes a dispensing back, in English. */
+export const english = {
+  returnsTitle: "Take back a dispensing",
+  returnsIntro: "Choose the dispensing whose units go back into the box. The others stay as they are.",
+  returnsNone: "Nothing from this box can be taken back.",
+  returnsNoPatient: "No patient recorded",
+  returnsTime: "Dispensed at",
+  returnsStaff: "Dispensed by",
+  returnsDispensed: "Quantity",
+  returnsReturned: "Already taken back",
+  returnsHowMany: "How many of the {count} go back?",
+  returnsTooMany: "The patient has only {count} from this dispensing.",
+  returnsDone: "Taken back into the box: {count}",
+};
