@@ -8,11 +8,9 @@ use medproof_node::{
     http::limits::Quotas,
     service::access::{Endpoint, Purpose, Staff, TABLE},
 };
+use medproof_tests::{report, suites};
 use serde_json::{Value, json};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::PathBuf,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 const PAGE: &str = include_str!("../../docs/EPCIS.md");
 
@@ -50,11 +48,8 @@ fn the_page_lists_what_the_node_answers() {
 
 #[test]
 fn the_page_lists_every_call_of_the_standard() {
-    let suites =
-        std::env::var_os("MEDPROOF_SUITES").map_or_else(|| PathBuf::from("../../shared/suites"), PathBuf::from);
-    let Ok(text) = std::fs::read(suites.join("epcis/reference/epcis_openapi.json")) else {
-        return eprintln!("absent: epcis/reference");
-    };
+    let Some(file) = suites::find("epcis/reference/epcis_openapi.json") else { return };
+    let text = std::fs::read(file).expect("read");
     let standard: Value = serde_json::from_slice(&text).expect("JSON");
     let mut calls = BTreeSet::new();
     for (path, operations) in standard["paths"].as_object().expect("paths") {
@@ -153,7 +148,7 @@ async fn the_page_lists_how_answers_differ_from_the_standard() {
     ] {
         let answer = alone.call("POST", path, Some(&machine), &body).await;
         let compared = standard::compared("POST", path, answer.status, &answer.headers, &answer.body);
-        let Some((name, faults)) = compared else { return eprintln!("absent: epcis/reference") };
+        let Some((name, faults)) = compared else { return report::absent("epcis/reference/epcis_openapi.json") };
         assert!(!faults.is_empty(), "{name} does not differ");
         differing.insert(name);
     }

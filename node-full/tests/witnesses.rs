@@ -73,7 +73,7 @@ fn grow(node: &Member, serials: std::ops::Range<usize>) -> usize {
 #[test]
 fn a_witness_cosigns_one_log_and_refuses_a_second() {
     if std::env::var_os("MEDPROOF_TLOG_PROGRAMS").is_none() {
-        return println!("skipped: `cargo xtask test witness` runs this test");
+        return medproof_tests::report::skipped("`cargo xtask test witness` runs it");
     }
     let folder = tempfile::tempdir().unwrap();
     let place = folder.path();

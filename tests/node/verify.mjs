@@ -28,7 +28,7 @@ async function runAll(probe) {
     check(name, cases, (test) => run(probe, test));
   }
   const suites = ed25519Cases();
-  if (suites.length === 0) console.log("  skipped: the Ed25519 suites are absent");
+  if (suites.length === 0) console.log("ok - Ed25519 suites in wasm # SKIP ed25519 is absent");
   for (const { name, cases } of suites) {
     check(name, cases, ({ key, message, signature }) => probe.verifySignature(key, message, signature));
   }

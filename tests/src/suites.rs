@@ -3,7 +3,7 @@
 use crate::report;
 use std::{env, path::PathBuf};
 
-/// The folder or file `name` among the suites; where it is not there, says so and gives nothing.
+/// Finds the folder or file `name` among the suites. If it is missing, marks the current test as skipped.
 pub fn find(name: &str) -> Option<PathBuf> {
     let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| BESIDE.into(), PathBuf::from);
     let path = suites.join(name);

@@ -1,5 +1,6 @@
 //! `cargo xtask`: the one entry point for setting up, building, testing and measuring MedProof.
 
+mod advisories;
 mod app;
 mod bench;
 mod bill;
@@ -14,6 +15,7 @@ mod faults;
 mod features;
 mod fuzz;
 mod install;
+mod junit;
 mod lint;
 mod machine;
 mod made;

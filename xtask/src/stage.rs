@@ -2,10 +2,10 @@
 
 use crate::setup::Part;
 use crate::tally::Tally;
-use crate::{Result, command, suites, table};
+use crate::{Result, command, junit, place, suites, table};
 use std::path::PathBuf;
 use std::process::Command;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 /// One line of the table of stages.
 pub(crate) struct Stage {
@@ -63,6 +63,7 @@ impl Run {
         };
         if let Ok(Outcome::Skipped(why)) = &end {
             println!("skipped: {why}");
+            self.tally.skip(&format!("stage {name}"), why);
         }
         self.rows.push(vec![name.to_owned(), minutes(begin.elapsed()), remark]);
         end.map(|_| ()).map_err(|cause| format!("{name}: {cause}").into())
@@ -79,7 +80,10 @@ impl Run {
     /// Runs a command, and reports as `suite` the number of its lines that are cases.
     pub(crate) fn count(&mut self, command: &mut Command, suite: &str, is_case: fn(&str) -> bool) -> Result<usize> {
         let mut cases = 0;
-        command::run_reading(command, |line| cases += usize::from(is_case(line)))?;
+        command::run_reading(command, |line| {
+            cases += usize::from(is_case(line));
+            self.tally.read(line);
+        })?;
         suites::report(&self.suite_report, suite, cases)?;
         Ok(cases)
     }
@@ -89,12 +93,27 @@ impl Run {
         self.check(command::cargo().args(arguments))
     }
 
-    /// Prints the suites, the stages with their minutes, and last the number of tests.
+    /// Prints the suites, the stages with their minutes, the skipped tests, and last the number of tests.
     pub(crate) fn close(mut self) -> Result {
         suites::print(&self.suite_report)?;
         self.rows.push(vec!["together".into(), minutes(self.started.elapsed()), String::new()]);
         table::print("Stages", &["stage", "minutes", ""], &self.rows);
-        println!("\n{} passed, {} failed", self.tally.passed, self.tally.failed);
+        self.print_skipped()?;
+        println!("\n{}", self.tally);
+        Ok(())
+    }
+
+    fn print_skipped(&mut self) -> Result {
+        for (name, reason) in suites::skipped(&self.suite_report)? {
+            self.tally.skip_passed(&name, &reason);
+        }
+        for (name, reason) in junit::skipped(&place::target(), SystemTime::now() - self.started.elapsed())? {
+            self.tally.skip(&name, &reason);
+        }
+        let skipped = self.tally.skipped();
+        if !skipped.is_empty() {
+            println!("\nSkipped\n  {}", skipped.join("\n  "));
+        }
         Ok(())
     }
 }

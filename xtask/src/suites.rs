@@ -1,7 +1,7 @@
 //! The suites that tests ran, each with its number of cases.
 //!
 //! A test that runs a suite appends the line `suite<TAB>name<TAB>count` to the file that
-//! `MEDPROOF_SUITE_REPORT` names; of a suite that is not there it says `absent` for the count.
+//! `MEDPROOF_SUITE_REPORT` names. A Rust test that returns early appends `skipped<TAB>test<TAB>reason`.
 
 use crate::{Result, place, table};
 use std::fs;
@@ -32,6 +32,13 @@ pub(crate) fn print(report: &Path) -> Result {
         table::print("Suites", &["suite", "cases"], &rows);
     }
     Ok(())
+}
+
+/// Returns name and reason of each Rust test that returned early.
+pub(crate) fn skipped(report: &Path) -> Result<Vec<(String, String)>> {
+    let text = fs::read_to_string(report)?;
+    let skips = text.lines().filter_map(|line| line.strip_prefix("skipped\t")?.split_once('\t'));
+    Ok(skips.map(|(name, reason)| (name.to_owned(), reason.to_owned())).collect())
 }
 
 fn rows(report: &str) -> Vec<Vec<String>> {

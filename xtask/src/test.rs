@@ -4,8 +4,8 @@ use crate::setup::{self, Part};
 use crate::side_by_side::{cores, in_spare_time};
 use crate::stage::{Outcome, Run, Stage};
 use crate::{
-    Result, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install, lint, miri,
-    npm, place, programs, reproduce, size, vectors, web, witness,
+    Result, advisories, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install,
+    lint, miri, npm, place, programs, reproduce, size, vectors, web, witness,
 };
 use std::{env, process::Command};
 
@@ -15,6 +15,7 @@ const QUICK: &[Stage] = &[
     Stage::new("lint", lint::NEEDS, lint::stage),
     Stage::new("features", &[], features::stage),
     Stage::new("deny", &[&setup::CARGO_DENY], deny),
+    Stage::new("advisories", &[&setup::CARGO_DENY], advisories::stage),
     Stage::new("node", &[&setup::NODE_PACKAGES], node),
     Stage::new("vectors-python", &[&setup::PYTHON], vectors_python),
 ];
@@ -141,7 +142,7 @@ fn clippy() -> Command {
 
 /// Two tests for each core: those of the node spend more than half of their time waiting for blocks and timeouts.
 fn tests(run: &mut Run) -> Result<Outcome> {
-    let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast"]);
+    let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast", "--", "--skip", witness::TEST]);
     if env::var_os(THREADS).is_none() {
         test.env(THREADS, (2 * cores()).to_string());
     }
@@ -178,11 +179,7 @@ fn cargo(arguments: &[&str]) -> Command {
     cargo
 }
 
-const ADVISORIES: &str = "advisories are skipped: their database is in no package registry; \
-    where the network allows, `cargo deny check advisories` reads it";
-
 fn deny(run: &mut Run) -> Result<Outcome> {
-    println!("{ADVISORIES}");
     run.cargo(&["deny", "--all-features", "check", "licenses", "bans", "sources"])
 }
 

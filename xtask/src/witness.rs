@@ -5,14 +5,16 @@ use crate::{Result, command, made, place, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
+/// The test that this stage runs. The stage `tests` leaves it out.
+pub(crate) const TEST: &str = "witnesses::a_witness_cosigns";
+
 /// Builds both, and runs the test that needs them.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if !command::succeeds(&mut go(&["list", "-m"])) || !command::succeeds(command::program("ssh").arg("-V")) {
         return Ok(Outcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
     }
     build()?;
-    // The stage `tests` has counted it.
-    let mut test = programs::tests(&["--test", "all"], "witnesses::");
+    let mut test = programs::tests(&["--test", "all"], TEST);
     let passed =
         run.count(test.env("MEDPROOF_TLOG_PROGRAMS", folder()), "log read by litewitness and Go's tlog", |line| {
             line.contains("entries verified")

@@ -2,6 +2,7 @@
 
 use crate::http_alone::Alone;
 use axum::http::StatusCode;
+use medproof_tests::suites;
 use serde_json::{Value, json};
 use std::{path::PathBuf, time::Duration};
 
@@ -71,14 +72,9 @@ pub(crate) fn xml_files() -> Vec<PathBuf> {
 }
 
 fn files(folders: &[&str], endings: &[&str]) -> Vec<PathBuf> {
-    let beside = "../../shared/suites";
-    let suites = std::env::var_os("MEDPROOF_SUITES").map_or_else(|| PathBuf::from(beside), PathBuf::from);
     let mut files = Vec::new();
-    for folder in folders {
-        let Ok(entries) = std::fs::read_dir(suites.join("epcis").join(folder)) else {
-            eprintln!("absent: epcis/{folder}");
-            continue;
-        };
+    for folder in folders.iter().filter_map(|folder| suites::find(&format!("epcis/{folder}"))) {
+        let entries = std::fs::read_dir(folder).expect("a folder");
         let paths = entries.map(|entry| entry.expect("an entry").path());
         files
             .extend(paths.filter(|path| endings.iter().any(|ending| path.extension().is_some_and(|of| of == *ending))));

@@ -41,6 +41,7 @@ pub(super) fn test(run: &mut Run, liar: &Path) -> Result<Outcome> {
         java.args(["-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"]);
         java.arg(format!("-Dmedproof.checkout={}", place::root().display())).arg("-cp").arg(joined(&libraries)?);
         java.args(["org.junit.platform.console.ConsoleLauncher", "--disable-banner", "--details=summary"]);
+        java.arg("--reports-dir").arg(tests.with_file_name(crate::junit::REPORTS));
         java.arg("--scan-classpath").arg(&tests).env("MEDPROOF_LIAR", liar).env_remove("LD_LIBRARY_PATH");
         run.check(&mut java)?;
     }

@@ -18,7 +18,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     // unittest writes to standard error; what it says is counted.
     let program = "import sys, unittest; sys.stderr = sys.stdout; unittest.main(module=None)";
     unittest.env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
-    run.check(unittest.args(["-B", "-c", program, "discover"]).current_dir(&tests))
+    run.check(unittest.args(["-B", "-c", program, "discover", "--verbose"]).current_dir(&tests))
 }
 
 /// What `medproof-check` starts.

@@ -1,0 +1,12 @@
+//! The stage `advisories`: checks the dependencies against RustSec's database of known vulnerabilities.
+
+use crate::stage::{Outcome, Run};
+use crate::{Result, command};
+
+/// Fetches the database and checks against it. Skips the check where the database cannot be reached.
+pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+    if command::run(command::cargo().args(["deny", "fetch", "db"]).env("GIT_TERMINAL_PROMPT", "0")).is_err() {
+        return Ok(Outcome::Skipped("cargo-deny could not fetch RustSec's advisory database".into()));
+    }
+    run.cargo(&["deny", "--all-features", "check", "advisories"])
+}
