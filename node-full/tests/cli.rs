@@ -4,11 +4,12 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use crate::place::{GTIN, Place};
+use medproof_tests::suites;
 use serde_json::Value;
 use std::{
     fs,
     net::{SocketAddr, TcpListener},
-    path::{Path, PathBuf},
+    path::Path,
     process::{Output, Stdio},
     time::{Duration, Instant},
 };
@@ -235,13 +236,9 @@ fn documents_are_captured_and_what_became_of_each_event_is_told() {
 
 /// Each file of the standard's examples, where they are there.
 fn capture_suite(place: &Place) {
-    let beside = "../../shared/suites";
-    let suites = std::env::var_os("MEDPROOF_SUITES").map_or_else(|| PathBuf::from(beside), PathBuf::from);
     for folder in ["json-documents", "json-events"] {
-        let Ok(entries) = fs::read_dir(suites.join("epcis/capture").join(folder)) else {
-            eprintln!("absent: epcis/capture/{folder}");
-            continue;
-        };
+        let Some(folder) = suites::find(&format!("epcis/capture/{folder}")) else { continue };
+        let entries = fs::read_dir(folder).expect("a folder");
         let mut files: Vec<String> =
             entries.map(|entry| entry.expect("an entry").path().display().to_string()).collect();
         files.retain(|file| file.ends_with(".json") || file.ends_with(".jsonld"));
@@ -303,7 +300,7 @@ fn a_ledger_of_an_older_program_is_brought_up_and_one_of_a_newer_is_refused() {
     let key = medproof_node::ledger::node::store_key(&folder).expect("a key");
     medproof_store::turn_back(&ledger, &key).expect("an older ledger");
     let (mut refused, mut text) = (place.call(&["run"]), String::new());
-    for _ in 0..100 {
+    for _ in 0..1_200 {
         text = String::from_utf8_lossy(&refused.stderr).into_owned();
         // A process that another test just starts holds this test's files until it is itself.
         if !text.starts_with("Another process has the ledger open") {

@@ -60,10 +60,16 @@ fn suffer(net: &mut Testnet, place: usize, (harm, cure, line): (&str, &str, &str
     let [harm, cure, line] = [harm, cure, line].map(|text| text.replace('N', &node.number.to_string()));
     let start = Instant::now();
     net.order(&harm);
-    goes_on(&other);
-    measured(&harm, "five more blocks", start.elapsed(), 20);
-    other.says("status", &line);
+    // Ask before waiting for blocks: a paused node is silent only until its peers drop the connection, some seconds later.
+    // A slow machine can miss even that, so only the long run insists on it.
+    let dropped = format!("There is no connection to Member {}.", node.number);
+    let may_be_dropped = harm.starts_with("pause") && !is_long();
+    until(&format!("`status` says `{line}`"), || {
+        let status = other.said("status");
+        status.contains(&line) || (may_be_dropped && status.contains(&dropped))
+    });
     measured(&harm, &format!("\"{line}\""), start.elapsed(), 20);
+    measured(&harm, "five more blocks", goes_on(&other), 20);
     if harm.starts_with("clock") {
         node.says("status", &line);
         assert_eq!(node.get("/health/ready").unwrap().0, 503);
@@ -81,7 +87,8 @@ fn deafen(net: &mut Testnet) {
     let (node, others) = (net.nodes[0].clone(), 2..=net.nodes.len());
     others.clone().for_each(|other| net.order(&format!("pause {other}")));
     node.says("status", "There is no connection to Member 2.");
-    assert!(node.log().contains("this node connects anew"));
+    // On a slow machine the connections can time out before the node decides to renew them.
+    assert!(!is_long() || node.log().contains("this node connects anew"));
     others.skip(1).for_each(|other| net.order(&format!("resume {other}")));
     measured("1 hears nobody", "five more blocks", goes_on(&node), 20);
     net.order("resume 2");
@@ -121,7 +128,7 @@ fn restore(net: &mut Testnet, place: usize) {
 #[test]
 fn nodes_upgrade_one_after_another_under_load() {
     let Some(released) = std::env::var_os("MEDPROOF_RELEASED_PROGRAM").map(PathBuf::from) else {
-        return report::absent("rolling upgrade (cargo xtask faults upgrade)");
+        return report::skipped("`cargo xtask faults upgrade` runs it");
     };
     let mut net = Testnet::start(0, Some(&released));
     let (load, nodes) = (Load::start(&net), net.nodes.clone());

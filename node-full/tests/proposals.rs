@@ -52,7 +52,7 @@ async fn a_clock_that_is_set_back_stops_no_chain() {
     for (first, hour) in [(1, 0), (2, 24), (3, 1)] {
         node.clock().set(UnixMillis(start.0 + hour * 3_600_000));
         let anchor = Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) });
-        let sent = tokio::time::timeout(Duration::from_secs(20), node.deed(ME, Role::Hospital, anchor)).await;
+        let sent = tokio::time::timeout(Duration::from_secs(120), node.deed(ME, Role::Hospital, anchor)).await;
         times.push(sent.expect("in time").expect("accepted").time);
     }
     assert!(times.is_sorted_by(|earlier, later| earlier < later), "{times:?}");

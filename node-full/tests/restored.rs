@@ -159,7 +159,7 @@ async fn stop(node: Node, consensus: Handle) {
     consensus.stop().await.expect("stopped");
     let data = node.folder().clone();
     drop(node);
-    for _ in 0..200 {
+    for _ in 0..4_800 {
         match Store::open(&data.store(), &key(&data), &Default::default()) {
             Err(medproof_store::StoreError::InUse) => tokio::time::sleep(std::time::Duration::from_millis(25)).await,
             opened => return drop(opened.expect("opened")),

@@ -2,18 +2,22 @@
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
-use crate::http_alone::Alone;
+use crate::{http_alone::Alone, timeouts::node_with};
 use medproof_node::{
     http::{limits::Quotas, server},
-    ledger::config::Api,
+    ledger::config::{Api, Timeouts},
 };
 use std::{fs, net::SocketAddr, os::unix::fs::PermissionsExt, sync::Arc, time::Duration};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
-    time::{Instant, timeout},
+    task::JoinHandle,
+    time::timeout,
 };
 use tokio_rustls::{TlsConnector, rustls};
+
+/// Ends a test that hangs. It says nothing about speed.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) fn api(listen: [u8; 4]) -> Api {
     Api { listen: SocketAddr::from((listen, 0)), ..Api::default() }
@@ -73,22 +77,43 @@ async fn tls_is_spoken_with_the_certificate_that_is_configured() {
     serving.stop().await;
 }
 
+/// Opens 300 connections that never end their header and, last, one that never ends its body.
+async fn slow_callers(address: SocketAddr) -> Vec<JoinHandle<String>> {
+    let body = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
+    let requests = std::iter::repeat_n("GET /v1/anchor HT", 300).chain([body]);
+    let callers = requests.map(|request| tokio::spawn(exchange(address, request))).collect();
+    tokio::time::sleep(Duration::from_millis(300)).await;
+    callers
+}
+
+/// Starts a node whose own timeouts end no wait of a test.
+async fn serve_without_timeouts() -> (Alone, server::Serving) {
+    let longest = 255.try_into().expect("seconds");
+    let timeouts = Timeouts { header_s: longest, body_s: longest, ..Timeouts::default() };
+    let alone = node_with(timeouts).await;
+    let serving = server::serve(alone.router.clone(), &Api { timeouts, ..api([127, 0, 0, 1]) }).await.expect("served");
+    (alone, serving)
+}
+
 #[tokio::test(flavor = "multi_thread")]
-async fn slow_callers_are_cut_off_and_others_do_not_notice() {
+async fn others_are_served_while_slow_callers_wait() {
+    let (_alone, serving) = serve_without_timeouts().await;
+    let slow = slow_callers(serving.address()).await;
+    for _ in 0..50 {
+        let answer = timeout(TIMEOUT, exchange(serving.address(), &get("/v1/anchor"))).await.expect("in time");
+        assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+    }
+    assert!(!slow.iter().any(JoinHandle::is_finished), "the others were served only after the slow callers");
+    slow.iter().for_each(JoinHandle::abort);
+    serving.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_callers_are_cut_off() {
     let alone = Alone::new(&Quotas::default()).await;
     let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
-    let started = Instant::now();
-    let mut slow: Vec<_> =
-        (0..300).map(|_| tokio::spawn(async move { exchange(address, "GET /v1/anchor HT").await })).collect();
-    let body = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
-    slow.push(tokio::spawn(async move { exchange(address, body).await }));
-    tokio::time::sleep(Duration::from_millis(300)).await;
-    for _ in 0..50 {
-        let answer = timeout(Duration::from_secs(2), exchange(address, &get("/v1/anchor"))).await.expect("in time");
-        assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
-    }
-    assert!(started.elapsed() < Duration::from_secs(9), "the others noticed");
+    let mut slow = slow_callers(address).await;
     // Nor does it help to send too much, bit by bit.
     let head =
         "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100000000\r\n\r\n";
@@ -101,12 +126,12 @@ async fn slow_callers_are_cut_off_and_others_do_not_notice() {
     });
     let last = slow.pop().expect("one");
     for caller in slow {
-        timeout(Duration::from_secs(14), caller).await.expect("cut off").expect("ran");
+        timeout(TIMEOUT, caller).await.expect("cut off").expect("ran");
     }
-    let answer = timeout(Duration::from_secs(18), last).await.expect("cut off").expect("ran");
+    let answer = timeout(TIMEOUT, last).await.expect("cut off").expect("ran");
     assert!(answer.starts_with("HTTP/1.1 408") && answer.contains("request.slow"), "{answer}");
     let mut start = [0; 12];
-    timeout(Duration::from_secs(18), reader.read_exact(&mut start)).await.expect("cut off").expect("an answer");
+    timeout(TIMEOUT, reader.read_exact(&mut start)).await.expect("cut off").expect("an answer");
     assert_eq!(&start, b"HTTP/1.1 413");
     dripping.abort();
     serving.stop().await;
@@ -114,11 +139,10 @@ async fn slow_callers_are_cut_off_and_others_do_not_notice() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_too_long_is_refused_before_it_is_sent() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
+    let (_alone, serving) = serve_without_timeouts().await;
     let head =
         "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100000000\r\n\r\n";
-    let answer = timeout(Duration::from_secs(5), exchange(serving.address(), head)).await.expect("at once");
+    let answer = timeout(TIMEOUT, exchange(serving.address(), head)).await.expect("at once");
     assert!(answer.starts_with("HTTP/1.1 413"), "{answer}");
     let header = format!("GET / HTTP/1.1\r\nhost: x\r\nx: {}\r\n\r\n", "y".repeat(40_000));
     let answer = exchange(serving.address(), &header).await;
@@ -128,7 +152,7 @@ async fn what_is_too_long_is_refused_before_it_is_sent() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn under_load_everybody_gets_one_of_three_answers_and_afterwards_all_is_well() {
-    let quotas = Quotas { light: 600, ..Quotas::default() };
+    let quotas = Quotas { light: 60, ..Quotas::default() };
     let alone = Alone::new(&quotas).await;
     let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
@@ -136,8 +160,7 @@ async fn under_load_everybody_gets_one_of_three_answers_and_afterwards_all_is_we
         tokio::spawn(async move {
             let mut statuses = Vec::new();
             for _ in 0..25 {
-                let answer =
-                    timeout(Duration::from_secs(2), exchange(address, &get("/v1/anchor"))).await.expect("in time");
+                let answer = timeout(TIMEOUT, exchange(address, &get("/v1/anchor"))).await.expect("in time");
                 statuses.push(answer.get(9..12).unwrap_or_default().to_owned());
             }
             statuses
@@ -149,6 +172,7 @@ async fn under_load_everybody_gets_one_of_three_answers_and_afterwards_all_is_we
     }
     assert!(statuses.iter().all(|status| ["200", "429", "503"].contains(&status.as_str())), "{statuses:?}");
     assert!(statuses.iter().any(|status| status == "429") && statuses.iter().any(|status| status == "200"));
+    // Twice the time in which the quota allows one more call.
     tokio::time::sleep(Duration::from_secs(2)).await;
     assert!(exchange(address, &get("/v1/anchor")).await.starts_with("HTTP/1.1 200"));
     serving.stop().await;

@@ -113,8 +113,8 @@ async fn what_is_public_names_no_pack_and_joins_no_two() {
 #[tokio::test(flavor = "multi_thread")]
 async fn who_guesses_serials_is_stopped_and_learns_nothing() {
     let alone = Alone::stocked(3).await;
-    let mut statuses = Vec::new();
-    for number in 0..80 {
+    let (mut statuses, start) = (Vec::new(), std::time::Instant::now());
+    for number in 0..1_000 {
         let answer = alone.call("GET", &format!("/v1/proofs?code=]d201{GTIN}21G{number:05}"), None, "").await;
         statuses.push(answer.status);
         if answer.status == StatusCode::TOO_MANY_REQUESTS {
@@ -124,10 +124,13 @@ async fn who_guesses_serials_is_stopped_and_learns_nothing() {
                     .to_str()
                     .is_ok_and(|seconds| seconds.parse::<u64>().is_ok_and(|seconds| seconds > 0))
             );
+            break;
         }
     }
-    assert!(statuses[..60].iter().all(|status| *status == StatusCode::OK));
-    assert!(statuses[65..].iter().all(|status| *status == StatusCode::TOO_MANY_REQUESTS));
+    assert_eq!(statuses.pop(), Some(StatusCode::TOO_MANY_REQUESTS));
+    assert!(statuses.iter().all(|status| *status == StatusCode::OK));
+    // The quota is 60 at once, and one more each second.
+    assert!((60..=61 + start.elapsed().as_secs()).contains(&(statuses.len() as u64)), "{}", statuses.len());
     // A patient who looks after many packs is not kept waiting for others behind the same address.
     let token = alone.token(&[Staff::Patient], Purpose::Patrqt);
     let known = alone.call("GET", &format!("/v1/proofs?code=]d201{GTIN}21S00000"), Some(&token), "").await;

@@ -1,8 +1,8 @@
-//! `[api.timeouts]`: each setting ends a wait before its default would.
+//! `[api.timeouts]`: each setting replaces its default.
 
 use crate::{
     http_alone::{Alone, GTIN},
-    server::{api, exchange},
+    server::{TIMEOUT, api, exchange},
 };
 use axum::{Router, body::Body, routing::get};
 use futures_util::stream;
@@ -14,7 +14,11 @@ use medproof_node::{
     },
     service::access::{Purpose, Staff},
 };
-use std::{convert::Infallible, fs};
+use std::{
+    convert::Infallible,
+    fs,
+    time::{Duration, Instant},
+};
 use tokio::{
     io::AsyncWriteExt,
     net::TcpStream,
@@ -22,16 +26,19 @@ use tokio::{
     time::timeout,
 };
 
-fn one_second() -> Seconds {
-    1.try_into().unwrap()
+/// Returns a timeout that is three seconds longer than `default`.
+fn longer_than(default: Seconds) -> Seconds {
+    (default.duration().as_secs().cast_signed() + 3).try_into().unwrap()
 }
 
-/// What `wait` gives; a failure if it lasts until the default would end it.
-async fn before<T>(default: Seconds, wait: impl Future<Output = T>) -> T {
-    timeout(default.duration().mul_f32(0.9), wait).await.expect("the setting has no effect")
+/// Awaits `wait`, which must end, but only after the default would have ended it. A slow machine cannot break a lower bound.
+async fn after<T>(default: Seconds, start: Instant, wait: impl Future<Output = T>) -> T {
+    let result = timeout(TIMEOUT, wait).await.expect("the wait does not end");
+    assert!(start.elapsed() > default.duration() + Duration::from_secs(2), "the setting has no effect");
+    result
 }
 
-async fn node_with(timeouts: Timeouts) -> Alone {
+pub(crate) async fn node_with(timeouts: Timeouts) -> Alone {
     let alone = Alone::stocked(1).await;
     Config { api: Api { timeouts, ..Api::default() }, ..Config::default() }.save(alone.node.folder()).unwrap();
     alone.reopened().await
@@ -63,18 +70,18 @@ fn a_timeout_is_from_1_to_255_seconds_and_is_saved_only_if_set() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_caller_who_does_not_end_the_header_is_disconnected() {
     let default = Timeouts::default();
-    let serving = serve(Router::new(), Timeouts { header_s: one_second(), ..default }).await;
-    assert_eq!(before(default.header_s, exchange(serving.address(), "GET / HT")).await, "");
+    let serving = serve(Router::new(), Timeouts { header_s: longer_than(default.header_s), ..default }).await;
+    assert_eq!(after(default.header_s, Instant::now(), exchange(serving.address(), "GET / HT")).await, "");
     serving.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_caller_who_does_not_end_the_body_is_told_so() {
     let default = Timeouts::default();
-    let alone = node_with(Timeouts { body_s: one_second(), ..default }).await;
+    let alone = node_with(Timeouts { body_s: longer_than(default.body_s), ..default }).await;
     let serving = serve(alone.router.clone(), default).await;
     let call = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
-    let answer = before(default.body_s, exchange(serving.address(), call)).await;
+    let answer = after(default.body_s, Instant::now(), exchange(serving.address(), call)).await;
     assert!(answer.starts_with("HTTP/1.1 408") && answer.contains("request.slow"), "{answer}");
     serving.stop().await;
 }
@@ -91,20 +98,24 @@ async fn a_caller_who_takes_no_answer_is_disconnected() {
         }))
     };
     let default = Timeouts::default();
-    let serving = serve(Router::new().route("/", get(endless)), Timeouts { write_s: one_second(), ..default }).await;
+    let serving =
+        serve(Router::new().route("/", get(endless)), Timeouts { write_s: longer_than(default.write_s), ..default })
+            .await;
+    let start = Instant::now();
     let mut caller = TcpStream::connect(serving.address()).await.unwrap();
     caller.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
     let ended = begun.recv().await.unwrap();
-    before(default.write_s, ended).await.expect_err("the server drops the answer");
+    after(default.write_s, start, ended).await.expect_err("the server drops the answer");
     serving.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_change_that_no_block_takes_is_answered() {
     let default = Timeouts::default();
-    let alone = node_with(Timeouts { change_s: one_second(), ..default }).await;
+    let alone = node_with(Timeouts { change_s: longer_than(default.change_s), ..default }).await;
     let token = alone.token(&[Staff::Pharmacist], Purpose::Treat);
     let scans = format!(r#"["]d201{GTIN}21S00000"]"#);
-    let answer = before(default.change_s, alone.call("POST", "/v1/packs/put-away", Some(&token), &scans)).await;
+    let answer =
+        after(default.change_s, Instant::now(), alone.call("POST", "/v1/packs/put-away", Some(&token), &scans)).await;
     assert_eq!((answer.status.as_u16(), answer.code().as_str()), (503, "node.quorum"));
 }

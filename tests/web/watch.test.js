@@ -104,6 +104,9 @@ test("packs are checked when the connection is back, and a person's question goe
   await page.context().setOffline(true);
   await type(page, ok.scan);
   await page.locator("#purpose-holder").check();
+  // No request times out now, so the person gets an answer only if their question goes before the stalled one.
+  const disableTimeouts = () => void (AbortSignal.timeout = () => new AbortController().signal);
+  await Promise.all([page, ...page.workers()].map((context) => context.evaluate(disableTimeouts)));
   let isStalled = false;
   await page.route("**/v1/updates**", (route) => {
     if (isStalled) return route.continue();
@@ -112,11 +115,8 @@ test("packs are checked when the connection is back, and a person's question goe
   const asked = page.waitForRequest("**/v1/updates**");
   await page.context().setOffline(false);
   await asked;
-  const begin = Date.now();
   await page.locator('button[type="submit"]').click();
   assert.equal(await answer(page), says("overall.ok.holder"));
-  // Else it would wait until the other question is given up, after 4 s.
-  assert.ok(Date.now() - begin < 3_500, `${Date.now() - begin} ms`);
   await home(page);
   await page.locator(".news").waitFor({ timeout: 20_000 });
   await page.context().close();
