@@ -15,6 +15,7 @@ use medproof_node::{
         approval::Request,
     },
 };
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -34,7 +35,7 @@ impl Old {
     async fn reach(&self, day: u64) {
         let node = &self.0.node;
         node.clock().set(UnixMillis(node.genesis().time.0 + day * DAY_MS));
-        let lot = json!({ "product": GTIN, "lot": format!("D{day}"), "expiry": "2099-05-31" });
+        let lot = json!({ "product": GTIN, "lot": format!("D{day}"), "expiry": calendar::expiry_date() });
         self.post("/v1/lots", &lot).await;
         node.anchors().renew(&node.view()).expect("renewed");
     }

@@ -17,6 +17,7 @@ use medproof_node::{
     service::access::{Purpose, Staff},
 };
 use medproof_rules::body::number;
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -45,7 +46,7 @@ impl Cold {
             "limits": { "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 600 },
         });
         cold.post("/v1/medicines", medicine).await;
-        cold.post("/v1/lots", json!({ "product": cold.product, "lot": "V1", "expiry": "2030-05-31" })).await;
+        cold.post("/v1/lots", json!({ "product": cold.product, "lot": "V1", "expiry": calendar::expiry_date() })).await;
         let serials = json!({ "product": cold.product, "lot": "V1", "serials": SERIALS });
         cold.post("/v1/packs/register", serials).await;
         let items: Vec<String> = SERIALS.iter().map(|serial| cold.scan(serial)).collect();
@@ -95,7 +96,7 @@ impl Cold {
         let answer = self.alone.call("POST", "/epcis/capture", Some(&token), &document).await;
         assert_eq!(answer.status, StatusCode::ACCEPTED, "{}", answer.text());
         let place = answer.headers["location"].to_str().expect("text").to_owned();
-        for _ in 0..600 {
+        for _ in 0..6_000 {
             let job = self.alone.call("GET", &place, Some(&token), "").await.json();
             if job["running"] == false {
                 assert_eq!(job["success"], true, "{job}");

@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use jiff::{Timestamp, ToSpan};
 use medproof_core::{
     header::UnixMillis,
-    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial, Sscc},
     keys::KeyNumber,
     leaf::{Leaf, Pack, State, StateCode, Unit},
     log::LeafIndex,
@@ -29,6 +29,7 @@ use medproof_node::{
     },
 };
 use medproof_rules::body::{Act, Body, ProductRegister, number};
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, fs, sync::Arc};
 
@@ -288,7 +289,7 @@ async fn goods_go_from_the_maker_to_the_patient_by_documents() {
 /// Three packs of 24 tablets, two of them in a case.
 async fn make(alone: &Alone) {
     let mut made = object("ADD", "commissioning", "active", &["P1", "P2", "P3"].map(link));
-    made["ilmd"] = json!({ "cbvmda:lotNumber": "L7", "cbvmda:itemExpirationDate": "2030-05-31" });
+    made["ilmd"] = json!({ "cbvmda:lotNumber": "L7", "cbvmda:itemExpirationDate": calendar::expiry_date() });
     made["quantityList"] =
         json!([{ "epcClass": format!("https://id.gs1.org/01/{}", gtin(900)), "quantity": 24, "uom": "U2" }]);
     let packing = aggregation("ADD", "packing", &["P1", "P2"]);
@@ -296,10 +297,7 @@ async fn make(alone: &Alone) {
     assert_eq!(alone.pack("P1").quantity_left, 24);
     let view = alone.node.view();
     let lots = Index::new(&view).lots(&product()).expect("read");
-    assert_eq!(
-        (&lots[0].lot, lots[0].expiry),
-        (&Lot::new("L7").expect("a lot"), Day::from_date(2030, 5, 31).expect("a day"))
-    );
+    assert_eq!((&lots[0].lot, lots[0].expiry), (&Lot::new("L7").expect("a lot"), calendar::expiry_day()));
 }
 
 /// Only the holder sends, and only the consignee receives.

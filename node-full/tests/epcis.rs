@@ -19,6 +19,7 @@ use medproof_node::{
     },
 };
 use medproof_rules::body::{Act, Body};
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -66,7 +67,7 @@ fn link(serial: &str) -> String {
 fn commissioning(serials: impl IntoIterator<Item = String>) -> Value {
     let epcs: Vec<String> = serials.into_iter().map(|serial| link(&serial)).collect();
     let mut event = object("ADD", "commissioning", "active", &epcs);
-    event["ilmd"] = json!({ "cbvmda:lotNumber": "L9", "cbvmda:itemExpirationDate": "2030-05-31" });
+    event["ilmd"] = json!({ "cbvmda:lotNumber": "L9", "cbvmda:itemExpirationDate": calendar::expiry_date() });
     event
 }
 
@@ -329,6 +330,7 @@ async fn every_xml_file_is_kept_found_and_anchored_under_its_hash() {
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_are_registered_by_xml_of_any_encoding() {
     let alone = Alone::new(&Quotas::default()).await;
+    let expiry = calendar::expiry_date();
     let text = |serial: &str, encoding: &str| {
         format!(
             "<?xml version=\"1.0\" encoding=\"{encoding}\"?><e:EPCISDocument xmlns:e=\"urn:epcglobal:epcis:xsd:1\" \
@@ -336,7 +338,7 @@ async fn packs_are_registered_by_xml_of_any_encoding() {
              creationDate=\"{TIME}\"><EPCISHeader><own:sender>药厂</own:sender></EPCISHeader><EPCISBody><EventList>\
              <ObjectEvent><eventTime>{TIME}</eventTime><eventTimeZoneOffset>+08:00</eventTimeZoneOffset><epcList>\
              <epc>{}</epc></epcList><action>ADD</action><bizStep>urn:epcglobal:cbv:bizstep:commissioning</bizStep>\
-             <extension><ilmd><cbvmda:lotNumber>L9</cbvmda:lotNumber><cbvmda:itemExpirationDate>2030-05-31\
+             <extension><ilmd><cbvmda:lotNumber>L9</cbvmda:lotNumber><cbvmda:itemExpirationDate>{expiry}\
              </cbvmda:itemExpirationDate></ilmd></extension></ObjectEvent></EventList></EPCISBody></e:EPCISDocument>",
             link(serial)
         )

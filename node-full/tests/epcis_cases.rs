@@ -13,6 +13,7 @@ use medproof_node::{
     ledger::index::Index,
     service::access::{Purpose, Staff},
 };
+use medproof_tests::suites;
 use serde_json::Value;
 use std::{fs, path::PathBuf};
 
@@ -61,10 +62,11 @@ const EXPECTED: [(&str, &str); 36] = [
 async fn each_document_of_a_real_system_is_taken_or_refused_with_its_place() {
     let files = files();
     if files.is_empty() {
-        eprintln!("absent: cases/documents");
         return;
     }
-    let alone = Alone::new(&Quotas::default()).await;
+    // The documents have fixed expiry dates, so the node's clock stands before them.
+    let written: jiff::Timestamp = "2026-12-01T00:00:00Z".parse().expect("a time");
+    let alone = Alone::made_before(jiff::Timestamp::now().duration_since(written).as_hours()).await;
     let mut differences = Vec::new();
     for file in &files {
         let name = file.file_name().and_then(|name| name.to_str()).expect("a name");
@@ -135,8 +137,8 @@ fn outcome(event: &Value) -> String {
 
 /// The EPCIS documents among the cases, in their order.
 fn files() -> Vec<PathBuf> {
-    let suites = std::env::var_os("MEDPROOF_SUITES").map_or_else(|| "../../shared/suites".into(), PathBuf::from);
-    let Ok(entries) = fs::read_dir(suites.join("../cases/documents")) else { return Vec::new() };
+    let Some(folder) = suites::find("../cases/documents") else { return Vec::new() };
+    let entries = fs::read_dir(folder).expect("a folder");
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
     files.retain(|file| {
         let name = file.file_name().and_then(|name| name.to_str()).unwrap_or_default();

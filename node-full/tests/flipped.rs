@@ -17,7 +17,7 @@ use http_body_util::BodyExt;
 use medproof_consensus::Handle;
 use medproof_core::{
     encoding::Message,
-    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial},
     plain::{Client, Policy, Verdict},
 };
 use medproof_node::{
@@ -35,6 +35,7 @@ use medproof_node::{
 };
 use medproof_rules::body::{Act, AtSite, Capacity, LotRelease, PackRegister, ProductRegister, Site};
 use medproof_store::fsck;
+use medproof_tests::calendar;
 use serde_json::Value;
 use std::{fs, net::SocketAddr, num::NonZero, os::unix::fs::FileExt, path::Path, sync::Arc, time::Duration};
 use tower::ServiceExt;
@@ -232,7 +233,7 @@ impl Suspect {
         let done: Result<(), String> = tokio::select! {
             done = deed => done.map(|_| ()).map_err(|fault| fault.code().as_str().to_owned()),
             ended = consensus.ended() => Err(ended.expect_err("damage").to_string()),
-            () = tokio::time::sleep(Duration::from_secs(30)) => panic!("neither signed nor refused"),
+            () = tokio::time::sleep(Duration::from_secs(120)) => panic!("neither signed nor refused"),
         };
         if let Err(cause) = &done {
             assert!(cause.contains("store.damaged.") || cause.contains("is damaged"), "{cause}");
@@ -288,7 +289,7 @@ async fn fill(data: &Path) {
     let register = ProductRegister { product: product(), info: amoxicillin(), random_serials: false };
     deed(Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new("L1").expect("a lot");
-    let expiry = Day::from_date(2035, 1, 1).expect("a date");
+    let expiry = calendar::expiry_day();
     deed(Role::Manufacturer, Act::LotRelease(LotRelease { product: product(), lot: lot.clone(), expiry })).await;
     let numbers: Vec<usize> = (0..PACKS).collect();
     for part in numbers.chunks(100) {

@@ -24,6 +24,7 @@ use medproof_node::{
     service::access::{Access, Purpose, Staff, TABLE, Verb},
 };
 use medproof_rules::body::{Act, AuditAnchor, Body as EventBody};
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, net::SocketAddr};
 use tower::ServiceExt;
@@ -188,7 +189,9 @@ async fn dispensing_answers_each_item_once_and_again_the_same() {
     let twice = send("k2", json!([scan("S00000")]).to_string()).await;
     assert_eq!((twice.status, twice.code().as_str()), (StatusCode::CONFLICT, "rules.state.dispensed-pack"));
     assert_eq!(twice.json()["emvs_alert"], "A10");
-    let wrong = send("k3", json!([format!("]d201{GTIN}17310531\u{1d}21S00002")]).to_string()).await;
+    let wrong =
+        send("k3", json!([format!("]d201{GTIN}17{:02}0630\u{1d}21S00002", calendar::expiry_year() % 100)]).to_string())
+            .await;
     assert_eq!(wrong.code(), "agreement.expiry-mismatch", "{}", wrong.text());
     let qa = alone.token(&[Staff::Qa], Purpose::Hoperat);
     let alerts = alone.call("GET", "/v1/alerts", Some(&qa), "").await.json();
@@ -303,7 +306,7 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
         "product": "2:12345684", "name_zh": "药", "name_en": "Cheap", "holder": "Maker", "form": "tablet",
         "strength": "1 mg", "pack_size": "10",
     });
-    let lot = json!({ "product": "2:12345684", "lot": "L3", "expiry": "2030-05-31" });
+    let lot = json!({ "product": "2:12345684", "lot": "L3", "expiry": calendar::expiry_date() });
     let packs = json!({ "product": "2:12345684", "lot": "L3", "serials": ["C1", "C2"] });
     for (path, body) in [("/v1/medicines", entry), ("/v1/lots", lot), ("/v1/packs/register", packs)] {
         let answer = alone.call("POST", path, Some(&token), &body.to_string()).await;

@@ -12,7 +12,7 @@ use medproof_core::{
     certificate::VoteKind,
     hash::Digest,
     header::Height,
-    identity::{Day, Lot, MemberId, ProductCode, Serial},
+    identity::{Lot, MemberId, ProductCode, Serial},
     info::ProductInfo,
 };
 use medproof_node::ledger::{
@@ -26,6 +26,7 @@ use medproof_node::ledger::{
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use medproof_store::{View, fsck};
+use medproof_tests::calendar;
 use std::{
     collections::BTreeMap,
     io::{BufRead, BufReader, Write},
@@ -223,7 +224,7 @@ async fn prepare(node: &Node) -> Lot {
     // In every run but the first it is there already.
     let _ = node.deed(ME, Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new(&format!("L{}", node.clock().now().0)).expect("a lot");
-    let expiry = Day::from_date(2035, 1, 1).expect("a date");
+    let expiry = calendar::expiry_day();
     let release = LotRelease { product: product(), lot: lot.clone(), expiry };
     node.deed(ME, Role::Manufacturer, Act::LotRelease(release)).await.expect("accepted");
     lot

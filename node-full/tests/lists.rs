@@ -9,6 +9,7 @@ use medproof_node::{
     http::limits::Quotas,
     service::access::{Purpose, Staff},
 };
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 
 const OTHER: &str = "09504000059125";
@@ -27,9 +28,10 @@ fn counts(answer: &Value) -> [[u64; 3]; 3] {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_list_is_shown_then_registered_and_the_second_time_nothing_is_done() {
     let alone = Alone::new(&Quotas::default()).await;
+    let year = calendar::expiry_year();
     let text = format!(
-        "Packs of May\r\nGTIN;Name;Strength;Lot;Expiry;Serial\r\n{};Amoxicillin;500 mg;L1;31.05.2030;A1\r\n\
-         {};Metformin;850 mg;M1;31.12.2031;B1\r\n{};Metformin;850 mg;M1;31.12.2031;B2\r\n",
+        "Packs of May\r\nGTIN;Name;Strength;Lot;Expiry;Serial\r\n{};Amoxicillin;500 mg;L1;31.05.{year};A1\r\n\
+         {};Metformin;850 mg;M1;31.12.{year};B1\r\n{};Metformin;850 mg;M1;31.12.{year};B2\r\n",
         GTIN.trim_start_matches('0'),
         OTHER.trim_start_matches('0'),
         OTHER.trim_start_matches('0'),
@@ -40,7 +42,7 @@ async fn a_list_is_shown_then_registered_and_the_second_time_nothing_is_done() {
         shown["rows"][1],
         json!({
             "row": 4, "fate": "new", "product": format!("1:{OTHER}"), "name_zh": "Metformin", "name_en": "Metformin", "lot": "M1",
-            "expiry": "2031-12-31", "serial": "B1",
+            "expiry": format!("{year}-12-31"), "serial": "B1",
         })
     );
     let none = alone.call("GET", "/v1/stock", Some(&alone.token(&[Staff::Qa], Purpose::Hoperat)), "").await.json();
@@ -62,9 +64,10 @@ async fn a_list_is_shown_then_registered_and_the_second_time_nothing_is_done() {
 #[tokio::test(flavor = "multi_thread")]
 async fn what_cannot_be_registered_is_named_and_the_rest_only_on_request() {
     let alone = Alone::stocked(2).await;
+    let expiry = calendar::expiry_date();
     let text = format!(
-        "GTIN,Lot,Expiry,Serial\n{GTIN},L1,2030-05-31,S00001\n{GTIN},L1,2030-05-31,N1\n{GTIN},L2,2030-05-31,S00000\n\
-         {GTIN},L3,2020-05-31,N2\n{GTIN},L4,,N3\n{OTHER},L1,2030-05-31,N4\n{GTIN},,,N5\n9.5E+12,L1,2030-05-31,N6\n"
+        "GTIN,Lot,Expiry,Serial\n{GTIN},L1,{expiry},S00001\n{GTIN},L1,{expiry},N1\n{GTIN},L2,{expiry},S00000\n\
+         {GTIN},L3,2020-05-31,N2\n{GTIN},L4,,N3\n{OTHER},L1,{expiry},N4\n{GTIN},,,N5\n9.5E+12,L1,{expiry},N6\n"
     );
     let shown = sent(&alone, "/v1/import/preview", text.as_bytes()).await.json();
     let refused: Vec<String> = shown["refused"]
@@ -102,7 +105,8 @@ async fn what_cannot_be_registered_is_named_and_the_rest_only_on_request() {
 async fn lists_go_out_as_they_came_in() {
     let alone = Alone::new(&Quotas::default()).await;
     let text = |text: &str| Cell::Text(text.into());
-    let row = vec![text(OTHER), text("=1+1"), text("@Maker"), text("L1"), text("2030-05-31"), text("007")];
+    let expiry = calendar::expiry_date();
+    let row = vec![text(OTHER), text("=1+1"), text("@Maker"), text("L1"), text(&expiry), text("007")];
     let list = write(Format::Xlsx, &["GTIN", "Name", "Holder", "Lot", "EXP", "SN"], &[row]).expect("written");
     assert_eq!(sent(&alone, "/v1/import", &list).await.status, StatusCode::CREATED);
     let token = alone.token(&[Staff::Qa], Purpose::Hoperat);
@@ -117,7 +121,7 @@ async fn lists_go_out_as_they_came_in() {
         let info = product.info.as_ref().expect("names");
         assert_eq!((info.name_en.as_str(), info.holder.as_str()), ("=1+1", "@Maker"));
         let lots = out("lots").await;
-        assert_eq!(lots.lots[0].expiry.map(written_day).as_deref(), Some("2030-05-31"));
+        assert_eq!(lots.lots[0].expiry.map(written_day), Some(expiry.clone()));
         assert_eq!(out("stock").await.lots[0].lot.as_str(), "L1");
     }
     let csv = alone.call("GET", "/v1/export/medicines?format=csv", Some(&token), "").await.text();

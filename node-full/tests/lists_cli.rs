@@ -2,11 +2,12 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
+use medproof_tests::{calendar, suites};
 use serde_json::Value;
 use std::{
     fs,
     io::{BufRead, BufReader},
-    path::{Path, PathBuf},
+    path::Path,
     process::{Child, Command, Output, Stdio},
 };
 
@@ -77,11 +78,14 @@ const KNOWN: &str = "GTIN;Lot;Serial\n09504000059101;L1;A1\n09504000059101;L1;A2
 #[test]
 fn a_list_is_shown_asked_about_and_registered_once() {
     let place = Running::new();
-    let list = "商品条码,药品名称,批号,有效期至,序列号\n9504000059101,阿莫西林,L1,2030年5月31日,A1\n9504000059101,阿莫西林,L1,2030/5/31,A2\n";
+    let year = calendar::expiry_year();
+    let list = &format!(
+        "商品条码,药品名称,批号,有效期至,序列号\n9504000059101,阿莫西林,L1,{year}年5月31日,A1\n9504000059101,阿莫西林,L1,{year}/5/31,A2\n"
+    );
     let (list, wrong) = (place.file("list.csv", list.as_bytes()), list.replace(",A2", ",Ä2"));
     let shown = place.text(&["import", &list, "--dry-run"], 0);
     assert!(shown.contains("New medicines: 1. New lots: 1. New packs: 2."), "{shown}");
-    assert!(shown.contains(&format!("2: {GTIN}  阿莫西林  L1  2030-05-31  A1  to be registered")), "{shown}");
+    assert!(shown.contains(&format!("2: {GTIN}  阿莫西林  L1  {year}-05-31  A1  to be registered")), "{shown}");
     // Nobody can be asked.
     assert!(place.text(&["import", &list], 1).starts_with("Nothing was registered"));
     assert_eq!(place.packs(), 0);
@@ -98,7 +102,8 @@ fn a_list_is_shown_asked_about_and_registered_once() {
     assert!(place.text(&["import", &out, "--dry-run"], 0).contains("Registered already: 2"));
     // What was registered by mistake is taken back with the same list, and registered as it should have been.
     assert!(place.text(&["pack", "take-back", "--file", &list], 0).contains("2 of 2"));
-    let right = place.file("right.csv", "GTIN;Lot;EXP;SN\n9504000059101;L2;2031-05-31;A1\n".as_bytes());
+    let right =
+        place.file("right.csv", format!("GTIN;Lot;EXP;SN\n{GTIN};L2;{};A1\n", calendar::expiry_date()).as_bytes());
     assert!(place.text(&["import", &right, "--yes"], 0).contains("New packs: 1."));
     assert!(place.text(&["pack", "put-away", "--file", &right], 0).contains("1 of 1"));
     assert!(place.text(&["pack", "take-back", "--file", &right], 1).contains("Something has happened to the pack"));
@@ -107,14 +112,17 @@ fn a_list_is_shown_asked_about_and_registered_once() {
 #[test]
 fn other_commands_read_the_same_files() {
     let place = Running::new();
-    let medicine = format!("GTIN;Name;Lot;EXP\n{GTIN};Amoxicillin;L1;2030-05-31\n");
+    let medicine = format!("GTIN;Name;Lot;EXP\n{GTIN};Amoxicillin;L1;{}\n", calendar::expiry_date());
     place.text(&["import", &place.file("medicine.csv", medicine.as_bytes()), "--yes"], 0);
     let register = |file: &str, exit| {
         let told = place.text(&["pack", "register", "--product", GTIN, "--lot", "L1", "--file", file], exit);
         told.lines().nth(1).unwrap_or_default().to_owned()
     };
     assert_eq!(register(&place.file("a.txt", b"\xef\xbb\xbfSerial\r\nA1\r\nA2\r\n"), 0), "There are 2 of them.");
-    assert_eq!(register(&place.file("b.csv", b"A3;L1;31.05.2030\r\n"), 0), "There are 1 of them.");
+    assert_eq!(
+        register(&place.file("b.csv", format!("A3;L1;31.05.{}\r\n", calendar::expiry_year()).as_bytes()), 0),
+        "There are 1 of them."
+    );
     assert!(register(&place.file("c.csv", b"A4;L2\r\n"), 1).starts_with("From row 1 on"));
     assert_eq!(place.packs(), 3);
     lists_of_bug_reports(&register);
@@ -122,13 +130,8 @@ fn other_commands_read_the_same_files() {
 
 /// The same lists as `medproof-lists` reads, as serials of one lot.
 fn lists_of_bug_reports(register: &dyn Fn(&str, i32) -> String) {
-    let suites =
-        std::env::var_os("MEDPROOF_SUITES").map_or_else(|| PathBuf::from("../../shared/suites"), PathBuf::from);
-    let folder = suites.join("../cases/documents");
-    let Ok(files) = fs::read_dir(&folder) else {
-        eprintln!("absent: {}", folder.display());
-        return;
-    };
+    let Some(folder) = suites::find("../cases/documents") else { return };
+    let files = fs::read_dir(folder).expect("a folder");
     let is_list = |path: &Path| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('h'));
     let mut count = 0;
     for path in files.map(|file| file.expect("a file").path()).filter(|path| is_list(path)) {

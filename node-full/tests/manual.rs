@@ -1,7 +1,7 @@
 //! The manual in both languages, typed as it stands: every command for a shell that needs neither root nor the network.
 
 use medproof_lists::{Format, Value, write};
-use medproof_tests::report;
+use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
 
 /// The pages in the order of somebody who reads all of them; `LANGUAGE` stands for the end of a name.
@@ -169,7 +169,7 @@ fn read(page: &str) -> String {
 /// The files that the pages speak of.
 fn prepare(folder: &Path, language: &str) {
     let text = |text: &str| Value::Text(text.to_owned());
-    let row = ["09504000059118", "布洛芬", "B7", "2030-05-31", "S1"].map(text).to_vec();
+    let row = ["09504000059118", "布洛芬", "B7", &calendar::expiry_date(), "S1"].map(text).to_vec();
     let list = write(Format::Xlsx, &["GTIN", "名称", "批号", "有效期", "序列号"], &[row]).expect("a list");
     let patients = read(&format!("docs/patients.{language}.md"));
     let vaccination = patients.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");

@@ -6,7 +6,7 @@ use crate::goods::amoxicillin;
 use medproof_core::{
     encoding::Message,
     header::Height,
-    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial, Sscc},
     leaf::{Leaf, Parent},
     plain::{Client, Policy, Verdict},
 };
@@ -23,6 +23,7 @@ use medproof_node::ledger::{
 use medproof_rules::body::{
     Act, Aggregate, AtSite, Capacity, LotRelease, PackRegister, ProductRegister, Receive, Ship, Site,
 };
+use medproof_tests::calendar;
 use std::num::NonZero;
 
 const ME: MemberId = MemberId(1);
@@ -105,7 +106,7 @@ async fn stocked(count: usize) -> Alone {
     let register = ProductRegister { product: product(), info: amoxicillin(), random_serials: false };
     alone.deed(Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new("L1").expect("a lot");
-    let expiry = Day::from_date(2030, 5, 31).expect("a date");
+    let expiry = calendar::expiry_day();
     alone.deed(Role::Manufacturer, Act::LotRelease(LotRelease { product: product(), lot: lot.clone(), expiry })).await;
     let packs = PackRegister { product: product(), lot, quantity: NonZero::<u16>::MIN, serials: serials(count) };
     alone.deed(Role::Manufacturer, Act::PackRegister(packs)).await;

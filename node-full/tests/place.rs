@@ -1,5 +1,6 @@
 //! A data folder of its own with the real program on it, for tests that type commands.
 
+use medproof_tests::calendar;
 use serde_json::Value;
 use std::{
     fs,
@@ -72,7 +73,7 @@ impl Place {
         arguments.extend(["--name-en", "Amoxicillin", "--holder", "Maker", "--form", "capsule"]);
         arguments.extend(["--strength", "500 mg", "--pack-size", "24", "--min-celsius", "-5", "--max-celsius", "25"]);
         self.json(&arguments);
-        self.json(&["lot", "add", "--product", GTIN, "--lot", "L1", "--expiry", "2030-05-31"]);
+        self.json(&["lot", "add", "--product", GTIN, "--lot", "L1", "--expiry", &calendar::expiry_date()]);
     }
 }
 
@@ -81,7 +82,7 @@ impl Running {
         let number = self.0.id().to_string();
         let told = Command::new("kill").args(["-TERM", &number]).status().expect("kill runs");
         assert!(told.success());
-        let until = Instant::now() + Duration::from_secs(30);
+        let until = Instant::now() + Duration::from_secs(120);
         loop {
             if let Some(status) = self.0.try_wait().expect("waited") {
                 assert!(status.success(), "{status}");

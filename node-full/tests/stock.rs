@@ -5,6 +5,7 @@ use medproof_node::{
     http::limits::Quotas,
     service::access::{Purpose, Staff},
 };
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 
 const BOXES: &str = "09504000059118";
@@ -21,7 +22,12 @@ impl House {
         let token = alone.token(&[Staff::Pharmacist, Staff::Qa, Staff::GoodsIn], Purpose::Treat);
         let house = Self { alone, token };
         house.alone.product(BOXES, false).await;
-        house.post("/v1/lots", json!({ "product": BOXES, "lot": "B2", "expiry": "2031-01-31" })).await;
+        house
+            .post(
+                "/v1/lots",
+                json!({ "product": BOXES, "lot": "B2", "expiry": format!("{}-01-31", calendar::expiry_year() + 1) }),
+            )
+            .await;
         let packs = json!({ "product": BOXES, "lot": "B2", "quantity": 24, "serials": ["X1", "X2"] });
         house.post("/v1/packs/register", packs).await;
         house
@@ -58,8 +64,8 @@ async fn stock_says_how_long_it_can_be_used_and_what_is_in_force() {
         .map(|row| [&row["lot"], &row["expiry"], &row["state"], &row["packs"]])
         .collect();
     let expected = [
-        [json!("L1"), json!("2030-05-31"), json!("active"), json!(4)],
-        [json!("B2"), json!("2031-01-31"), json!("recalled"), json!(2)],
+        [json!("L1"), json!(calendar::expiry_date()), json!("active"), json!(4)],
+        [json!("B2"), json!(format!("{}-01-31", calendar::expiry_year() + 1)), json!("recalled"), json!(2)],
     ];
     assert_eq!(seen.len(), expected.len());
     for row in &expected {

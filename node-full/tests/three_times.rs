@@ -19,6 +19,7 @@ use medproof_node::{
     },
 };
 use medproof_rules::body::{Act, AuditAnchor, Body};
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, time::Duration};
 
@@ -78,7 +79,7 @@ fn about_a_product() -> Vec<Call> {
         call("/v1/medicines", "", entry.clone()),
         call("/v1/medicines/change", "", entry),
         call("/v1/medicines/alias", "", json!({ "product": product, "alias": alias })),
-        call("/v1/lots", "", json!({ "product": product, "lot": "L2", "expiry": "2030-05-31" })),
+        call("/v1/lots", "", json!({ "product": product, "lot": "L2", "expiry": calendar::expiry_date() })),
         call("/v1/packs/register", "", packs),
         call("/v1/packs/take-back", "", json!([format!("]d201{product}21Q3")])),
         call("/v1/packs/alias", "", json!({ "aliases": [codes] })),
@@ -264,7 +265,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     let list = Call {
         row: "/v1/import",
         uri: "/v1/import".into(),
-        body: format!("GTIN;Lot;EXP\n{GTIN};L7;2031-01-31\n").into_bytes(),
+        body: format!("GTIN;Lot;EXP\n{GTIN};L7;{}\n", calendar::expiry_date()).into_bytes(),
         media_type: "text/csv",
     };
     let mut calls = about_packs();
@@ -341,7 +342,7 @@ async fn another_call_under_the_same_key_is_another_call() {
     let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
     let token = alone.token(&roles, Purpose::Treat);
     let headers = [("authorization", token.as_str()), ("idempotency-key", "one")];
-    let lot = |lot: &str| json!({ "product": GTIN, "lot": lot, "expiry": "2031-01-31" }).to_string();
+    let lot = |lot: &str| json!({ "product": GTIN, "lot": lot, "expiry": calendar::expiry_date() }).to_string();
     let mut events = BTreeSet::new();
     for (path, body) in [
         ("/v1/lots", lot("L8")),

@@ -7,7 +7,7 @@ use ed25519_dalek::SigningKey;
 use medproof_consensus::{Handle, NodeName};
 use medproof_core::{
     hash::Digest,
-    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial},
     keys::KeyNumber,
 };
 use medproof_node::{
@@ -25,6 +25,7 @@ use medproof_node::{
     },
 };
 use medproof_rules::body::{Act, AtSite, Body, Capacity, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_tests::calendar;
 use std::{
     net::{SocketAddr, TcpListener},
     num::NonZero,
@@ -90,7 +91,7 @@ async fn started(
 
 /// A product, a lot of it, and packs of that.
 fn goods(product: &ProductCode, lot: &Lot, serials: Vec<Serial>) -> [Act; 3] {
-    let (product, lot, expiry) = (product.clone(), lot.clone(), Day::from_date(2030, 5, 31).expect("a date"));
+    let (product, lot, expiry) = (product.clone(), lot.clone(), calendar::expiry_day());
     [
         Act::ProductRegister(ProductRegister { product: product.clone(), info: amoxicillin(), random_serials: false }),
         Act::LotRelease(LotRelease { product: product.clone(), lot: lot.clone(), expiry }),
@@ -150,7 +151,7 @@ async fn what_the_validators_refuse_is_refused_at_a_follower() {
     let nodes = network().await;
     let follower = &nodes[0].node;
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
-    let (lot, expiry) = (Lot::new("L1").expect("a lot"), Day::from_date(2030, 5, 31).expect("a date"));
+    let (lot, expiry) = (Lot::new("L1").expect("a lot"), calendar::expiry_day());
     // There is no such product.
     let act = Act::LotRelease(LotRelease { product, lot, expiry });
     let refused = follower.deed(ME, Role::Manufacturer, act);

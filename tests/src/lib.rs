@@ -1,6 +1,7 @@
 //! A synthetic ledger, and what the tests, vectors, benches and the story make from it.
 
 pub mod allocation;
+pub mod calendar;
 pub mod crowd;
 pub mod examples;
 pub mod faults;

@@ -7,6 +7,7 @@ use crate::{
     scale::Scale,
     world::World,
 };
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{thread, time::Duration};
 
@@ -49,7 +50,7 @@ fn document(world: &World, packs: u64) -> String {
         json!({
             "type": "ObjectEvent", "eventTime": TIME, "eventTimeZoneOffset": "+00:00", "action": "ADD",
             "bizStep": "commissioning", "disposition": "active", "epcList": epcs,
-            "ilmd": { "cbvmda:lotNumber": "L000", "cbvmda:itemExpirationDate": "2040-05-31" },
+            "ilmd": { "cbvmda:lotNumber": "L000", "cbvmda:itemExpirationDate": calendar::expiry_date() },
         })
     });
     json!({

@@ -3,7 +3,7 @@
 use crate::scale::Scale;
 use medproof_core::{
     hash::{Digest, sha256},
-    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial},
     info::ProductInfo,
     keys::KeyNumber,
 };
@@ -17,6 +17,7 @@ use medproof_node::{
     },
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_tests::calendar;
 use std::{num::NonZero, path::Path};
 
 /// Members, products and packs.
@@ -93,7 +94,7 @@ impl World {
             let register = ProductRegister { product: product.clone(), info: info(number), random_serials: true };
             products.push((self.maker(number), Act::ProductRegister(register)));
             for lot in 0..self.lots_a_product() {
-                let (product, expiry) = (product.clone(), Day::from_date(2040, 5, 31).unwrap());
+                let (product, expiry) = (product.clone(), calendar::expiry_day());
                 let release = LotRelease { product, lot: lot_name(lot), expiry };
                 lots.push((self.maker(number), Act::LotRelease(release)));
             }

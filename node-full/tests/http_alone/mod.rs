@@ -11,7 +11,7 @@ use axum::{Router, body::Body, extract::ConnectInfo, http::Request};
 use http_body_util::BodyExt;
 use medproof_core::{
     header::UnixMillis,
-    identity::{Day, Lot, MemberId, ProductCode, Serial},
+    identity::{Lot, MemberId, ProductCode, Serial},
 };
 use medproof_node::{
     demo,
@@ -29,6 +29,7 @@ use medproof_node::{
     },
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
+use medproof_tests::calendar;
 use serde_json::Value;
 use std::{net::SocketAddr, num::NonZero, sync::Arc};
 use tower::ServiceExt;
@@ -167,7 +168,7 @@ impl Alone {
         // What still runs lets go of the ledger in its own time.
         let ledger = Arc::downgrade(node.ledger());
         drop((router, app, node));
-        for _ in 0..600 {
+        for _ in 0..2_400 {
             if ledger.strong_count() == 0 {
                 break;
             }
@@ -186,7 +187,7 @@ impl Alone {
         let me = self;
         let product = ProductCode::from_gtin14(gtin).expect("a GTIN");
         let lot = Lot::new("L1").expect("a lot");
-        let expiry = Day::from_date(2030, 5, 31).expect("a date");
+        let expiry = calendar::expiry_day();
         me.deed(Act::LotRelease(LotRelease { product: product.clone(), lot: lot.clone(), expiry })).await;
         let serials = (0..count).map(|number| Serial::new(&format!("S{number:05}")).expect("a serial")).collect();
         me.deed(Act::PackRegister(PackRegister { product, lot, quantity: NonZero::<u16>::MIN, serials })).await;

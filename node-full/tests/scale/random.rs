@@ -8,6 +8,7 @@ use medproof_node::{
     service::access::{Purpose, Staff},
 };
 use medproof_rules::body::{Act, ProductRegister};
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -34,7 +35,7 @@ impl Random {
                     node,
                     HOSPITAL,
                     "/v1/lots",
-                    &json!({ "product": GTIN, "lot": format!("R{lot}"), "expiry": "2099-01-31" }),
+                    &json!({ "product": GTIN, "lot": format!("R{lot}"), "expiry": calendar::expiry_date() }),
                 )
                 .await;
         }

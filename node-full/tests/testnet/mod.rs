@@ -3,6 +3,7 @@
 
 pub(crate) mod load;
 
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -184,7 +185,8 @@ impl Member {
         let names =
             "--name-zh 阿莫西林 --name-en Amoxicillin --holder Maker --form capsule --strength 500mg --pack-size 24";
         self.says(&format!("medicine add --json --product {} {names}", self.product()), "\"height\"");
-        self.says(&format!("lot add --json --product {} --lot L1 --expiry 2099-05-31", self.product()), "\"height\"");
+        let lot = format!("lot add --json --product {} --lot L1 --expiry {}", self.product(), calendar::expiry_date());
+        self.says(&lot, "\"height\"");
     }
 
     fn url(&self, path: &str) -> Option<String> {

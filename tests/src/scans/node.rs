@@ -116,7 +116,7 @@ fn list_of(cases: &[Case], scheme: &str, heading: &str) -> String {
             };
             let (lot, serial) = (reading.lot.unwrap_or_else(|| "L5".into()), reading.serial.unwrap_or_default());
             // A lot has one expiry, whatever another code says, and is registered before that.
-            let expiry = reading.expiry_day.unwrap_or_default().max(USUAL_EXPIRY);
+            let expiry = reading.expiry_day.unwrap_or_default().max(USUAL_EXPIRY).max(crate::calendar::today().0 + 30);
             let expiry = *expiries.entry((product.to_owned(), lot.clone())).or_insert(expiry) + SPREADSHEET_EPOCH;
             rows.insert([product.into(), "Medicine".into(), lot, expiry.to_string(), serial]);
         }
@@ -129,5 +129,5 @@ fn list_of(cases: &[Case], scheme: &str, heading: &str) -> String {
 /// Days from the one from which spreadsheets count to 1970-01-01.
 const SPREADSHEET_EPOCH: u32 = 25_569;
 
-/// 2028-05-31.
+/// 2028-05-31, the date in most of the scans.
 const USUAL_EXPIRY: u32 = 21_335;
