@@ -4,6 +4,8 @@
 
 #[path = "released/answers.rs"]
 mod answers;
+#[path = "released/api.rs"]
+mod api;
 #[path = "released/commands.rs"]
 mod commands;
 #[path = "released/data.rs"]
@@ -22,7 +24,16 @@ use std::{
 
 /// The folder of each release.
 fn releases() -> Vec<PathBuf> {
-    let entries = fs::read_dir("../tests/released").expect("releases").map(|entry| entry.expect("an entry").path());
+    folders(Path::new("../tests/released"))
+}
+
+/// Lists the further data of releases that lies beside the outside suites, or marks the test as skipped.
+fn outside_releases() -> Vec<PathBuf> {
+    medproof_tests::suites::find("../released").map_or_else(Vec::new, |folder| folders(&folder))
+}
+
+fn folders(parent: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(parent).expect("releases").map(|entry| entry.expect("an entry").path());
     let releases: Vec<PathBuf> = entries.filter(|path| path.is_dir()).collect();
     assert!(!releases.is_empty(), "no release is there");
     releases

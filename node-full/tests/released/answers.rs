@@ -9,6 +9,23 @@ pub(super) fn differences(before: &Value, now: &Value) -> Vec<String> {
     found
 }
 
+/// Removes the fields that change with the next block, the time of the request or the node's port.
+pub(super) fn lasting(answer: Value) -> Value {
+    without(answer, &["age_ms", "height", "time_ms", "creationDate", "link", "fullUrl"])
+}
+
+/// Removes the named fields at every depth.
+pub(super) fn without(answer: Value, names: &[&str]) -> Value {
+    match answer {
+        Value::Object(members) => {
+            let kept = members.into_iter().filter(|(name, _)| !names.contains(&name.as_str()));
+            kept.map(|(name, value)| (name, without(value, names))).collect()
+        }
+        Value::Array(items) => items.into_iter().map(|item| without(item, names)).collect(),
+        _ => answer,
+    }
+}
+
 fn compare(before: &Value, now: &Value, place: &str, found: &mut Vec<String>) {
     match (before, now) {
         (Value::Object(before), Value::Object(now)) => {

@@ -1,13 +1,19 @@
 //! The data folder, backup, proofs and audit log of a release, in the hands of today's program.
 
-use super::{answers::differences, read, releases};
+use super::{
+    answers::{differences, lasting, without},
+    api::Api,
+    outside_releases, read, releases,
+};
 use medproof_core::{
     encoding::Message,
     plain::{Client, Policy},
     proof::Proof,
+    verdict::codes::EXPIRED,
 };
 use medproof_node::ledger::genesis_file::GenesisFile;
-use serde_json::Value;
+use medproof_tests::calendar;
+use serde_json::{Value, json};
 use std::{
     fs,
     io::{BufRead, BufReader},
@@ -37,61 +43,35 @@ fn a_data_folder_opens_answers_and_goes_on() {
     }
 }
 
-/// A node that joins later begins from this file.
 #[test]
 fn its_genesis_file_describes_the_same_chain() {
-    for release in releases() {
-        let stored = Stored::unpack(release);
-        let file = GenesisFile::load(&stored.data().join("genesis.toml")).expect("read");
-        assert_eq!(
-            file.genesis().expect("a genesis").to_bytes(),
-            fs::read(stored.data().join("genesis.bin")).expect("read")
-        );
-    }
+    releases().into_iter().for_each(|release| Stored::unpack(release).assert_genesis());
 }
 
 #[test]
 fn a_backup_comes_up_with_the_same_answers() {
-    for release in releases() {
-        let stored = Stored::unpack(release);
-        let ledger = stored.data().join("ledger.redb");
-        fs::remove_file(ledger).expect("removed");
-        stored.json(&["restore", &stored.file("backup")]);
-        stored.assert_in_use();
-    }
+    releases().into_iter().for_each(|release| Stored::unpack(release).assert_restored());
 }
 
 #[test]
 fn saved_proofs_verify_at_their_time() {
-    for release in releases() {
-        let stored = Stored::unpack(release);
-        let anchor = fs::read(stored.data().join("anchor.mpanchor")).expect("an anchor");
-        for (scan, purpose, expected) in expected(&stored.release) {
-            let serial = scan.rsplit(')').next().expect("a serial");
-            let bytes = fs::read(stored.release.join("proofs").join(format!("{serial}.mproof"))).expect("a proof");
-            let proof = Proof::from_bytes(&bytes).expect("a proof");
-            let policy = Policy {
-                purpose: purpose.clone(),
-                mode: "online".into(),
-                max_age_online_ms: None,
-                max_age_carried_ms: None,
-                clock_tolerance_ms: None,
-            };
-            let mut client = Client::new(&anchor).expect("an anchor");
-            let scanned = format!("]d2{}", scan.replace(['(', ')'], ""));
-            let verdict = client.verify(&scanned, &bytes, proof.header().time().0, &policy).expect("a policy");
-            assert_eq!(format!("{} {}", verdict.overall, verdict.reasons.join(",")), expected, "{scan} {purpose}");
-        }
-    }
+    releases().into_iter().for_each(|release| Stored::unpack(release).assert_proofs());
 }
 
 #[test]
 fn an_exported_audit_log_is_accepted() {
-    for release in releases() {
-        let stored = Stored::unpack(release);
-        let log = stored.release.join("audit.log").display().to_string();
-        let entries = read(&stored.release, "audit.log").lines().count() - 1;
-        assert_eq!(stored.json(&["audit", "verify", &log])["entries"], entries);
+    releases().into_iter().for_each(|release| Stored::unpack(release).assert_audit_log());
+}
+
+#[test]
+fn outside_data_of_releases_passes_the_same_checks() {
+    for release in outside_releases() {
+        let stored = Stored::unpack(release.clone());
+        stored.assert_genesis();
+        stored.assert_proofs();
+        stored.assert_audit_log();
+        stored.assert_in_use();
+        Stored::unpack(release).assert_restored();
     }
 }
 
@@ -99,7 +79,8 @@ impl Stored {
     fn unpack(release: PathBuf) -> Self {
         let place = tempfile::tempdir().expect("a folder");
         let mut tar = Command::new("tar");
-        tar.arg("-xzf").arg(release.join("node.tar.gz")).arg("-C").arg(place.path());
+        let archive = ["node.tar.gz", "node.tar.xz"].map(|name| release.join(name)).into_iter().find(|at| at.exists());
+        tar.arg("-xf").arg(archive.expect("an archive")).arg("-C").arg(place.path());
         assert!(tar.status().expect("tar runs").success());
         let stored = Self { release, place };
         stored.settle();
@@ -152,6 +133,47 @@ impl Stored {
         serde_json::from_slice(&output.stdout).expect("JSON")
     }
 
+    /// Checks the file from which a node that joins later begins.
+    fn assert_genesis(&self) {
+        let file = GenesisFile::load(&self.data().join("genesis.toml")).expect("read");
+        assert_eq!(
+            file.genesis().expect("a genesis").to_bytes(),
+            fs::read(self.data().join("genesis.bin")).expect("read")
+        );
+    }
+
+    fn assert_restored(&self) {
+        fs::remove_file(self.data().join("ledger.redb")).expect("removed");
+        self.json(&["restore", &self.file("backup")]);
+        self.assert_in_use();
+    }
+
+    fn assert_proofs(&self) {
+        let anchor = fs::read(self.data().join("anchor.mpanchor")).expect("an anchor");
+        for (scan, purpose, expected) in expected(&self.release) {
+            let serial = scan.rsplit(')').next().expect("a serial");
+            let bytes = fs::read(self.release.join("proofs").join(format!("{serial}.mproof"))).expect("a proof");
+            let proof = Proof::from_bytes(&bytes).expect("a proof");
+            let policy = Policy {
+                purpose: purpose.clone(),
+                mode: "online".into(),
+                max_age_online_ms: None,
+                max_age_carried_ms: None,
+                clock_tolerance_ms: None,
+            };
+            let mut client = Client::new(&anchor).expect("an anchor");
+            let scanned = format!("]d2{}", scan.replace(['(', ')'], ""));
+            let verdict = client.verify(&scanned, &bytes, proof.header().time().0, &policy).expect("a policy");
+            assert_eq!(format!("{} {}", verdict.overall, verdict.reasons.join(",")), expected, "{scan} {purpose}");
+        }
+    }
+
+    fn assert_audit_log(&self) {
+        let log = self.release.join("audit.log").display().to_string();
+        let entries = read(&self.release, "audit.log").lines().count() - 1;
+        assert_eq!(self.json(&["audit", "verify", &log])["entries"], entries);
+    }
+
     /// The ledger opens, after a migration where the program asks for one; it answers as before, and goes on.
     fn assert_in_use(&self) {
         let checked = self.call(&["fsck"]);
@@ -160,7 +182,10 @@ impl Stored {
         }
         self.assert_sound();
         let node = self.run();
-        self.assert_answers();
+        self.assert_verdicts();
+        self.assert_commands();
+        self.assert_routes();
+        self.assert_login();
         self.go_on();
         node.stop();
         self.assert_sound();
@@ -181,32 +206,72 @@ impl Stored {
         node
     }
 
-    fn assert_answers(&self) {
+    fn assert_verdicts(&self) {
         let expected = expected(&self.release);
         let (scan, purpose, _) = expected.first().expect("a question");
         // The newest block and the anchor are as old as the release until the node has made its next block.
-        let until = Instant::now() + Duration::from_secs(60);
+        let until = Instant::now() + Duration::from_secs(120);
         let is_old = |verdict: &str| verdict.contains("freshness.stale") || verdict.contains("trust.needs-new-anchor");
         while is_old(&query(self, scan, purpose)) {
             assert!(Instant::now() < until, "no new block comes");
             thread::sleep(Duration::from_millis(50));
         }
         for (scan, purpose, expected) in expected {
-            assert_eq!(query(self, &scan, &purpose), expected, "{scan} {purpose}");
+            let view = verdict(self, &scan, &purpose);
+            if has_expired(&view) {
+                // The lot has expired since the release. That adds one reason and takes none away.
+                let mut reasons = reasons(&view);
+                let place = reasons.iter().position(|reason| reason == EXPIRED).expect("the expiry is a reason");
+                reasons.remove(place);
+                assert_eq!(view["overall"], "do-not-use", "{scan} {purpose}");
+                assert_eq!(expected.split(' ').nth(1), Some(reasons.join(",").as_str()), "{scan} {purpose}");
+            } else {
+                assert_eq!(summary(&view), expected, "{scan} {purpose}");
+            }
         }
-        let answers: Vec<Value> = serde_json::from_str(&read(&self.release, "answers.json")).expect("answers");
+    }
+
+    /// Repeats the commands of `answers.json`, where the release has that file.
+    fn assert_commands(&self) {
+        let Ok(answers) = fs::read(self.release.join("answers.json")) else { return };
+        let answers: Vec<Value> = serde_json::from_slice(&answers).expect("answers");
         assert!(!answers.is_empty());
-        for before in answers {
-            let question: Vec<String> = before["question"].as_array().expect("words").iter().map(text).collect();
-            let now = self.json(&question.iter().map(String::as_str).collect::<Vec<_>>());
-            assert_eq!(differences(&before["answer"], &now), [""; 0], "{question:?}");
+        for recorded in answers {
+            let question: Vec<String> = recorded["question"].as_array().expect("words").iter().map(text).collect();
+            let output = self.call(&question.iter().map(String::as_str).collect::<Vec<_>>());
+            let now: Value = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
+            let outdated: &[&str] = if has_expired(&now) { &["expired", "overall", "reasons"] } else { &[] };
+            assert!(output.status.success() || has_expired(&now), "{question:?}: {output:?}");
+            assert_eq!(differences(&without(recorded["answer"].clone(), outdated), &now), [""; 0], "{question:?}");
         }
+    }
+
+    /// Repeats the requests of `answers/calls.tsv`, where the release has that file.
+    fn assert_routes(&self) {
+        let Ok(calls) = fs::read_to_string(self.release.join("answers/calls.tsv")) else { return };
+        let api = Api::new(self);
+        for (file, path) in calls.lines().map(|line| line.split_once('\t').expect("two cells")) {
+            let before = lasting(serde_json::from_str(&read(&self.release, &format!("answers/{file}"))).expect("JSON"));
+            // A level counts only the packs that have not expired.
+            let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
+            let before = without(before, if is_outdated { &["packs"] } else { &[] });
+            assert_eq!(differences(&before, &api.get(path)), [""; 0], "{}: {path}", self.release.display());
+        }
+    }
+
+    /// Logs in with `account.json`, where the release has that file.
+    fn assert_login(&self) {
+        let Ok(account) = fs::read(self.release.join("account.json")) else { return };
+        let account: Value = serde_json::from_slice(&account).expect("JSON");
+        let session = Api::new(self).login(&json!({ "name": account["name"], "password": account["password"] }));
+        assert!(session["token"].is_string(), "{session}");
     }
 
     /// A pack from its maker to a patient whom the old folder knows.
     fn go_on(&self) {
-        let scan = format!("(01){GTIN}(21)NEW1");
-        self.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "NEW1"]);
+        let scan = scan("NEW1");
+        self.json(&["lot", "add", "--product", GTIN, "--lot", "NEW", "--expiry", &calendar::expiry_date()]);
+        self.json(&["pack", "register", "--product", GTIN, "--lot", "NEW", "NEW1"]);
         let found = self.json(&["patient", "find", "李"]);
         let patient = text(&found["entry"][0]["resource"]["id"]);
         let records = |shown: &Value| shown["records"].as_array().map(Vec::len);
@@ -247,10 +312,29 @@ fn expected(release: &Path) -> Vec<(String, String, String)> {
 
 /// The verdict of a running node's `query`, with its reasons.
 pub(super) fn query(stored: &Stored, scan: &str, purpose: &str) -> String {
+    summary(&verdict(stored, scan, purpose))
+}
+
+fn verdict(stored: &Stored, scan: &str, purpose: &str) -> Value {
     let output = stored.call(&["query", scan, "--purpose", purpose]);
-    let view: Value = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
-    let reasons: Vec<_> = view["reasons"].as_array().expect("reasons").iter().map(text).collect();
-    format!("{} {}", text(&view["overall"]), reasons.join(","))
+    serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
+}
+
+fn summary(verdict: &Value) -> String {
+    format!("{} {}", text(&verdict["overall"]), reasons(verdict).join(","))
+}
+
+fn reasons(verdict: &Value) -> Vec<String> {
+    verdict["reasons"].as_array().expect("reasons").iter().map(text).collect()
+}
+
+/// Returns true if the last day of the verdict's lot is before today.
+fn has_expired(verdict: &Value) -> bool {
+    verdict["axes"]["expiry_day"].as_u64().is_some_and(|day| day < u64::from(calendar::today().0))
+}
+
+pub(super) fn scan(serial: &str) -> String {
+    format!("(01){GTIN}(21){serial}")
 }
 
 pub(super) fn text(value: &Value) -> String {

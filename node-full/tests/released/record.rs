@@ -1,21 +1,31 @@
 //! Makes the folder of a new release, as `tests/released/README.md` says.
 
 use super::{
+    answers::lasting,
+    api::Api,
     commands,
-    data::{GTIN, PURPOSES, Stored, query, text},
+    data::{GTIN, PURPOSES, Stored, query, scan, text},
 };
 use medproof_node::http::openapi;
+use medproof_tests::calendar;
 use serde_json::{Value, json};
-use std::{env, fs, path::PathBuf, process::Command};
+use std::{
+    env, fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 const SSCC: &str = "095040000000000011";
 
+const WARD: u64 = 10_000_000_000_001;
+
 /// What is asked again of each later program.
-const QUESTIONS: [&[&str]; 11] = [
+const QUESTIONS: [&[&str]; 13] = [
     &["medicine", "list"],
     &["medicine", "show", GTIN],
     &["member", "list"],
     &["keys", "list"],
+    &["account", "list"],
     &["parameters", "show"],
     &["order", "list"],
     &["recall", "list"],
@@ -23,6 +33,21 @@ const QUESTIONS: [&[&str]; 11] = [
     &["patient", "find", "李"],
     &["patient", "with-lot", GTIN, "L1"],
     &["query", "(01)09504000059101(21)A4", "--purpose", "holder"],
+    &["query", "(01)09504000059101(21)C1", "--purpose", "holder"],
+];
+
+/// The routes that each later program must answer in the same way.
+const ROUTES: [&str; 10] = [
+    "/v1/medicines",
+    "/v1/stock",
+    "/v1/stock/levels",
+    "/v1/wards",
+    "/v1/recalls",
+    "/v1/packs/opened",
+    "/epcis/events",
+    "/epcis/queries",
+    "/epcis/queries/quiet/subscriptions",
+    "/fhir/Patient?identifier=A-7",
 ];
 
 #[test]
@@ -34,10 +59,17 @@ fn record() {
     write("cli-help.txt", commands::transcript("medproof"));
     write("openapi.json", serde_json::to_string_pretty(&openapi::document()).expect("JSON"));
     let stored = Stored::begin(release.clone());
+    let config = stored.data().join("config.toml");
+    let allowed =
+        fs::read_to_string(&config).expect("read").replace("[api]", "[api]\nwebhook_hosts = [\"receiver.example\"]");
+    fs::write(config, allowed).expect("written");
     let node = stored.run();
     fill(&stored);
+    fill_boxes(&stored);
+    fill_settings(&stored);
+    write("account.json", stored.json(&["account", "add", "--staff", "nurse", "Example Nurse"]).to_string());
     let mut expected = String::new();
-    for serial in ["A1", "A2", "A3", "A4", "A5", "A6", "B1", "ZZ"] {
+    for serial in ["A1", "A2", "A3", "A4", "A5", "A6", "B1", "C1", "C2", "C3", "C4", "C5", "C6", "ZZ"] {
         let scan = scan(serial);
         for purpose in PURPOSES {
             expected += &format!("{scan}\t{purpose}\t{}\n", query(&stored, &scan, purpose));
@@ -47,6 +79,7 @@ fn record() {
     }
     write("expected.tsv", expected);
     write("answers.json", answers(&stored));
+    record_routes(&stored, &release.join("answers"));
     stored.json(&["audit", "export", "--out", &release.join("audit.log").display().to_string()]);
     stored.json(&["backup", &stored.file("backup")]);
     node.stop();
@@ -65,16 +98,17 @@ fn answers(stored: &Stored) -> String {
     serde_json::to_string_pretty(&answers).expect("JSON")
 }
 
-/// An answer without what is another one at the next block.
-fn lasting(answer: Value) -> Value {
-    match answer {
-        Value::Object(members) => {
-            let lasts = |name: &String| !["age_ms", "height", "time_ms"].contains(&name.as_str());
-            members.into_iter().filter(|(name, _)| lasts(name)).map(|(name, value)| (name, lasting(value))).collect()
-        }
-        Value::Array(items) => items.into_iter().map(lasting).collect(),
-        _ => answer,
+/// Saves the answers of [`ROUTES`], and lists them in `calls.tsv`.
+fn record_routes(stored: &Stored, folder: &Path) {
+    fs::create_dir_all(folder).expect("made");
+    let (api, mut calls) = (Api::new(stored), String::new());
+    for route in ROUTES {
+        let file = format!("{}.json", route.split('?').next().unwrap_or(route)[1..].replace('/', "-"));
+        let answer = serde_json::to_string_pretty(&lasting(api.get(route))).expect("JSON");
+        fs::write(folder.join(&file), answer).expect("written");
+        calls += &format!("{file}\t{route}\n");
     }
+    fs::write(folder.join("calls.tsv"), calls).expect("written");
 }
 
 /// Medicines, packs in each state, a case, a recall, an EPCIS event, patients with records.
@@ -82,8 +116,8 @@ fn fill(stored: &Stored) {
     let does = |line: &str| stored.json(&line.split(' ').collect::<Vec<_>>());
     let medicine = format!("medicine add --product {GTIN} --name-zh 阿莫西林胶囊 --name-en Amoxicillin --holder Maker");
     does(&format!("{medicine} --form capsule --strength 500mg --pack-size 24 --min-celsius 2 --max-celsius 25"));
-    for (lot, expiry, serials) in [("L1", "2035-05-31", "A1 A2 A3 A4 A5 A6"), ("L2", "2035-06-30", "B1")] {
-        does(&format!("lot add --product {GTIN} --lot {lot} --expiry {expiry}"));
+    for (lot, serials) in [("L1", "A1 A2 A3 A4 A5 A6"), ("L2", "B1")] {
+        does(&format!("lot add --product {GTIN} --lot {lot} --expiry {}", calendar::expiry_date()));
         does(&format!("pack register --product {GTIN} --lot {lot} {serials}"));
     }
     does(&format!("unit pack --sscc {SSCC} {} {}", scan("A5"), scan("A6")));
@@ -93,10 +127,43 @@ fn fill(stored: &Stored) {
     let patient = text(&does("patient add --family 李 --given 雷 --identifier A-7 --birth-date 1950-03-01")["id"]);
     does("patient add --family 韩 --given 梅 --identifier A-8");
     does(&format!("patient dispense {patient} {}", scan("A4")));
-    does(&format!("recall add --product {GTIN} --lot L2 --severity 1"));
+    does(&format!("recall add --product {GTIN} --lot L2 --severity 1 --cause contaminated"));
     let document = stored.file("event.json");
     fs::write(&document, event().to_string()).expect("written");
     does(&format!("capture {document}"));
+}
+
+/// Adds boxes of ten: opened, opened and undone, dispensed and undone, on a ward, taken back; and an imported pack.
+fn fill_boxes(stored: &Stored) {
+    let api = Api::new(stored);
+    let boxes = json!({ "product": GTIN, "lot": "L1", "quantity": 10, "serials": ["C1", "C2", "C3", "C4", "C5"] });
+    api.post("/v1/packs/register", "boxes", &boxes);
+    for (key, serial, amount) in [("first", "C1", 2), ("second", "C1", 5), ("third", "C2", 3)] {
+        api.post("/v1/packs/dispense-partly", key, &json!([{ "code": scan(serial), "amount": amount }]));
+    }
+    stored.json(&["pack", "undo", "--kind", "1001", &scan("C2")]);
+    stored.json(&["pack", "dispense", &scan("C3")]);
+    stored.json(&["pack", "undo", &scan("C3")]);
+    api.post("/v1/wards", "ward", &json!({ "name": "三病区", "site": WARD }));
+    stored.json(&["pack", "ward-issue", "--site", &WARD.to_string(), &scan("C4")]);
+    stored.json(&["pack", "take-back", &scan("C5")]);
+    let list = stored.file("list.csv");
+    fs::write(&list, format!("GTIN,Lot,Expiry,Serial\n{GTIN},L3,{},C6\n", calendar::expiry_date())).expect("written");
+    stored.json(&["import", &list, "--yes"]);
+}
+
+/// Adds a reorder level, a closed account, and a named query with a subscription.
+fn fill_settings(stored: &Stored) {
+    let api = Api::new(stored);
+    api.post("/v1/stock/levels", "level", &json!({ "product": GTIN, "level": 10 }));
+    stored.json(&["account", "add", "--staff", "pharmacist", "Former Pharmacist"]);
+    stored.json(&["account", "close", "Former Pharmacist"]);
+    // No event matches this query, so a node on the recorded folder never calls the destination.
+    let query = json!({ "name": "quiet", "query": { "EQ_bizLocation": ["urn:epc:id:sgln:9504000.99999.0"] } });
+    api.post("/epcis/queries", "query", &query);
+    let subscription =
+        json!({ "dest": "https://receiver.example/events", "stream": true, "signatureToken": "example" });
+    api.post("/epcis/queries/quiet/subscriptions", "subscription", &subscription);
 }
 
 fn event() -> Value {
@@ -107,8 +174,4 @@ fn event() -> Value {
             "action": "OBSERVE", "bizStep": "inspecting", "epcList": [format!("https://id.gs1.org/01/{GTIN}/21/A5")],
         }] },
     })
-}
-
-fn scan(serial: &str) -> String {
-    format!("(01){GTIN}(21){serial}")
 }
