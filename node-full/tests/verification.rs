@@ -5,6 +5,7 @@ use medproof_node::{
     ledger::config::{Config, Member},
     service::access::{Purpose, Staff},
 };
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 
 const ASKS: &str = "linkType=verificationService&context=dscsaSaleableReturn&reqGLN=0321012345676";
@@ -36,34 +37,36 @@ async fn a_returned_pack_is_verified_by_what_is_printed_on_it() {
         assert!(time.len() == "2018-08-14T23:29:00.000Z".len() && time.ends_with('Z'), "{time}");
         answer["data"].clone()
     };
+    let (exp, wrong) = (calendar::expiry_yymmdd(), calendar::expiry_yymmdd().replace("0531", "0630"));
     let failed = |reason: &str| json!({ "verified": false, "verificationFailureReason": reason });
-    assert_eq!(verify("L1", "S00000", "300531").await, json!({ "verified": true }));
-    assert_eq!(verify("L2", "S00000", "300531").await, failed("No_match_GTIN_Serial_Lot"));
-    assert_eq!(verify("L1", "S00000", "300531").await, json!({ "verified": true }));
-    assert_eq!(verify("L1", "S00000", "310531").await, failed("No_match_GTIN_Serial_Expiry"));
-    assert_eq!(verify("L2", "S00000", "310531").await, failed("No_match_GTIN_Serial_Lot_Expiry"));
-    assert_eq!(verify("L1", "nobody", "300531").await, failed("No_match_GTIN_Serial"));
+    assert_eq!(verify("L1", "S00000", &exp).await, json!({ "verified": true }));
+    assert_eq!(verify("L2", "S00000", &exp).await, failed("No_match_GTIN_Serial_Lot"));
+    assert_eq!(verify("L1", "S00000", &exp).await, json!({ "verified": true }));
+    assert_eq!(verify("L1", "S00000", &wrong).await, failed("No_match_GTIN_Serial_Expiry"));
+    assert_eq!(verify("L2", "S00000", &wrong).await, failed("No_match_GTIN_Serial_Lot_Expiry"));
+    assert_eq!(verify("L1", "nobody", &exp).await, failed("No_match_GTIN_Serial"));
     // It matches, and may not be sold all the same.
     let qa = alone.token(&[Staff::Qa], Purpose::Hoperat);
     let recall = json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1 }).to_string();
     assert_eq!(alone.call("POST", "/v1/recalls", Some(&qa), &recall).await.status, 201);
-    assert_eq!(verify("L1", "S00001", "300531").await, json!({ "verified": true, "additionalInfo": "Recalled" }));
+    assert_eq!(verify("L1", "S00001", &exp).await, json!({ "verified": true, "additionalInfo": "Recalled" }));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_literal_fields_of_a_request_are_verified() {
     let alone = with_gln().await;
+    let exp = calendar::expiry_yymmdd();
     let no_match = json!({ "verified": false, "verificationFailureReason": "No_match_GTIN_Serial" });
     for (gtin, lot, serial) in [
         // From a scanner, these could be read in several ways.
         ("04012345678901", "X", "A4012345678901"),
         (GTIN, "L1", "A4012345678901"),
-        (GTIN, "L1", "S0000017300531"),
+        (GTIN, "L1", format!("S0000017{exp}").as_str()),
         (GTIN, "L1", "S0000010L1"),
         (GTIN, "L121S00000", "A1"),
         (GTIN, "l1", "s00000"),
     ] {
-        let path = format!("/verify/gtin/{gtin}/lot/{lot}/ser/{serial}?exp=300531&{ASKS}&corrUUID={UUID}");
+        let path = format!("/verify/gtin/{gtin}/lot/{lot}/ser/{serial}?exp={exp}&{ASKS}&corrUUID={UUID}");
         let (status, answer) = asked(&alone, &path).await;
         assert_eq!((status, &answer["data"]), (200, &no_match), "{path}");
     }
@@ -77,7 +80,8 @@ async fn a_node_with_an_old_state_does_not_verify() {
     Config { member, ..Config::default() }.save(alone.node.folder()).expect("written");
     // Without consensus, no newer block comes.
     let alone = alone.reopened().await;
-    let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000?exp=300531&{ASKS}&corrUUID={UUID}");
+    let exp = calendar::expiry_yymmdd();
+    let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000?exp={exp}&{ASKS}&corrUUID={UUID}");
     let (status, answer) = asked(&alone, &path).await;
     assert_eq!((status, answer["type"].as_str()), (503, Some("node.outdated")), "{answer}");
 }
