@@ -35,7 +35,8 @@ function checker(behaviours, options = {}) {
   };
   const nodes = behaviours.map((behaviour) => liar.nodes[behaviour]);
   const anchor = Buffer.from(liar.anchor, "base64");
-  const made = new Checker({ verifier, anchor, nodes, timeoutMs: 3_000, fetch: noting, storage: new VolatileStorage(), ...options });
+  const timeoutMs = behaviours.includes("slow") ? 4_000 : 60_000;
+  const made = new Checker({ verifier, anchor, nodes, timeoutMs, fetch: noting, storage: new VolatileStorage(), ...options });
   return Object.assign(made, { asked });
 }
 
@@ -237,7 +238,7 @@ test("a kept proof does not hide a forged answer, whatever fails after it", asyn
   const { scan, purpose } = outcome("ok");
   const { proof } = await checker(["honest"]).check(scan, purpose);
   for (const { nodes, overall, carried } of liar.kept) {
-    const answer = await checker(nodes, { timeoutMs: 1_500 }).check(scan, purpose, proof);
+    const answer = await checker(nodes).check(scan, purpose, proof);
     assert.deepEqual([answer.verdict?.overall, answer.lookup === "carried"], [overall, carried], `${nodes}: ${problems(answer)}`);
   }
 });

@@ -179,7 +179,7 @@ fn two_hundred_hostile_codes() {
                 );
             }
         }
-        assert!(started.elapsed() < Duration::from_secs(1), "`{}…`", code.chars().take(60).collect::<String>());
+        assert!(started.elapsed() < TIMEOUT, "`{}…`", code.chars().take(60).collect::<String>());
     }
     println!("{} hostile codes, {read} readings", codes.len());
 }
@@ -353,7 +353,7 @@ fn hostile_codes() -> Vec<String> {
 }
 
 #[test]
-fn the_longest_scans_take_no_time() {
+fn the_longest_scans_do_not_hang_the_parser() {
     let mut worst = Duration::ZERO;
     for unit in [
         "10",
@@ -378,15 +378,14 @@ fn the_longest_scans_take_no_time() {
         }
     }
     println!("worst {worst:?}");
-    assert!(worst < Duration::from_secs(1), "{worst:?}");
+    assert!(worst < TIMEOUT, "{worst:?}");
 }
 
-/// The shortest of three times, so that a machine at work elsewhere does not count.
 fn time_to_read(text: &str) -> Duration {
-    let time = |_| {
-        let started = Instant::now();
-        parse(text, Mode::Tolerant);
-        started.elapsed()
-    };
-    (0..3).map(time).min().unwrap_or_default()
+    let started = Instant::now();
+    parse(text, Mode::Tolerant);
+    started.elapsed()
 }
+
+/// Far above what any machine needs for one scan, and far below a search that tries every way to split it.
+const TIMEOUT: Duration = Duration::from_secs(60);

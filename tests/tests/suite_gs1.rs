@@ -11,8 +11,9 @@ use medproof_core::{
         write::{self, Symbol},
     },
 };
+use medproof_tests::report;
 use serde_json::Value;
-use std::{fs, io::Write, path::PathBuf};
+use std::{fs, path::PathBuf};
 
 /// Cases that we decide otherwise: file, input, what we answer, why. `README.md` says the same in prose.
 const OTHERWISE: &[(&str, &str, bool, &str)] = &[
@@ -154,7 +155,7 @@ fn barcode_figures() {
         count += 1;
     }
     assert_eq!(count, 3);
-    report("images (contents)", count);
+    report::ran("images (contents)", count);
 }
 
 #[test]
@@ -177,7 +178,7 @@ fn table_of_identifiers() {
             assert_eq!(refusal != Err(ScanError::UnknownAi), all.contains(&label), "{label}");
         }
     }
-    report("gs1/gs1-syntax-dictionary.txt (identifiers)", all.len());
+    report::ran("gs1/gs1-syntax-dictionary.txt (identifiers)", all.len());
 }
 
 /// One line of the dictionary.
@@ -428,27 +429,14 @@ fn run(name: &str, check: impl Fn(&Value) -> Outcome) {
         assert!(used.contains(input), "{file}: `{input}` is listed and not in the suite");
     }
     println!("gs1/{name}: {} cases, {} decided otherwise", cases.len(), used.len());
-    report(&format!("gs1/{name}"), cases.len());
+    report::ran(&format!("gs1/{name}"), cases.len());
 }
 
 fn text<'a>(case: &'a Value, name: &str) -> &'a str {
     case[name].as_str().unwrap_or_default()
 }
 
-/// The folder of the suites, or `None` with a plain word about it.
+/// Returns the folder that holds `gs1`, or marks the test as skipped.
 fn suites() -> Option<PathBuf> {
-    let beside = || PathBuf::from("../../shared/suites");
-    let root = std::env::var_os("MEDPROOF_SUITES").map_or_else(beside, PathBuf::from);
-    if root.join("gs1").is_dir() {
-        return Some(root);
-    }
-    println!("skipped: the GS1 suites are not at `{}`; set MEDPROOF_SUITES", root.display());
-    None
-}
-
-fn report(name: &str, count: usize) {
-    if let Some(path) = std::env::var_os("MEDPROOF_SUITE_REPORT") {
-        let mut file = fs::OpenOptions::new().create(true).append(true).open(path).expect("the report is writable");
-        writeln!(file, "suite\t{name}\t{count}").expect("the report is writable");
-    }
+    medproof_tests::suites::find("gs1")?.parent().map(PathBuf::from)
 }

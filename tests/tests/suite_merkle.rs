@@ -4,20 +4,16 @@
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::log::{LeafIndex, LogHash, LogProof, TreeSize, verify_consistency, verify_inclusion};
+use medproof_tests::{report, suites};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
-use std::{env, fs, io::Write, path::PathBuf};
+use std::{fs, path::PathBuf};
 
 const SUITE: &str = "merkle/transparency-merkle";
 
 /// The cases below `folder`, or none with a word about it where the suites are absent.
 fn cases(folder: &str) -> Vec<(PathBuf, Value)> {
-    let root = env::var_os("MEDPROOF_SUITES").map_or_else(|| "../../shared/suites".into(), PathBuf::from);
-    let folder = root.join(SUITE).join("testdata").join(folder);
-    if !folder.is_dir() {
-        println!("skipped: {SUITE} is not at {}", folder.display());
-        return Vec::new();
-    }
+    let Some(folder) = suites::find(&format!("{SUITE}/testdata/{folder}")) else { return Vec::new() };
     let mut cases = Vec::new();
     let mut open = vec![folder];
     while let Some(folder) = open.pop() {
@@ -32,14 +28,6 @@ fn cases(folder: &str) -> Vec<(PathBuf, Value)> {
         }
     }
     cases
-}
-
-fn report(name: &str, count: usize) {
-    println!("suite\t{SUITE} {name}\t{count}");
-    if let Some(file) = env::var_os("MEDPROOF_SUITE_REPORT") {
-        let mut file = fs::OpenOptions::new().create(true).append(true).open(file).unwrap();
-        writeln!(file, "suite\t{SUITE} {name}\t{count}").unwrap();
-    }
 }
 
 fn bytes(value: &Value) -> Vec<u8> {
@@ -79,7 +67,7 @@ fn run(name: &str, expected: usize, accepts: impl Fn(&Value) -> bool) {
     }
     assert_eq!(cases.len(), expected);
     println!("{name}: {accepted} accepted, {} refused", cases.len() - accepted);
-    report(name, cases.len());
+    report::ran(&format!("{SUITE} {name}"), cases.len());
 }
 
 #[test]

@@ -30,7 +30,7 @@ test("a patient is entered once, and nothing typed is lost with the language", {
     await press(page, "#new", "patient-new");
   };
   await begin();
-  await fill(page, { family: "Noether", given: "Emmy", born: "20990323", phone: "0100 200300" });
+  await fill(page, { family: "Noether", given: "Emmy", born: `${new Date().getFullYear() + 2}0323`, phone: "0100 200300" });
   await page.locator("#gender-female").check();
   await page.locator(submit).click();
   await page.getByText("This date is in the future.").first().waitFor();

@@ -10,16 +10,13 @@ const BOUND_PERCENT: f64 = 95.0;
 /// The rest of the workspace runs lines of core as well, after ten times the building.
 const PACKAGES: &[&str] = &["--package", "medproof-core", "--package", "medproof-tests"];
 
-/// Times say nothing about code that counts its lines.
-const NO_TIMES: &[&str] = &["--", "--skip", "take_no_time"];
-
 pub(crate) fn task(arguments: &[&str]) -> Result {
     refuse(arguments)?;
     setup::provide(&[&setup::LLVM_TOOLS, &setup::CARGO_LLVM_COV])?;
     let report = place::target().join("coverage.lcov");
     let mut cargo = command::cargo();
     cargo.args(["llvm-cov", "--all-features", "--lcov", "--output-path"]);
-    command::run(cargo.arg(&report).args(PACKAGES).args(NO_TIMES))?;
+    command::run(cargo.arg(&report).args(PACKAGES))?;
     let files = core_files(&fs::read_to_string(report)?)?;
     check(&files)
 }

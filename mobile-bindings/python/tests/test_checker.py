@@ -27,7 +27,7 @@ NOWHERE = "http://127.0.0.1:1"
 
 
 def slow(_: str) -> tuple[int, bytes]:
-    time.sleep(3)
+    time.sleep(30)
     return 200, b""
 
 
@@ -37,10 +37,12 @@ class Checking(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.memory = Path(folder.name) / "memory"
 
-    def checker(self, case: Case, *nodes: str, lookup: LookupPolicy = LookupPolicy.BUCKET) -> Checker:
+    def checker(
+        self, case: Case, *nodes: str, lookup: LookupPolicy = LookupPolicy.BUCKET, timeout_s: float = 60
+    ) -> Checker:
         now, anchor = int(case["now_ms"]), data(case["anchor"])
         return Checker(
-            anchor, nodes, self.memory, lookup=lookup, timeout_s=1, now_ms=lambda: now, order=lambda nodes: nodes
+            anchor, nodes, self.memory, lookup=lookup, timeout_s=timeout_s, now_ms=lambda: now, order=list
         )
 
     def test_a_loopback_node_is_asked_without_the_proxy(self) -> None:
@@ -72,7 +74,8 @@ class Checking(unittest.TestCase):
         ]
         for liar, reason in liars:
             with serving(liar) as (lying, _), serving(with_proof(data(ACTIVE["proof"]))) as (honest, _):
-                outcome = self.checker(ACTIVE, lying, honest).check(ACTIVE["scan"], policy(ACTIVE).purpose)
+                checker = self.checker(ACTIVE, lying, honest, timeout_s=4 if liar is slow else 60)
+                outcome = checker.check(ACTIVE["scan"], policy(ACTIVE).purpose)
             assert outcome.verdict is not None
             self.assertEqual((outcome.verdict.overall, outcome.node), ("ok", honest), reason)
             found = [failure.reason for failure in outcome.failures if failure.node == lying]

@@ -53,7 +53,8 @@ class Liar(unittest.TestCase):
         nodes = [self.world["nodes"][behaviour] for behaviour in behaviours]
         memory = memory or Path(tempfile.mkdtemp(dir=self.folder)) / "memory"
         anchor = base64.b64decode(self.world["anchor"])
-        return Checker(anchor, nodes, memory, lookup=lookup, timeout_s=1.5, order=lambda nodes: nodes)
+        timeout_s = 4 if "slow" in behaviours else 60
+        return Checker(anchor, nodes, memory, lookup=lookup, timeout_s=timeout_s, order=lambda nodes: nodes)
 
     def ask(
         self, outcome: str, *behaviours: str, lookup: LookupPolicy = LookupPolicy.BUCKET, carried: bytes | None = None

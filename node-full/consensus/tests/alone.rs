@@ -9,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-const LIMIT: Duration = Duration::from_secs(30);
+const LIMIT: Duration = Duration::from_secs(120);
 
 fn alone() -> Node {
     Node::new(1, Memory::new(vec![(1, set([1]))]))

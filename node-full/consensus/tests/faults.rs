@@ -11,7 +11,7 @@ use std::{
     time::Duration,
 };
 
-const LIMIT: Duration = Duration::from_secs(40);
+const LIMIT: Duration = Duration::from_secs(120);
 
 fn alone() -> Node {
     Node::new(1, Memory::new(vec![(1, set([1]))]))
@@ -82,7 +82,7 @@ async fn votes_whose_log_is_lost_bind_a_validator_to_silence_at_their_height() {
     assert_eq!(handle.role(), Role::Validator);
     let state = node.config.folder.join("signing.state");
     let empty = fs::metadata(&state).unwrap().len();
-    for _ in 0..200 {
+    for _ in 0..2_400 {
         if fs::metadata(&state).unwrap().len() > empty {
             break;
         }

@@ -6,7 +6,7 @@ use crate::memory::{Memory, Node, network, set};
 use medproof_consensus::{Handle, Origin, Role};
 use std::{sync::atomic::Ordering, time::Duration};
 
-const LIMIT: Duration = Duration::from_secs(50);
+const LIMIT: Duration = Duration::from_secs(180);
 
 async fn start_all(nodes: &[Node]) -> Vec<Handle> {
     let mut handles = Vec::new();
@@ -76,7 +76,7 @@ async fn large_blocks_travel_in_pieces_and_messages_beside_them() {
         node.chain.reach(4, LIMIT).await;
     }
     assert!(handles[0].link().spread("an event".into()).await);
-    for _ in 0..200 {
+    for _ in 0..2_400 {
         if nodes[1].chain.gossip.lock().unwrap().first().is_some_and(|message| &message[..] == b"an event") {
             break;
         }

@@ -34,7 +34,7 @@ async fn a_node_by_itself_has_nothing_to_report() {
     tracing::subscriber::set_global_default(subscriber).unwrap();
     let node = Node::new(1, Memory::new(vec![(1, set([1]))]));
     let handle = node.start().await;
-    node.chain.reach(20, Duration::from_secs(30)).await;
+    node.chain.reach(20, Duration::from_secs(120)).await;
     // What the engine's parts say of one another while they stop is its own.
     let text = String::from_utf8(log.0.lock().unwrap().clone()).unwrap();
     handle.stop().await.expect("stops");

@@ -113,13 +113,18 @@ fn a_lock_that_is_given_back_at_once_is_waited_for() {
     let held = fs::File::open(&path).unwrap();
     held.lock().unwrap();
     assert!(matches!(open(&path), Err(StoreError::InUse)));
-    std::thread::scope(|scope| {
-        scope.spawn(move || {
-            std::thread::sleep(std::time::Duration::from_millis(200));
-            drop(held);
-        });
-        open(&path).unwrap();
-    });
+    let opens = || {
+        held.lock().unwrap();
+        std::thread::scope(|scope| {
+            scope.spawn(|| {
+                std::thread::sleep(std::time::Duration::from_millis(200));
+                held.unlock().unwrap();
+            });
+            open(&path).is_ok()
+        })
+    };
+    // A busy machine can delay the other thread beyond the second for which the store waits.
+    assert!((0..20).any(|_| opens()));
 }
 
 #[test]

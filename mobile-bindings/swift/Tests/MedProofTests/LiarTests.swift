@@ -226,7 +226,7 @@ final class LiarTests: XCTestCase {
         try Checker(
             anchor: world.bytes("anchor"), nodes: behaviours.map(node),
             memory: FileMemory(file: folder.appendingPathComponent(file)), lookup: lookup,
-            transport: HttpTransport(timeoutSeconds: 1.5), order: { $0 })
+            transport: HttpTransport(timeoutSeconds: behaviours.contains("slow") ? 4 : 60), order: { $0 })
     }
 
     private func ask(

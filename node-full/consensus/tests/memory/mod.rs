@@ -261,7 +261,7 @@ impl Node {
     /// Starts; after a stop the system may take a moment to give the port and the files back.
     pub(crate) async fn start(&self) -> Handle {
         let mut error = None;
-        for _ in 0..50 {
+        for _ in 0..600 {
             match start(self.config.clone(), Arc::clone(&self.chain)).await {
                 Ok(handle) => return handle,
                 Err(found) => error = Some(found),

@@ -39,11 +39,11 @@ class CheckerTest {
             Server { it.send(500) } to "network: status 500",
             Server { it.responseHeaders.add("Location", "http://127.0.0.1:1/"); it.send(302) } to "network: status 302",
             Server { it.send(200, ByteArray(17_000_000)) } to "network: more than 16777216 bytes",
-            Server { Thread.sleep(3_000) } to null,
+            Server { Thread.sleep(60_000) } to null,
         )
         val honest = Server.with(active.bytes("proof"))
         for ((liar, reason) in liars) {
-            val outcome = checker(active, listOf(liar.address, honest.address)).use { it.check(active) }
+            val outcome = checker(active, listOf(liar.address, honest.address), stalls = reason == null).use { it.check(active) }
             assertIs<Answer.Ok>(assertIs<Outcome.Answered>(outcome).verdict.answer)
             assertEquals(honest.address, outcome.node)
             val found = outcome.failures.filter { it.node == liar.address }.map { it.reason }
@@ -146,8 +146,9 @@ class CheckerTest {
         nodes: List<String>,
         memory: Memory = InMemory(),
         lookup: LookupPolicy = LookupPolicy.BUCKET,
+        stalls: Boolean = false,
     ) =
-        Checker(case.bytes("anchor"), nodes, memory, lookup, timeoutMs = 1_000, nowMs = { case.nowMs().toLong() }, order = { it })
+        Checker(case.bytes("anchor"), nodes, memory, lookup, timeoutMs = if (stalls) 4_000 else 60_000, nowMs = { case.nowMs().toLong() }, order = { it })
 
     private fun Checker.check(case: JsonObject) = check(case.text("scan"), case.policy().purpose)
 

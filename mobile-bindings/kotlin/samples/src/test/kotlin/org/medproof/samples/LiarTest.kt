@@ -278,7 +278,7 @@ class LiarTest {
         file: File = File.createTempFile("memory", "", folder).apply { delete() },
     ): Checker {
         val anchor = Base64.getDecoder().decode(world["anchor"].asString)
-        return Checker(anchor, behaviours.map(::node), FileMemory(file), lookup, timeoutMs = 1_500, order = { it })
+        return Checker(anchor, behaviours.map(::node), FileMemory(file), lookup, timeoutMs = if ("slow" in behaviours) 4_000 else 60_000, order = { it })
     }
 
     private fun ask(
