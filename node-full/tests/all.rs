@@ -28,6 +28,7 @@ mod epcis;
 mod epcis_calls;
 mod epcis_cases;
 mod expansion;
+mod extremes;
 mod fhir;
 mod fhir_cases;
 mod fhir_written;
