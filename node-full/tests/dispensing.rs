@@ -158,7 +158,7 @@ async fn an_undo_reverses_the_callers_dispensing_and_no_other() {
     let (first, second) = (ward.patient().await, ward.patient().await);
     ward.dispense("anna", &first, 2).await;
     ward.dispense("bo", &second, 5).await;
-    let undo = |name| ward.post(name, "/v1/packs/undo?kind=1001", json!([scan("A")]));
+    let undo = |name| ward.post(name, "/v1/packs/undo", json!([scan("A")]));
     let both = ward.post("anna", "/v1/packs/undo?kind=1001", json!([scan("A"), scan("B")])).await;
     assert_eq!(both.code(), "node.undo.single");
     assert_eq!(undo("anna").await.json()["kind"], 1008);
@@ -191,6 +191,19 @@ async fn a_part_comes_back_but_never_more_than_was_dispensed() {
         assert_eq!(ward.undo(dispensing, None).await.code(), "rules.undo.nothing");
     }
     assert_eq!((ward.left("A").await, ward.recorded(&patient).await), (10, vec![0]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_patient_who_returns_everything_stays_on_the_recall_list() {
+    let ward = Ward::new(RULES_VERSION).await;
+    let returned = ward.dispense("anna", &ward.patient().await, 4).await;
+    let mistake = ward.dispense("anna", &ward.patient().await, 3).await;
+    assert_eq!(ward.undo(&mistake, None).await.status, StatusCode::OK);
+    assert_eq!(ward.undo(&returned, Some(4)).await.status, StatusCode::OK);
+    let found = ward.get("clerk", "/fhir/MedicationDispense?medication.lot-number=L1").await;
+    let records: Vec<_> = found["entry"].as_array().unwrap().iter().map(|entry| &entry["resource"]).collect();
+    assert_eq!(records.len(), 1);
+    assert_eq!((&records[0]["id"], &records[0]["quantity"]["value"]), (&returned["record"], &json!(0)));
 }
 
 #[tokio::test(flavor = "multi_thread")]

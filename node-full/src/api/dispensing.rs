@@ -25,7 +25,7 @@ pub struct UndoDispensing {
     pub code: String,
     /// The id of the dispensing.
     pub dispensing: String,
-    /// Number of units that go back. Without it, all that the patient still has.
+    /// Number of units that the patient returns. Without it, the dispensing was a mistake and all of it goes back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<NonZeroU16>,
 }

@@ -88,7 +88,7 @@ pub(crate) enum Pack {
         /// Reverse this dispensing, as `pack dispensings` names it, and update the patient's record.
         #[arg(long, value_name = "ID", conflicts_with = "kind")]
         dispensing: Option<String>,
-        /// Number of units that go back; without it, all of the dispensing.
+        /// Number of units that the patient returns; without it, the whole dispensing was a mistake.
         #[arg(long, requires = "dispensing")]
         amount: Option<NonZeroU16>,
         #[command(flatten)]

@@ -356,7 +356,10 @@ fn record_line(record: &Value) -> String {
     ];
     let what = places.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
     let when = [text(record, "/whenHandedOver"), text(record, "/occurrenceDateTime")].concat();
-    format!("  {name}  {}  {what}", day_here(&when))
+    let quantity = record.pointer("/quantity/value").map(|value| format!("  ×{value}")).unwrap_or_default();
+    let status = Some(text(record, "/status")).filter(|status| *status != "completed");
+    let status = status.map(|status| format!("  [{status}]")).unwrap_or_default();
+    format!("  {name}  {}  {what}{quantity}{status}", day_here(&when))
 }
 
 /// The day of a moment, as people here count days; what is no moment stays as it is.

@@ -244,7 +244,12 @@ const QUERY: &[(&str, &str, bool, &str)] = &[
     ("/v1/packs/return", "trade", false, "the step of a trade that it belongs to"),
     ("/v1/packs/receive", "trade", false, "the step of a trade that it belongs to"),
     ("/v1/packs/export", "country", true, "ISO 3166-1, two letters"),
-    ("/v1/packs/undo", "kind", false, "the kind that is undone; 1000 without it"),
+    (
+        "/v1/packs/undo",
+        "kind",
+        false,
+        "the kind that is undone; without it 1000, or 1001 if one pack was partly dispensed",
+    ),
     ("/v1/dispensings", "code", true, "the scan of the pack"),
     ("/v1/dispensings*", "site", false, "a GLN as a number; the node's own without it"),
     ("/fhir/{kind}", "name", false, "patients: the beginning of names, or initials or pinyin of a Chinese one"),

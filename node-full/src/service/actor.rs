@@ -29,6 +29,8 @@ use serde::{Deserialize, Serialize};
 pub(crate) struct Actor {
     pub(crate) subject: String,
     pub(crate) purpose: Option<Purpose>,
+    /// True for an undo with an amount: the patient had the medicine and brought it back. Other undos correct a mistake.
+    pub(crate) is_return: bool,
 }
 
 impl Actor {
@@ -38,14 +40,20 @@ impl Actor {
         row.map(|value| serde_json::from_slice(&value).map_err(store_fault)).transpose()
     }
 
+    /// Returns the actor as a caller without roles, for the patient's access log.
+    pub(crate) fn caller(self, member: MemberId) -> Caller {
+        Caller { subject: self.subject, member, staff: Vec::new(), purpose: self.purpose }
+    }
+
     /// Stores the caller as the actor of `call`, unless an earlier attempt did.
-    pub(crate) fn save(rows: &dyn Rows, call: &Call<'_>) -> Result {
+    pub(crate) fn save(rows: &dyn Rows, call: &Call<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
         let key = key(*member, &call.id);
         if rows.get(TABLE, &key)?.is_some() {
             return Ok(());
         }
-        let value = serde_json::to_vec(&Self { subject: subject.clone(), purpose: *purpose }).map_err(store_fault)?;
+        let value = serde_json::to_vec(&Self { subject: subject.clone(), purpose: *purpose, is_return })
+            .map_err(store_fault)?;
         rows.put(vec![Change { table: TABLE, key, value: Some(value) }])
     }
 }

@@ -34,6 +34,7 @@ use medproof_rules::{
     body::{Country, Site, TradeId, number},
 };
 use serde_json::{Map, Value, json};
+use tokio::task::block_in_place;
 
 /// What the query says of the deed.
 #[derive(Clone, Copy)]
@@ -41,6 +42,8 @@ pub(super) struct Query<'a> {
     asked: &'a Asked,
     /// Where this node stands.
     own_site: u64,
+    /// The kind that is undone if the query names none.
+    default_undone: EventKind,
 }
 
 /// Does `kind` to every item of the body, leaving out those that cannot be.
@@ -53,10 +56,12 @@ pub(in crate::http) async fn act(
     let items: Vec<PackItem> = ask::json(&asked, &bytes)?;
     let said = Query::new(&app, &asked);
     let asks = Asks { kind, call: call(&asked)?, capacity: asked.text("capacity"), said };
-    let items = items.into_iter().map(packs::Item::from).collect();
+    let items: Vec<_> = items.into_iter().map(packs::Item::from).collect();
     if kind != number::UNDO {
         return Ok(answer(&asked, kind, packs::act(&app, asks, items).await?));
     }
+    let default_undone = block_in_place(|| dispensing::default_kind(&app, asks.call.caller, &items));
+    let asks = Asks { said: Query { default_undone, ..said }, ..asks };
     let (kind, done) = dispensing::undo_items(&app, asks, items).await?;
     Ok(answer(&asked, kind, done))
 }
@@ -114,7 +119,7 @@ impl From<PackItem> for packs::Item {
 
 impl<'a> Query<'a> {
     pub(super) fn new(app: &Shared, asked: &'a Asked) -> Self {
-        Self { asked, own_site: app.node.config().member.site }
+        Self { asked, own_site: app.node.config().member.site, default_undone: number::DISPENSE }
     }
 }
 
@@ -144,7 +149,7 @@ impl Said for Query<'_> {
     }
 
     fn undone(&self) -> Result<EventKind, Problem> {
-        Ok(EventKind(self.asked.optional("kind")?.unwrap_or(number::DISPENSE.0)))
+        Ok(EventKind(self.asked.optional("kind")?.unwrap_or(self.default_undone.0)))
     }
 
     fn allowance_minutes(&self) -> Result<u16, Problem> {

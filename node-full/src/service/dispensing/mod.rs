@@ -10,7 +10,7 @@
 pub mod sync;
 mod undo;
 
-pub(crate) use undo::{undo, undo_items};
+pub(crate) use undo::{default_kind, undo, undo_items};
 
 use super::{
     access::{self, Caller, Verb},

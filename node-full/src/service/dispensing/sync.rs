@@ -15,7 +15,6 @@ use crate::{
         rows::Change,
     },
     service::{
-        access::Caller,
         actor::Actor,
         history::{Dispensing, HistoryReader},
         records::{By, DispensingKey, Given, Id},
@@ -105,21 +104,22 @@ pub(super) fn update_record(
     if !records.is_linked(&key)? {
         return Ok(None);
     }
-    let caller = caller_of(services, member, &dispensing.id)?;
+    let caller = actor_of(services, member, &dispensing.id)?.caller(member);
     let build = |patient| resource(index, pack, dispensing, patient);
     let record = records.record_dispensing(By { caller: &caller, now }, &key, build)?;
     if let Some(request) = &dispensing.returned_by {
-        let caller = caller_of(services, member, request)?;
-        records.record_return(By { caller: &caller, now }, &key, dispensing.amount, dispensing.returned)?;
+        let actor = actor_of(services, member, request)?;
+        let is_mistake = dispensing.outstanding() == 0 && !actor.is_return;
+        let outstanding = Some(dispensing.outstanding()).filter(|_| !is_mistake);
+        records.record_return(By { caller: &actor.caller(member), now }, &key, dispensing.returned, outstanding)?;
     }
     Ok(record)
 }
 
-/// Returns the caller that the patient's access log names for a request.
-fn caller_of(services: &Services, member: MemberId, request: &Digest) -> Result<Caller> {
-    let actor = Actor::find(&*services.rows, member, request)?;
-    let Actor { subject, purpose } = actor.unwrap_or_else(|| Actor { subject: UNKNOWN_ACTOR.into(), purpose: None });
-    Ok(Caller { subject, member, staff: Vec::new(), purpose })
+/// Returns the actor that the patient's access log names for a request.
+fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<Actor> {
+    let unknown = || Actor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
+    Ok(Actor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
 }
 
 /// Builds the `MedicationDispense` from the ledger's own data, so that a recall of the lot finds it.

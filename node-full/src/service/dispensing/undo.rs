@@ -22,6 +22,7 @@ use crate::{
         pool::Receipt,
     },
     service::{
+        access::Caller,
         actor::{self, Actor},
         call::{Call, placed},
         deed::Said,
@@ -91,6 +92,17 @@ pub(crate) async fn undo_items<S: Said<Error = Problem> + Copy>(
     Ok((placed(services, receipt.index)?.0.head().kind, done))
 }
 
+/// Returns the kind that an undo means if it names none: for one pack, that of the dispensing which it would reverse.
+pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Item]) -> EventKind {
+    let [item] = items else { return number::DISPENSE };
+    let view = services.node.view();
+    let index = Index::new(&view);
+    // The undo itself reports whatever goes wrong here.
+    let history = scanned_pack(&index, &item.code).ok().and_then(|pack| HistoryReader::new(&index).read(&pack).ok());
+    let target = history.as_ref().and_then(|history| history.default_target(&*services.rows, caller).ok()?);
+    target.map_or(number::DISPENSE, |target| target.head.kind)
+}
+
 impl Reversal {
     fn by_default(services: &Services, call: &Call<'_>, item: &Item, site: Site) -> Result<Self, Problem> {
         let view = services.node.view();
@@ -111,7 +123,7 @@ impl Reversal {
             // An attempt from before a restart may have reached the ledger since the check above.
             Err(problem) => return call.sent_before(services)?.map(|(_, receipt)| receipt).ok_or(problem),
         };
-        block_in_place(|| Actor::save(&*services.rows, &call))?;
+        block_in_place(|| Actor::save(&*services.rows, &call, self.amount.is_some()))?;
         let capacity = act.items().map(|items| items.capacity);
         call.send(services, Body::new(call.id, act), capacity).await
     }

@@ -73,7 +73,8 @@ pub(crate) async fn act<S: Said<Error = Problem>>(
     let Asks { kind, mut call, capacity: named, said } = asks;
     if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
         call = actor::identified(call)?;
-        block_in_place(|| Actor::save(&*services.rows, &call))?;
+        let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
+        block_in_place(|| Actor::save(&*services.rows, &call, is_return))?;
     }
     let deed = Deed { services, kind, call, capacity: capacity(kind, call.caller, named)?, said };
     let mut entries = deed.entries(items);

@@ -13,10 +13,7 @@ use super::{
     storage::{Known, Storage},
 };
 use crate::{
-    api::{
-        code::Code,
-        fault::{Fault, Result},
-    },
+    api::{code::Code, fault::Result},
     ledger::rows::{Change, Rows},
 };
 use medproof_core::{hash::Digest, identity::MemberId, state::Path};
@@ -78,13 +75,21 @@ impl Records {
         Ok(Some(record))
     }
 
-    /// Writes a new version of the record after `returned` of its `amount` units came back, unless it says so already.
-    pub(crate) fn record_return(&self, by: By<'_>, key: &DispensingKey, amount: u16, returned: u16) -> Result {
+    /// Writes a new version of the record after `returned` units came back, unless it says so already.
+    ///
+    /// `outstanding` is what the patient still has, or `None` if the dispensing was a mistake.
+    pub(crate) fn record_return(
+        &self,
+        by: By<'_>,
+        key: &DispensingKey,
+        returned: u16,
+        outstanding: Option<u16>,
+    ) -> Result {
         let mut storage = self.lock()?;
         let Some(link) = self.read_link(&storage, key)?.filter(|link| link.returned < returned) else { return Ok(()) };
         let known = self.known(&storage, by, KIND, link.record)?;
         let (newest, _) = self.version(link.record, &known, known.version)?;
-        let resource = with_outstanding(&newest.resource, amount.saturating_sub(returned))?;
+        let resource = with_outstanding(&newest.resource, outstanding)?;
         let staged = self.rows.begin();
         self.write(&mut storage, by, (link.record, Known { version: known.version + 1, ..known }), resource)?;
         self.rows.put(vec![Link { returned, ..link }.row(&mut storage, &key.0)?])?;
@@ -139,12 +144,12 @@ impl Link {
     }
 }
 
-/// Sets the quantity that the patient still has, or marks the record as an error if that is none. Other elements stay.
-fn with_outstanding(record: &Resource, outstanding: u16) -> Result<Resource> {
-    let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else {
-        return Err(Fault::new(Code::RecordDamaged));
-    };
-    if outstanding == 0 {
+/// Sets the quantity that the patient still has, or marks the record as an error. Other elements stay.
+///
+/// A record with the quantity 0 stays on recall lists, because the patient did have the medicine.
+fn with_outstanding(record: &Resource, outstanding: Option<u16>) -> Result<Resource> {
+    let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else { return Err(damaged()) };
+    if outstanding.is_none() {
         members.insert("status".into(), "entered-in-error".into());
     } else if let Value::Object(quantity) = members.entry("quantity").or_insert_with(|| json!({})) {
         quantity.insert("value".into(), outstanding.into());
