@@ -11,7 +11,9 @@ import org.medproof.Reading
 fun Page.answerCard(answer: Outcome.Answered, purpose: Purpose, nowMs: Long, more: Page.() -> Unit) {
     val said = explain(words, answer, purpose, nowMs)
     answer.verdict.axes.ageMs?.takeIf { answer.lookup == Lookup.CARRIED }?.let { notice(words["fromSaved", "age" to words.messages.age(it)]) }
-    card(said.overall.severity, said.overall.title, said.overall.detail, said.overall.next) {
+    // Green needs a node's answer: the pack may have been recalled since the proof was saved.
+    val severity = if (said.overall.severity == "ok" && answer.node == null) "cannot-tell" else said.overall.severity
+    card(severity, said.overall.title, said.overall.detail, said.overall.next) {
         said.question?.let { gotItThen(it.title) }
         if (said.reasons.isNotEmpty()) heading(words["reasons"])
         said.reasons.forEach { reason ->

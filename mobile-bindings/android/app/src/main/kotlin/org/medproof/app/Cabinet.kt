@@ -2,11 +2,9 @@ package org.medproof.app
 
 import android.content.Context
 import org.json.JSONException
+import org.medproof.FileMemory
 import org.medproof.parseScan
 import java.io.File
-import java.nio.file.Files
-import java.nio.file.StandardCopyOption.ATOMIC_MOVE
-import java.nio.file.StandardCopyOption.REPLACE_EXISTING
 import java.security.MessageDigest
 
 /** The packs that a person keeps: a file for each, which no backup and no other app gets. */
@@ -27,10 +25,8 @@ class Cabinet(context: Context) {
     /** Keeps a pack, or what is newly known of it. */
     @Synchronized
     fun keep(pack: KeptPack) {
-        val file = file(pack.id)
-        val fresh = File("${file.path}.new")
-        fresh.writeText(pack.toJson())
-        Files.move(fresh.toPath(), file.toPath(), ATOMIC_MOVE, REPLACE_EXISTING)
+        // Synced before the rename: a phone that loses power would otherwise keep an empty file.
+        FileMemory(file(pack.id)).save(pack.toJson().encodeToByteArray())
     }
 
     /** Changes a pack, if it is still kept; answers what it is now. */

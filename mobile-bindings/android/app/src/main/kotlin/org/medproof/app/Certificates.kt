@@ -1,5 +1,6 @@
 package org.medproof.app
 
+import android.annotation.SuppressLint
 import java.net.Socket
 import java.security.KeyStore
 import java.security.MessageDigest
@@ -18,6 +19,7 @@ internal object Certificates {
     private val taken = ConcurrentHashMap<String, String>()
 
     /** From now on this host may show this certificate, known by its SHA-256. */
+    @Synchronized
     fun take(host: String, certificate: String) {
         if (taken.isEmpty()) {
             val context = SSLContext.getInstance("TLS").apply { init(null, arrayOf(Judge(ofPhone())), null) }
@@ -28,7 +30,7 @@ internal object Certificates {
 
     private fun isTaken(chain: Array<out X509Certificate>, host: String?): Boolean {
         val hash = MessageDigest.getInstance("SHA-256").digest(chain.first().encoded)
-        return host != null && taken[host] == hash.joinToString("") { "%02x".format(it) }
+        return host != null && taken[canonicalHost(host)] == hash.joinToString("") { "%02x".format(it) }
     }
 
     private fun ofPhone(): X509ExtendedTrustManager {
@@ -37,6 +39,8 @@ internal object Certificates {
         return factory.trustManagers.filterIsInstance<X509ExtendedTrustManager>().first()
     }
 
+    /** Accepts a pinned certificate for its one host, and leaves every other decision to the phone. */
+    @SuppressLint("CustomX509TrustManager")
     private class Judge(private val phone: X509ExtendedTrustManager) : X509ExtendedTrustManager() {
         override fun checkServerTrusted(chain: Array<out X509Certificate>, type: String, socket: Socket) {
             if (!isTaken(chain, (socket as? SSLSocket)?.handshakeSession?.peerHost)) phone.checkServerTrusted(chain, type, socket)

@@ -9,27 +9,38 @@ import android.content.Context
 
 /** Checks the kept packs about once a day, also while the app is closed. No node learns which packs they are. */
 class DailyCheck : JobService() {
+    private var renewal: Renewal? = null
+
     override fun onStartJob(job: JobParameters): Boolean {
         val cabinet = Cabinet(this)
-        val renewal = Renewal({ Medproof.of(this, it) }, cabinet) { isReached ->
+        renewal = Renewal({ Medproof.of(this, it) }, cabinet, onConfirmed = { Notices.tell(this, cabinet.all()) }) { isComplete ->
             Notices.tell(this, cabinet.all())
-            // The phone runs it again soon where no node answered.
-            jobFinished(job, !isReached)
+            jobFinished(job, !isComplete)
         }
-        renewal.go()
+        renewal?.go()
         return true
     }
 
-    override fun onStopJob(job: JobParameters): Boolean = true
+    override fun onStopJob(job: JobParameters): Boolean {
+        renewal?.cancel()
+        return true
+    }
 
     companion object {
         private const val JOB = 1
+        private const val FIRST_RETRY_MS = 15 * 60_000L
 
         /** Has the phone run it from now on. */
         fun plan(context: Context) {
             val scheduler = context.service<JobScheduler>()
-            if (scheduler.allPendingJobs.any { it.id == JOB }) return
-            scheduler.schedule(JobInfo.Builder(JOB, ComponentName(context, DailyCheck::class.java)).setPeriodic(DAY_MS).build())
+            // Scheduling again would restart the period. Only the job of an earlier release, which a reboot drops, is replaced.
+            if (scheduler.getPendingJob(JOB)?.isPersisted == true) return
+            val job = JobInfo.Builder(JOB, ComponentName(context, DailyCheck::class.java))
+                .setPeriodic(DAY_MS)
+                .setRequiredNetworkType(JobInfo.NETWORK_TYPE_ANY)
+                .setBackoffCriteria(FIRST_RETRY_MS, JobInfo.BACKOFF_POLICY_EXPONENTIAL)
+                .setPersisted(true)
+            scheduler.schedule(job.build())
         }
     }
 }

@@ -11,8 +11,8 @@ class Digits(val code: String, val result: Result, val expected: Int) {
 /** Judges the product code or unit number in what was typed; nothing if there is none to judge. */
 fun digitsIn(typed: String): Digits? {
     val text = normal(typed).trim()
-    val tagged = Regex("^\\(?(01|00)\\)\\s*([\\d\\s]+)").find(text)
-    val plain = text.takeIf { Regex("[\\d\\s-]+").matches(it) }.orEmpty()
+    val tagged = Regex("^\\(?(01|00)\\)([0-9 \t\r\n]+)").find(text)
+    val plain = text.takeIf(GROUPED_DIGITS::matches).orEmpty()
     val code = (tagged?.groupValues?.get(2) ?: plain).filter { it in '0'..'9' }
     if (code.isEmpty()) return null
     val expected = if (tagged?.groupValues?.get(1) == "00") 18 else 14
@@ -28,23 +28,23 @@ fun digitsIn(typed: String): Digits? {
 
 /** Whether this is the barcode for a shop's till, scanned or typed. It is the same on all packs of a product. */
 fun isShopCode(scan: String): Boolean {
-    val code = normal(scan).replace(Regex("[\\s-]"), "").replace(Regex("^]E[04]"), "")
-    return Regex("\\d{8}|\\d{12,13}").matches(code) && isChecked(code)
+    val code = normal(scan).replace(SEPARATOR, "").replace(Regex("^\\]E[04]"), "")
+    return Regex("[0-9]{8}|[0-9]{12,13}").matches(code) && isChecked(code)
 }
 
 /** The code of what was typed into fields of their own, as it would be printed. A whole code in the first field stands for all. */
 fun scanOfFields(code: String, serial: String, lot: String): String {
     // A trace code is printed in groups. No code has a space in it; a hyphen may belong to a serial number.
     val product = productIn(code)
-        ?: return if (Regex("[\\d\\s-]+").matches(code)) code.replace(Regex("[\\s-]"), "") else code.trim()
+        ?: return if (GROUPED_DIGITS.matches(normal(code))) normal(code).replace(SEPARATOR, "") else code.trim()
     return listOf("01" to product.padStart(14, '0'), "21" to serial.trim(), "10" to lot.trim())
         .filter { it.second.isNotEmpty() }
-        .joinToString("") { (key, value) -> "($key)${value.replace(Regex("[()]"), "\\\\$0")}" }
+        .joinToString("") { (key, value) -> "($key)${value.replace("(", "\\(").replace(")", "\\)")}" }
 }
 
 /** A product code as people type it: in groups, and perhaps with its `(01)`. Nothing if more or something else was typed. */
 fun productIn(typed: String): String? =
-    Regex("(?:\\(01\\))?(\\d{8}|\\d{12,14})").matchEntire(normal(typed).replace(Regex("[\\s-]"), ""))?.groupValues?.get(1)
+    Regex("(?:\\(01\\))?([0-9]{8}|[0-9]{12,14})").matchEntire(normal(typed).replace(SEPARATOR, ""))?.groupValues?.get(1)
 
 /** The check digit after all of these: GS1 General Specifications, section 7.9.1. */
 internal fun checkDigit(digits: String): Int =
@@ -53,3 +53,6 @@ internal fun checkDigit(digits: String): Int =
 private fun isChecked(code: String) = checkDigit(code.dropLast(1)) == code.last() - '0'
 
 private fun normal(text: String) = Normalizer.normalize(text, Normalizer.Form.NFKC)
+
+private val GROUPED_DIGITS = Regex("[0-9 \t\r\n\\-]+")
+private val SEPARATOR = Regex("[ \t\r\n\\-]")

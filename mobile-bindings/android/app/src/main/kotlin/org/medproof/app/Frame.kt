@@ -2,7 +2,6 @@ package org.medproof.app
 
 import android.annotation.SuppressLint
 import android.content.Context
-import android.os.Build
 import android.util.TypedValue
 import android.view.Gravity
 import android.view.View
@@ -10,7 +9,6 @@ import android.view.ViewGroup.LayoutParams.MATCH_PARENT
 import android.view.ViewGroup.LayoutParams.WRAP_CONTENT
 import android.view.Window
 import android.view.WindowInsets
-import android.view.WindowInsetsController.APPEARANCE_LIGHT_NAVIGATION_BARS
 import android.widget.Button
 import android.widget.LinearLayout
 import android.widget.ScrollView
@@ -41,9 +39,10 @@ class Frame(context: Context, val words: Words, private val colours: Colours, ho
             // Lines of a length that the eye can follow, on a tablet as well.
             val side = maxOf(dp(16), (resources.displayMetrics.widthPixels - dp(WIDEST)) / 2)
             setPadding(side, dp(12), side, dp(40))
-            if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.P) accessibilityPaneTitle = screen.title(words)
+            describePane(screen.title(words))
         }
-        val from = if (isMoved) 0 else scroll.scrollY
+        if (isMoved) scroll.scrollY = 0
+        val from = scroll.scrollY
         screen.draw(Page(column, words, colours), app)
         scroll.removeAllViews()
         scroll.addView(column)
@@ -64,26 +63,13 @@ class Frame(context: Context, val words: Words, private val colours: Colours, ho
     private var bottomInset = 0
 
     /** Keeps clear of the phone's own bars, its camera's cut-out and the keyboard, under which Android 15 draws apps. */
-    @Suppress("DEPRECATION")
     fun fit(window: Window, isDark: Boolean) {
-        if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.R) {
-            window.setDecorFitsSystemWindows(false)
-            window.insetsController?.setSystemBarsAppearance(if (isDark) 0 else APPEARANCE_LIGHT_NAVIGATION_BARS, APPEARANCE_LIGHT_NAVIGATION_BARS)
-        } else {
-            window.statusBarColor = colours.bar
-        }
+        window.styleSystemBars(isDark, colours.bar)
         setOnApplyWindowInsetsListener { _, insets -> insets.also(::keepClear) }
     }
 
-    @Suppress("DEPRECATION")
     private fun keepClear(insets: WindowInsets) {
-        val sides = if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.R) {
-            val covered = insets.getInsets(WindowInsets.Type.systemBars() or WindowInsets.Type.displayCutout() or WindowInsets.Type.ime())
-            listOf(covered.left, covered.top, covered.right, covered.bottom)
-        } else {
-            insets.run { listOf(systemWindowInsetLeft, systemWindowInsetTop, systemWindowInsetRight, systemWindowInsetBottom) }
-        }
-        val (left, top, right, bottom) = sides
+        val (left, top, right, bottom) = insets.coveredEdges()
         bar.setPadding(left + dp(12), top, right + dp(12), 0)
         scroll.setPadding(left, 0, right, 0)
         bottomInset = bottom

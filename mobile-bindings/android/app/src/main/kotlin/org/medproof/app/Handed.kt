@@ -5,6 +5,7 @@ import android.content.Intent
 import android.net.Uri
 import org.medproof.app.screens.AskPurpose
 import org.medproof.app.screens.MyMedicines
+import org.medproof.app.screens.OpenSaved
 import org.medproof.app.screens.Start
 import org.medproof.messageFromText
 import java.io.IOException
@@ -15,8 +16,8 @@ object Handed {
     const val MY_MEDICINES = "org.medproof.app.MY_MEDICINES"
 
     /** The screen to go on with; nothing if the app was just opened. */
-    fun of(context: Context, intent: Intent): Screen? = when (intent.action) {
-        Intent.ACTION_VIEW -> intent.data?.let { if (it.scheme == "http" || it.scheme == "https") code(it.toString()) else saved(context, it) }
+    fun of(intent: Intent): Screen? = when (intent.action) {
+        Intent.ACTION_VIEW -> intent.data?.let { if (it.scheme == "http" || it.scheme == "https") code(it.toString()) else OpenSaved(it) }
         MY_MEDICINES -> MyMedicines()
         else -> null
     }
@@ -26,17 +27,17 @@ object Handed {
         val proof = proofIn(text)
         return if (proof != null && !text.contains("/01/")) Start(proof) else AskPurpose(Pack(text.substringBefore("#mp1="), carried = proof))
     }
-
-    /** A saved answer from a file: the code that it is about is still wanted. */
-    private fun saved(context: Context, uri: Uri): Screen = bytesOf(context, uri)?.takeIf(::isMessage)?.let { Start(it) } ?: Start(isNoAnswer = true)
 }
 
 /** The proof in the text of a QR code or link, if there is one. */
 fun proofIn(text: String): ByteArray? {
-    val bare = text.replace(Regex("^][A-Za-z]\\w"), "")
+    val bare = withoutSymbology(text)
     val part = if (bare.startsWith("MP1:")) bare else bare.substringAfter("#", "").takeIf { it.startsWith("mp1=") } ?: return null
     return messageFromText(part)?.takeIf(::isMessage)
 }
+
+/** Removes the symbology identifier that a scanner puts in front, such as `]Q1`. */
+internal fun withoutSymbology(scan: String): String = scan.replace(Regex("^\\][A-Za-z][0-9A-Za-z]"), "")
 
 /** Every message of MedProof begins so; what is behind it is judged by the verifier. */
 fun isMessage(bytes: ByteArray): Boolean = bytes.take(4) == "MPRF".map { it.code.toByte() }

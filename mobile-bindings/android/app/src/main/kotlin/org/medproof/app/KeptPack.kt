@@ -50,17 +50,22 @@ data class KeptPack(
     /** Days until the last day of use; negative if that is over. */
     fun daysLeft(nowMs: Long): Long? = expiryDay?.let { it - nowMs / DAY_MS }
 
-    /** What is to be said of it: good news ages, and ends with the last day of use; bad news does not. */
-    fun status(nowMs: Long): String = when {
+    /** Returns the message code to show. Good news needs `isConfirmed`, a node's answer just now; bad news counts at any age. */
+    fun status(nowMs: Long, isConfirmed: Boolean = false): String = when {
         isBad || (daysLeft(nowMs) ?: 0) < 0 -> "overall.do-not-use.holder"
-        nowMs - timeMs > DAY_MS -> "freshness.stale"
-        else -> "overall.$overall.holder"
+        isConfirmed || (overall != "ok" && nowMs - timeMs in 0..DAY_MS) -> "overall.$overall.${purpose.name.lowercase()}"
+        else -> "freshness.stale"
+    }
+
+    /** Returns true if a node proved the answer and it is bad news or at least as new as the kept one. */
+    fun isRenewedBy(answer: Outcome.Answered): Boolean = answer.node != null && answer.verdict.run {
+        overall == "do-not-use" || (overall in setOf("ok", "warn", "unknown") && (axes.timeMs?.toLong() ?: -1) >= timeMs)
     }
 
     /** What it is after another answer about it. An answer that no node gave, or that tells nothing, changes nothing. */
     fun renewed(answer: Outcome.Answered, nowMs: Long): KeptPack {
         val (overall, reasons, axes) = answer.verdict
-        if (answer.node == null || overall == "cannot-tell") return this
+        if (!isRenewedBy(answer)) return this
         val now = copy(
             overall = overall,
             reasons = reasons,
@@ -81,7 +86,7 @@ data class KeptPack(
     private fun newsAfter(before: KeptPack): News? = when {
         isRecalled && !before.isRecalled -> News.RECALLED
         isBad && !before.isBad -> News.BAD
-        before.isBad && !isBad -> News.ENDED
+        before.isBad && overall == "ok" -> News.ENDED
         else -> null
     }
 

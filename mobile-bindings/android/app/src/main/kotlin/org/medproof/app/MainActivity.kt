@@ -1,25 +1,26 @@
 package org.medproof.app
 
+import android.annotation.SuppressLint
 import android.app.Activity
 import android.content.Intent
 import android.content.pm.PackageManager
 import android.content.res.Configuration
-import android.os.Build
 import android.os.Bundle
 import android.view.ViewGroup.LayoutParams.MATCH_PARENT
-import android.window.OnBackInvokedCallback
-import android.window.OnBackInvokedDispatcher
+import org.medproof.app.screens.Photo
 import org.medproof.app.screens.Start
 
 /** The one window: a way of screens, of which the last is shown. */
 class MainActivity : Activity(), App {
-    override val medproof by lazy { Medproof.of(this) }
+    // Not cached: adding a register again shuts its checker down.
+    override val medproof get() = Medproof.of(this)
     override val cabinet by lazy { Cabinet(this) }
     override val networks by lazy { Networks(this) }
-    private val waiting = mutableMapOf<Int, (Any?) -> Unit>()
+    private val picker = FilePicker(this)
+    private val back = BackGesture(this, ::stepBack)
     private lateinit var frame: Frame
     private lateinit var way: MutableList<Screen>
-    private var back: OnBackInvokedCallback? = null
+    private var isInForeground = false
 
     override fun onCreate(saved: Bundle?) {
         val isDark = resources.configuration.uiMode and Configuration.UI_MODE_NIGHT_MASK == Configuration.UI_MODE_NIGHT_YES
@@ -41,9 +42,20 @@ class MainActivity : Activity(), App {
 
     override fun onRetainNonConfigurationInstance(): Any = way
 
+    override fun onResume() {
+        super.onResume()
+        isInForeground = true
+        way.last().resume(this)
+    }
+
+    override fun onPause() {
+        isInForeground = false
+        way.last().pause()
+        super.onPause()
+    }
+
     override fun onDestroy() {
-        way.last().isShown = false
-        way.last().leave()
+        way.last().host = null
         super.onDestroy()
     }
 
@@ -51,9 +63,9 @@ class MainActivity : Activity(), App {
 
     override fun replace(screen: Screen) = change { way[way.lastIndex] = screen }
 
-    override fun home() = change {
+    override fun home(start: Screen) = change {
         way.clear()
-        way += Start()
+        way += start
     }
 
     override fun medproof(network: String?): Medproof = network?.let { Medproof.of(this, it) } ?: medproof
@@ -64,26 +76,25 @@ class MainActivity : Activity(), App {
         recreate()
     }
 
-    override fun permit(permission: String, then: (Boolean) -> Unit) {
-        if (checkSelfPermission(permission) == PackageManager.PERMISSION_GRANTED) return then(true)
-        requestPermissions(arrayOf(permission), wait { then(it == true) })
+    override fun isPermitted(permission: String) = checkSelfPermission(permission) == PackageManager.PERMISSION_GRANTED
+
+    override fun askPermission(permission: String) {
+        if (!isPermitted(permission)) requestPermissions(arrayOf(permission), PERMISSION_REQUEST)
     }
 
-    override fun choose(type: String, then: (ByteArray) -> Unit) {
-        val intent = Intent(Intent.ACTION_GET_CONTENT).setType(type).addCategory(Intent.CATEGORY_OPENABLE)
-        startActivityForResult(intent, wait { if (it is ByteArray) then(it) })
-    }
+    override fun choosePhoto(carried: ByteArray?) = picker.pickPhoto(carried)
+
+    override fun chooseSavedAnswer() = picker.pickSavedAnswer()
 
     override fun withdrawNotices() = Notices.withdraw(this)
 
-    override fun onRequestPermissionsResult(code: Int, permissions: Array<out String>, results: IntArray) {
-        waiting.remove(code)?.invoke(results.firstOrNull() == PackageManager.PERMISSION_GRANTED)
-    }
-
     override fun onActivityResult(code: Int, result: Int, data: Intent?) {
-        waiting.remove(code)?.invoke(data?.data?.let { bytesOf(this, it) })
+        val screen = picker.screenFor(code, result, data) ?: return
+        if (way.last() is Photo) replace(screen) else go(screen)
     }
 
+    /** For Android 12 and earlier; later versions call [BackGesture]. */
+    @SuppressLint("GestureBackNavigation")
     @Deprecated("Deprecated in Java")
     override fun onBackPressed() {
         if (way.size > 1) stepBack() else finish()
@@ -91,7 +102,7 @@ class MainActivity : Activity(), App {
 
     /** What another app or the phone hands over: a link of a pack or a saved answer. */
     private fun take(intent: Intent?) {
-        val taken = intent?.let { Handed.of(this, it) }
+        val taken = intent?.let { Handed.of(it) }
         if (taken == null) return show()
         change {
             way.clear()
@@ -100,14 +111,12 @@ class MainActivity : Activity(), App {
         }
     }
 
-    private fun wait(then: (Any?) -> Unit): Int = ((waiting.keys.maxOrNull() ?: 0) + 1).also { waiting[it] = then }
-
     private fun stepBack() = change { way.removeAt(way.lastIndex) }
 
     private fun change(step: () -> Unit) {
-        way.lastOrNull()?.run {
-            isShown = false
-            leave()
+        way.last().run {
+            if (isInForeground) pause()
+            host = null
         }
         step()
         show()
@@ -116,22 +125,19 @@ class MainActivity : Activity(), App {
     private fun show() {
         val screen = way.last()
         title = screen.title(frame.words)
-        screen.isShown = true
+        screen.host = this
         screen.drawAgain = { frame.show(screen, this, isMoved = false) }
         frame.show(screen, this, isMoved = true)
-        listenForBack(way.size > 1)
-    }
-
-    /** From Android 13 on the phone wants to know beforehand whether the way back leads out of the app. */
-    private fun listenForBack(isInside: Boolean) {
-        if (Build.VERSION.SDK_INT < Build.VERSION_CODES.TIRAMISU) return
-        back?.let(onBackInvokedDispatcher::unregisterOnBackInvokedCallback)
-        back = if (isInside) OnBackInvokedCallback(::stepBack) else null
-        back?.let { onBackInvokedDispatcher.registerOnBackInvokedCallback(OnBackInvokedDispatcher.PRIORITY_DEFAULT, it) }
+        back.intercept(way.size > 1)
+        if (isInForeground) screen.resume(this)
     }
 
     private fun changeLanguage() {
         Words.choose(this, if (frame.words.tag == "en") "zh" else "en")
         recreate()
+    }
+
+    private companion object {
+        const val PERMISSION_REQUEST = 1
     }
 }

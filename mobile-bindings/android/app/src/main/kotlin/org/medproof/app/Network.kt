@@ -3,6 +3,7 @@ package org.medproof.app
 import org.medproof.AnchorInfo
 import org.medproof.Client
 import org.medproof.ClientException
+import org.medproof.printable
 import java.io.File
 
 /** A register: its trust file is all that is trusted, its nodes are all that is asked, and `folder` has what is remembered of both. */
@@ -19,7 +20,7 @@ class Network(
     val info: AnchorInfo? by lazy { infoOf(anchor) }
 
     /** What people call it. */
-    val name: String get() = info?.name ?: id
+    val name: String get() = printable(info?.name ?: id)
 }
 
 /** What a trust file says of itself; nothing if it is none. */

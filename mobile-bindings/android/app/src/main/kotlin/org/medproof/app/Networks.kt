@@ -51,8 +51,9 @@ class Networks(private val context: Context) {
 
     /** Lets a node show a certificate of its own making. No code that somebody scans may do so for a node that came with the app. */
     private fun take(node: String, certificate: String) {
-        val isOwn = own().nodes.any { it.startsWith("https://") && hostOf(it) == hostOf(node) }
-        if (!isOwn) Certificates.take(hostOf(node), certificate)
+        val host = hostOf(node) ?: return
+        val isOwn = own().nodes.any { it.startsWith("https://") && hostOf(it) == host }
+        if (!isOwn) Certificates.take(host, certificate)
     }
 
     private fun own(): Network = context.assets.run {

@@ -6,7 +6,6 @@ import android.graphics.Typeface
 import android.graphics.drawable.Drawable
 import android.graphics.drawable.GradientDrawable
 import android.graphics.drawable.RippleDrawable
-import android.os.Build
 import android.text.InputType
 import android.text.Layout
 import android.util.TypedValue
@@ -33,7 +32,7 @@ class Page(val into: LinearLayout, val words: Words, val colours: Colours) {
         typeface = Typeface.DEFAULT_BOLD
         // Parted words are hard to read at a glance. Large text needs it: a long name would be cut anywhere.
         if (resources.configuration.fontScale < LARGE) hyphenationFrequency = Layout.HYPHENATION_FREQUENCY_NONE
-        if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.P) isAccessibilityHeading = true
+        markAsHeading()
     }
 
     /** A paragraph. */
@@ -43,6 +42,8 @@ class Page(val into: LinearLayout, val words: Words, val colours: Colours) {
         setTextColor(colour)
         setLineSpacing(0f, 1.15f)
         textLocale = Locale.forLanguageTag(words.tag)
+        // A name that begins with a right-to-left letter must not reverse the line.
+        textDirection = View.TEXT_DIRECTION_LTR
         breakStrategy = Layout.BREAK_STRATEGY_HIGH_QUALITY
         hyphenationFrequency = Layout.HYPHENATION_FREQUENCY_NORMAL
     }
@@ -114,7 +115,7 @@ class Page(val into: LinearLayout, val words: Words, val colours: Colours) {
             column.visibility = if (isOpen) View.VISIBLE else View.GONE
             opener.text = if (isOpen) "▾ $name" else "▸ $name"
             opener.contentDescription = name
-            if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.R) opener.stateDescription = words[if (isOpen) "app.open" else "app.closed"]
+            opener.describeState(words[if (isOpen) "app.open" else "app.closed"])
         }
         opener = button(name, 18f, colours.ink, null) { show(column.visibility == View.GONE) }
         opener.gravity = Gravity.START or Gravity.CENTER_VERTICAL

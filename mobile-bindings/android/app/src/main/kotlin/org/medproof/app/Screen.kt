@@ -1,18 +1,20 @@
 package org.medproof.app
 
 import org.medproof.Purpose
+import org.medproof.app.screens.Start
 
 /** One thing to look at. It stays while the phone is turned or changes its language, and is drawn again. */
 abstract class Screen {
-    /** Whether a person looks at it now. */
-    var isShown = false
+    /** The activity that shows it now. Callbacks use this one: the activity that started their work may have been recreated. */
+    var host: App? = null
+        internal set
 
     /** How the window draws it. */
     internal var drawAgain: () -> Unit = {}
 
     /** Draws it again, if it is still shown. */
     fun redraw() {
-        if (isShown) drawAgain()
+        if (host != null) drawAgain()
     }
 
     /** What a screen reader calls it. */
@@ -21,8 +23,11 @@ abstract class Screen {
     /** Puts its parts onto the page. */
     abstract fun draw(page: Page, app: App)
 
-    /** Another screen is shown, or none. */
-    open fun leave() = Unit
+    /** Runs when the drawn screen comes to the foreground: when it is opened, and when the person returns to the app. */
+    open fun resume(app: App) = Unit
+
+    /** Runs when it leaves the foreground. */
+    open fun pause() = Unit
 }
 
 /** What every screen can ask for. */
@@ -44,16 +49,22 @@ interface App {
     fun replace(screen: Screen)
 
     /** To the first screen. */
-    fun home()
+    fun home(start: Screen = Start())
 
-    /** Asks for something of the phone, such as its camera; `then` is told whether it was given. */
-    fun permit(permission: String, then: (Boolean) -> Unit)
+    /** Returns true if the app has the permission now. */
+    fun isPermitted(permission: String): Boolean
+
+    /** Asks for a permission that the app lacks. The screen is resumed after the dialog. */
+    fun askPermission(permission: String)
 
     /** A person has seen what notifications say. */
     fun withdrawNotices()
 
-    /** Lets the person choose a picture or file. */
-    fun choose(type: String, then: (ByteArray) -> Unit)
+    /** Lets the person choose a photo, and reads its code. `carried` is an open saved answer. */
+    fun choosePhoto(carried: ByteArray?)
+
+    /** Lets the person choose a saved answer, and opens it. */
+    fun chooseSavedAnswer()
 }
 
 /** A code in hand. */

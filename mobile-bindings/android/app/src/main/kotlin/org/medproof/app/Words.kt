@@ -4,6 +4,7 @@ import android.content.Context
 import org.medproof.Message
 import org.medproof.Messages
 import org.medproof.Reading
+import org.medproof.printable
 import java.time.Instant
 import java.time.LocalDate
 import java.time.ZoneId
@@ -31,7 +32,9 @@ class Words(language: String) {
     /** A label, with its placeholders filled. */
     operator fun get(key: String, vararg values: Pair<String, Any>): String {
         val text = requireNotNull(labels.getProperty(key)) { "there is no label `$key`" }
-        return values.fold(text) { so, (name, value) -> so.replace("{$name}", value.toString()) }
+        val named = values.toMap()
+        // One pass, so that a value is never read as a placeholder.
+        return PLACEHOLDER.replace(text) { found -> named[found.groupValues[1]]?.toString() ?: found.value }
     }
 
     /** A day counted from 1970-01-01, written out. */
@@ -50,7 +53,7 @@ class Words(language: String) {
 
     /** The name in this language, or else in the other one. */
     fun name(english: String, chinese: String): String =
-        if (tag == "en") english.ifEmpty { chinese } else chinese.ifEmpty { english }
+        printable(if (tag == "en") english.ifEmpty { chinese } else chinese.ifEmpty { english })
 
     /** What was read from a code, as name and value. */
     fun pairs(reading: Reading): List<Pair<String, String>> = listOfNotNull(
@@ -64,6 +67,7 @@ class Words(language: String) {
     companion object {
         private const val SETTINGS = "settings"
         private const val LANGUAGE = "language"
+        private val PLACEHOLDER = Regex("\\{([A-Za-z_]+)\\}")
 
         /** In the language that the person chose, else in the phone's. */
         fun of(context: Context): Words {
@@ -79,9 +83,9 @@ class Words(language: String) {
 
 /** Something to look at: control characters and those that turn the writing are shown as such, and what is long ends early. */
 fun shown(text: String): String {
-    val visible = text.map { if (it < ' ') (0x2400 + it.code).toChar() else if (it in HIDDEN) '\uFFFD' else it }
-    return visible.take(LONGEST).joinToString("") + if (visible.size > LONGEST) "…" else ""
+    val visible = printable(text)
+    if (visible.codePointCount(0, visible.length) <= LONGEST) return visible
+    return visible.substring(0, visible.offsetByCodePoints(0, LONGEST)) + "…"
 }
 
-private const val HIDDEN = "\u007F\u200B\u200C\u200D\u200E\u200F\u202A\u202B\u202C\u202D\u202E\u2066\u2067\u2068\u2069"
 private const val LONGEST = 120

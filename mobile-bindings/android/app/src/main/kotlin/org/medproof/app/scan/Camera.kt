@@ -1,123 +1,139 @@
 package org.medproof.app.scan
 
 import android.annotation.SuppressLint
-import android.content.Context
 import android.graphics.ImageFormat
 import android.graphics.SurfaceTexture
-import android.hardware.camera2.CameraAccessException
 import android.hardware.camera2.CameraCaptureSession
-import android.hardware.camera2.CameraCharacteristics
 import android.hardware.camera2.CameraDevice
 import android.hardware.camera2.CameraManager
 import android.hardware.camera2.CaptureRequest
-import android.media.Image
 import android.media.ImageReader
 import android.os.Handler
 import android.os.HandlerThread
-import android.util.Size
+import android.util.Log
 import android.view.Surface
-import org.medproof.app.service
 
-/** The camera on the back of the phone: a film for the person, and grey frames for the reader. */
-class Camera(context: Context, private val frame: (Grey) -> Unit, private val failed: () -> Unit) {
-    private val manager = context.service<CameraManager>()
-    private val thread = HandlerThread("camera").apply { start() }
-    private val handler = Handler(thread.looper)
+/**
+ * One use of the camera, from [start] to [stop]: a preview for the person, and grey frames for the reader.
+ *
+ * All work and both callbacks run on one thread. Closing an `ImageReader` frees the memory of its images, so it must not happen while
+ * another thread reads one.
+ */
+class Camera(
+    private val manager: CameraManager,
+    private val spec: CameraSpec,
+    private val frame: (Grey) -> Unit,
+    private val failed: () -> Unit,
+) {
     private var device: CameraDevice? = null
     private var session: CameraCaptureSession? = null
-    private var request: CaptureRequest.Builder? = null
-    private val id = try {
-        manager.cameraIdList.run { find { facing(it) == CameraCharacteristics.LENS_FACING_BACK } ?: firstOrNull() }
-    } catch (_: CameraAccessException) {
-        null
-    }
+    private var frames: ImageReader? = null
+    private var film: Surface? = null
+    private var isLit = false
 
-    /** The size of the film: enough to read a small code, and no more. */
-    val size: Size = id?.let { id ->
-        val sizes = manager.getCameraCharacteristics(id)[CameraCharacteristics.SCALER_STREAM_CONFIGURATION_MAP]?.getOutputSizes(ImageFormat.YUV_420_888)
-        sizes.orEmpty().filter { it.width <= WIDEST && it.width * 3 == it.height * 4 }.maxByOrNull { it.width } ?: sizes?.minByOrNull { it.width }
-    } ?: Size(640, 480)
+    @Volatile
+    private var isStopped = false
 
-    private val frames = ImageReader.newInstance(size.width, size.height, ImageFormat.YUV_420_888, 2)
-
-    /** Whether there is any. */
-    val isThere get() = id != null
-
-    /** Shows the film on `view`. The permission for the camera was given before. */
+    /** Shows the preview on `view`. The caller has checked the camera permission. */
     @SuppressLint("MissingPermission")
-    fun start(view: SurfaceTexture) {
-        view.setDefaultBufferSize(size.width, size.height)
-        frames.setOnImageAvailableListener({ reader -> reader.acquireLatestImage()?.use { frame(grey(it)) } }, handler)
-        trying { manager.openCamera(id ?: return@trying failed(), opened(Surface(view)), handler) }
+    fun start(view: SurfaceTexture) = post {
+        view.setDefaultBufferSize(spec.size.width, spec.size.height)
+        film = Surface(view)
+        frames = ImageReader.newInstance(spec.size.width, spec.size.height, ImageFormat.YUV_420_888, 2).apply {
+            setOnImageAvailableListener({ reader -> trying { read(reader) } }, handler)
+        }
+        manager.openCamera(spec.id, opened, handler)
     }
 
     /** Turns its light on or off. */
-    fun light(isOn: Boolean) = trying {
-        request?.set(CaptureRequest.FLASH_MODE, if (isOn) CaptureRequest.FLASH_MODE_TORCH else CaptureRequest.FLASH_MODE_OFF)
-        request?.build()?.let { session?.setRepeatingRequest(it, null, handler) }
+    fun light(isOn: Boolean) = post {
+        isLit = isOn
+        capture()
     }
 
     /** Gives the camera back to other apps. */
     fun stop() {
-        device?.close()
-        device = null
-        session = null
-        thread.quitSafely()
-        frames.close()
+        isStopped = true
+        handler.post(::release)
     }
 
-    private fun facing(id: String) = manager.getCameraCharacteristics(id)[CameraCharacteristics.LENS_FACING]
-
-    private fun opened(film: Surface) = object : CameraDevice.StateCallback() {
-        override fun onOpened(camera: CameraDevice) = trying {
+    private val opened = object : CameraDevice.StateCallback() {
+        override fun onOpened(camera: CameraDevice) {
+            // Opening takes a while, and the screen may be gone by now.
+            if (isStopped) return camera.close()
             device = camera
-            request = camera.createCaptureRequest(CameraDevice.TEMPLATE_PREVIEW).apply {
-                addTarget(film)
-                addTarget(frames.surface)
-                set(CaptureRequest.CONTROL_AF_MODE, CaptureRequest.CONTROL_AF_MODE_CONTINUOUS_PICTURE)
-            }
             @Suppress("DEPRECATION")
-            camera.createCaptureSession(listOf(film, frames.surface), configured, handler)
+            trying { camera.createCaptureSession(surfaces(), configured, handler) }
         }
 
-        override fun onDisconnected(camera: CameraDevice) = camera.close()
-
-        override fun onError(camera: CameraDevice, error: Int) {
+        override fun onDisconnected(camera: CameraDevice) {
             camera.close()
-            failed()
+            fail()
         }
+
+        override fun onError(camera: CameraDevice, error: Int) = onDisconnected(camera)
     }
 
     private val configured = object : CameraCaptureSession.StateCallback() {
-        override fun onConfigured(now: CameraCaptureSession) {
+        override fun onConfigured(now: CameraCaptureSession) = trying {
             session = now
-            light(false)
+            capture()
         }
 
-        override fun onConfigureFailed(now: CameraCaptureSession) = failed()
+        override fun onConfigureFailed(now: CameraCaptureSession) = fail()
     }
 
-    /** The camera may be taken away at any moment. */
-    private fun trying(work: () -> Unit) = try {
-        work()
-    } catch (_: CameraAccessException) {
-        failed()
-    } catch (_: IllegalStateException) {
-        failed()
+    private fun surfaces() = listOfNotNull(film, frames?.surface)
+
+    private fun capture() {
+        val session = session ?: return
+        val request = device?.createCaptureRequest(CameraDevice.TEMPLATE_PREVIEW) ?: return
+        surfaces().forEach(request::addTarget)
+        request.set(CaptureRequest.CONTROL_AF_MODE, CaptureRequest.CONTROL_AF_MODE_CONTINUOUS_PICTURE)
+        request.set(CaptureRequest.FLASH_MODE, if (isLit) CaptureRequest.FLASH_MODE_TORCH else CaptureRequest.FLASH_MODE_OFF)
+        session.setRepeatingRequest(request.build(), null, handler)
     }
 
-    /** The first plane of a frame is its light. Rows may be longer than the picture. */
-    private fun grey(image: Image): Grey {
-        val plane = image.planes[0]
-        val pixels = ByteArray(image.width * image.height)
-        for (row in 0 until image.height) {
-            plane.buffer.position(row * plane.rowStride)
-            plane.buffer.get(pixels, row * image.width, image.width)
+    private fun read(reader: ImageReader) {
+        val grey = reader.acquireLatestImage()?.use { image ->
+            image.planes[0].run { luminance(buffer, image.width, image.height, rowStride) }
         }
-        return Grey(pixels, image.width, image.height)
+        grey?.let(frame)
     }
 
-    private companion object {
-        const val WIDEST = 1_600
+    private fun release() {
+        device?.close()
+        frames?.close()
+        film?.release()
+        device = null
+        session = null
+        frames = null
+        film = null
+    }
+
+    private fun fail() {
+        if (isStopped) return
+        isStopped = true
+        release()
+        failed()
+    }
+
+    private fun post(work: () -> Unit) {
+        handler.post { trying(work) }
+    }
+
+    /** The camera, its permission and the preview's surface may be taken away at any moment. Each throws another exception. */
+    private fun trying(work: () -> Unit) {
+        try {
+            if (!isStopped) work()
+        } catch (cause: Exception) {
+            Log.w("MedProof", "the camera failed", cause)
+            fail()
+        }
+    }
+
+    internal companion object {
+        /** Shared by all uses, so that one closes the camera before the next opens it. */
+        val handler by lazy { Handler(HandlerThread("camera").apply { start() }.looper) }
     }
 }

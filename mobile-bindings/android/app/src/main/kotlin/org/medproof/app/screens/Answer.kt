@@ -3,6 +3,7 @@ package org.medproof.app.screens
 import android.Manifest.permission.POST_NOTIFICATIONS
 import android.graphics.Typeface
 import android.os.Build
+import android.os.SystemClock
 import android.view.View
 import android.widget.Button
 import android.widget.TextView
@@ -30,6 +31,7 @@ class Answer(private val pack: Pack) : Screen() {
     private var medicine: Medicine? = null
     private var recall: Recall? = null
     private var isKept = false
+    private var answeredAtMs = 0L
     private var network = ""
     private var name: TextView? = null
     private var ordered: TextView? = null
@@ -57,6 +59,11 @@ class Answer(private val pack: Pack) : Screen() {
         ways(app)
     }
 
+    /** Android keeps a screen for days while the app is in the background. */
+    override fun resume(app: App) {
+        if (found != null && SystemClock.elapsedRealtime() - answeredAtMs > MAX_ANSWER_AGE_MS) app.replace(Answer(pack))
+    }
+
     /** Who recalled it; a kept order counts only while it is recalled. */
     private fun Page.recalled(answer: Outcome.Answered) {
         val order = recall?.takeIf { Recall.isOrdered(answer.verdict) }
@@ -72,7 +79,7 @@ class Answer(private val pack: Pack) : Screen() {
                 isKept = true
                 told.say(words["kept"])
                 keep.visibility = View.GONE
-                if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.TIRAMISU) app.permit(POST_NOTIFICATIONS) {}
+                if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.TIRAMISU) app.askPermission(POST_NOTIFICATIONS)
             }
         }
         plain(words["recheck"]) { app.replace(Answer(pack)) }
@@ -91,9 +98,10 @@ class Answer(private val pack: Pack) : Screen() {
         recall = kept?.recall
         app.medproof(network).ask({ check(pack.scan, pack.purpose, pack.carried ?: kept?.proof) }) { outcome ->
             found = outcome
+            answeredAtMs = SystemClock.elapsedRealtime()
             answer?.let { now -> kept?.let { app.cabinet.change(it.id) { known -> known.renewed(now, System.currentTimeMillis()).copy(news = null) } } }
             val question = answer?.let(::questionOf)
-            if (question != null && isShown) app.replace(question) else redraw()
+            if (question != null) host?.replace(question) else redraw()
             if (medicine == null && answer?.node != null) learnName(app)
             answer?.takeIf { Recall.isOrdered(it.verdict) }?.let { learnRecall(app, it) }
         }
@@ -129,5 +137,9 @@ class Answer(private val pack: Pack) : Screen() {
             "identifier.typed" in reasons || (pack.typed != null && axes.identifier == "absent" && overall == "do-not-use") -> Compare(pack, answer)
             else -> null
         }
+    }
+
+    private companion object {
+        const val MAX_ANSWER_AGE_MS = 60_000L
     }
 }

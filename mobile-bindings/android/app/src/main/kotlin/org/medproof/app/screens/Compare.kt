@@ -26,7 +26,7 @@ class Compare(private val pack: Pack, private val answer: Outcome.Answered) : Sc
                 // In groups, for the eye alone.
                 text(shown(value).chunked(4).joinToString(" "), 26f, above = 0).apply {
                     typeface = Typeface.create(Typeface.MONOSPACE, Typeface.BOLD)
-                    contentDescription = value
+                    contentDescription = shown(value)
                 }
             }
         }

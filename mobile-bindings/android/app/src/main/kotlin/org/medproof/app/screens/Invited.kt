@@ -32,7 +32,7 @@ class Invited(private val invitation: Invitation) : Screen() {
         problem = if (sent.isFailure) "noAnswer" else "app.inviteOther"
         if (anchor == null) return@beside redraw()
         app.networks.add(invitation, anchor)
-        if (isShown) app.use(invitation.fingerprint)
+        host?.use(invitation.fingerprint)
     }
 }
 

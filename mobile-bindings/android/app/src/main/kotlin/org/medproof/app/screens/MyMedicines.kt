@@ -1,7 +1,6 @@
 package org.medproof.app.screens
 
 import android.graphics.Typeface
-import android.widget.TextView
 import org.medproof.app.App
 import org.medproof.app.KeptPack
 import org.medproof.app.Pack
@@ -9,11 +8,13 @@ import org.medproof.app.Page
 import org.medproof.app.Renewal
 import org.medproof.app.Screen
 import org.medproof.app.Words
-import org.medproof.app.say
+import org.medproof.app.shown
 
-/** The packs that a person keeps, with what is known about each, and how old that is. */
+/** The packs that a person keeps. They are checked whenever the list is opened, and only that check makes one green. */
 class MyMedicines : Screen() {
-    private var done = ""
+    private var doneLabel: String? = null
+    private var renewal: Renewal? = null
+    private val confirmed = mutableSetOf<String>()
 
     override fun title(words: Words) = words["cabinetTitle"]
 
@@ -21,16 +22,25 @@ class MyMedicines : Screen() {
         title(words["cabinetTitle"])
         val packs = app.cabinet.all()
         text(words[if (packs.isEmpty()) "cabinetEmpty" else "cabinetIntro"])
-        val told = told(done)
+        told((if (renewal != null) "checking" else doneLabel)?.let { words[it] }.orEmpty())
         if (packs.any { it.news != null }) plain(words["newsSeen"]) { see(app, packs) }
-        if (packs.isNotEmpty()) main(words["cabinetAll"]) { recheck(app, words, told) }
+        if (packs.isNotEmpty()) main(words["cabinetAll"]) { recheck(app) }
         packs.forEach { pack -> card(app, pack) }
         if (packs.isNotEmpty()) hint(words["app.daily"])
     }
 
+    override fun resume(app: App) = recheck(app)
+
+    override fun pause() {
+        renewal?.cancel()
+        renewal = null
+        confirmed.clear()
+    }
+
     private fun Page.card(app: App, pack: KeptPack) {
         val now = System.currentTimeMillis()
-        val status = words.say(pack.status(now))
+        val code = pack.status(now, pack.id in confirmed)
+        val status = words.say(code).let { if (code == "freshness.stale" && renewal != null) it.copy(title = words["checking"]) else it }
         framed(colours.tone(status.severity)) {
             headed(status.severity) {
                 heading(pack.name(words), 21f, 0)
@@ -39,8 +49,8 @@ class MyMedicines : Screen() {
             }
             val expiry = pack.expiryDay?.let { words.day(it.toUInt()) }
             pairs(listOfNotNull(
-                pack.serial?.let { words["codeSerial"] to it },
-                pack.lot?.let { words["codeLot"] to it },
+                pack.serial?.let { words["codeSerial"] to shown(it) },
+                pack.lot?.let { words["codeLot"] to shown(it) },
                 expiry?.let { words["codeExpiry"] to it },
             ))
             register(app.medproof(pack.network).network)
@@ -48,7 +58,7 @@ class MyMedicines : Screen() {
             // A screen reader says whose button it is.
             plain(words["cabinetOpen"]) { app.go(Answer(Pack(pack.code, isCompared = true, purpose = pack.purpose, network = pack.network))) }
                 .contentDescription = "${words["cabinetOpen"]}: ${pack.name(words)}"
-            link(words["cabinetRemove"]) { remove(app, pack, words) }.contentDescription = "${words["cabinetRemove"]}: ${pack.name(words)}"
+            link(words["cabinetRemove"]) { remove(app, pack) }.contentDescription = "${words["cabinetRemove"]}: ${pack.name(words)}"
         }
     }
 
@@ -58,18 +68,24 @@ class MyMedicines : Screen() {
         redraw()
     }
 
-    private fun remove(app: App, pack: KeptPack, words: Words) {
+    private fun remove(app: App, pack: KeptPack) {
         app.cabinet.remove(pack.id)
-        done = words["cabinetRemoved"]
+        doneLabel = "cabinetRemoved"
         redraw()
     }
 
-    private fun recheck(app: App, words: Words, told: TextView) {
-        told.say(words["checking"])
-        val renewal = Renewal({ app.medproof(it) }, app.cabinet) { isReached ->
-            done = if (isReached) "" else words["cabinetUnasked"]
+    private fun recheck(app: App) {
+        pause()
+        val onConfirmed = { id: String ->
+            confirmed += id
             redraw()
         }
-        renewal.go()
+        renewal = Renewal({ app.medproof(it) }, app.cabinet, onConfirmed = onConfirmed) { isComplete ->
+            renewal = null
+            doneLabel = if (isComplete) null else "app.unconfirmed"
+            redraw()
+        }
+        redraw()
+        renewal?.go()
     }
 }

@@ -1,14 +1,17 @@
 package org.medproof.app.screens
 
+import android.content.Context
+import android.net.Uri
 import org.medproof.app.App
 import org.medproof.app.Page
 import org.medproof.app.Screen
 import org.medproof.app.Words
+import org.medproof.app.bytesOf
 import org.medproof.app.scan.CodeReader
 import org.medproof.app.scan.greyOf
 
 /** The code in a photo: looks for it, and says what was found. */
-class Photo(private val file: ByteArray, private val carried: ByteArray?) : Screen() {
+class Photo(private val file: Uri, private val carried: ByteArray?) : Screen() {
     private var isAsked = false
     private var seen: Found? = null
 
@@ -25,24 +28,19 @@ class Photo(private val file: ByteArray, private val carried: ByteArray?) : Scre
             else -> told(words["photoNone"])
         }
         if (seen != null) {
-            main(words["choosePhoto"]) { choose(app, carried) { app.replace(it) } }
+            main(words["choosePhoto"]) { app.choosePhoto(carried) }
             plain(words["typeCode"]) { app.replace(TypeCode(carried)) }
         }
-        look(app)
+        look(app, into.context.applicationContext)
     }
 
-    private fun look(app: App) {
+    private fun look(app: App, context: Context) {
         if (isAsked) return
         isAsked = true
-        app.medproof.beside({ greyOf(file)?.let(CodeReader()::inPhoto).orEmpty() }) { codes ->
+        app.medproof.beside({ bytesOf(context, file)?.let(::greyOf)?.let(CodeReader()::inPhoto).orEmpty() }) { codes ->
             val found = found(codes.getOrDefault(emptyList()), carried)
             seen = found
-            if (found is Found.Next && isShown) app.replace(found.screen) else redraw()
+            if (found is Found.Next) host?.replace(found.screen) else redraw()
         }
-    }
-
-    companion object {
-        /** Lets the person choose a photo. */
-        fun choose(app: App, carried: ByteArray?, then: (Screen) -> Unit = app::go) = app.choose("image/*") { then(Photo(it, carried)) }
     }
 }

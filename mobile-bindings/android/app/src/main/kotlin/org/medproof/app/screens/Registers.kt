@@ -5,7 +5,6 @@ import org.medproof.app.Network
 import org.medproof.app.Page
 import org.medproof.app.Screen
 import org.medproof.app.Words
-import org.medproof.app.say
 
 /** The registers that this phone knows: which one new scans are checked with, and the way back. */
 class Registers : Screen() {
@@ -14,8 +13,7 @@ class Registers : Screen() {
     override fun draw(page: Page, app: App): Unit = page.run {
         title(words["app.registers"])
         text(words["app.registersDetail"])
-        val told = told()
-        main(words["scanCode"]) { Scanning.begin(app, null) { told.say(words["app.cameraRefused"]) } }
+        main(words["scanCode"]) { app.go(Scanning(null)) }
         app.networks.all().forEach { card(app, it) }
     }
 

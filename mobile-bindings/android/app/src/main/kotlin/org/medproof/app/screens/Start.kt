@@ -4,11 +4,9 @@ import org.medproof.app.App
 import org.medproof.app.Page
 import org.medproof.app.Screen
 import org.medproof.app.Words
-import org.medproof.app.isMessage
-import org.medproof.app.say
 
 /** Where everything begins: how to give the code of a pack. A saved answer that was opened waits here for its code. */
-class Start(private var saved: ByteArray? = null, private var isNoAnswer: Boolean = false) : Screen() {
+class Start(private val saved: ByteArray? = null, private val isNoAnswer: Boolean = false) : Screen() {
     override fun title(words: Words) = words["startTitle"]
 
     override fun draw(page: Page, app: App): Unit = page.run {
@@ -16,23 +14,20 @@ class Start(private var saved: ByteArray? = null, private var isNoAnswer: Boolea
         news(app)
         register(app)
         if (saved != null) notice(words["savedOpen"])
-        val told = told(if (isNoAnswer) words["savedNone"] else "")
+        told(if (isNoAnswer) words["savedNone"] else "")
         text(words["startIntro"])
-        main(words["scanCode"]) { Scanning.begin(app, saved) { told.say(words["app.cameraRefused"]) } }
-        plain(words["choosePhoto"]) { Photo.choose(app, saved) }
+        main(words["scanCode"]) { app.go(Scanning(saved)) }
+        plain(words["choosePhoto"]) { app.choosePhoto(saved) }
         plain(words["typeCode"]) { app.go(TypeCode(saved)) }
         val count = app.cabinet.all().size
         link(if (count > 0) words["cabinetCount", "count" to count] else words["cabinetLink"]) { app.go(MyMedicines()) }
-        link(words["openSaved"]) { app.choose("*/*", ::open) }
+        link(words["openSaved"]) { app.chooseSavedAnswer() }
         link(words["app.aboutTitle"]) { app.go(About()) }
         hint(words["limits"])
     }
 
-    private fun open(file: ByteArray) {
-        saved = file.takeIf(::isMessage)
-        isNoAnswer = saved == null
-        redraw()
-    }
+    /** The daily check may have found a recall while the app was in the background. */
+    override fun resume(app: App) = redraw()
 
     /** Whoever left the app's own register finds the way back here. */
     private fun Page.register(app: App) {
