@@ -40,7 +40,7 @@ const STAGES: &[Stage] = &[
     Stage::new("swift", &[], bindings::swift::stage),
     Stage::new("samples", &[&setup::PYTHON_PACKAGING, &setup::JVM], bindings::samples::stage),
     Stage::new("fhir-clients", clients::NEEDS, clients::stage).ahead(clients::build),
-    Stage::new("app", app::NEEDS, app::stage).ahead(app::build_tests),
+    Stage::new("app", app::TEST_NEEDS, app::stage).ahead(app::build_tests),
     Stage::new("fuzz", &[], fuzz::stage).ahead(fuzz::build),
     Stage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy())).ahead(|| command::run(&mut clippy())),
     Stage::new("docs", &[], |run| run.check(&mut docs())).ahead(|| command::run(&mut docs())),

@@ -23,6 +23,8 @@
     <medproof.node/>
     <medproof.demo/>
     <medproof.pictures/>
+    <!-- One API level for each run: a test recalls a lot, so every level needs a node of its own. -->
+    <medproof.api>35</medproof.api>
   </properties>
 
   <dependencies>
@@ -48,6 +50,13 @@
       <groupId>com.google.zxing</groupId>
       <artifactId>core</artifactId>
       <version>3.5.4</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Finds the regular expressions in the compiled classes. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-analysis</artifactId>
+      <version>9.8</version>
       <scope>test</scope>
     </dependency>
     <!-- Android itself: the phone has it. -->
@@ -120,11 +129,37 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The JDK has methods that Android 8 lacks. The build fails if a class calls one. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>animal-sniffer-maven-plugin</artifactId>
+        <version>1.24</version>
+        <configuration>
+          <signature>
+            <groupId>net.sf.androidscents.signature</groupId>
+            <artifactId>android-api-level-26</artifactId>
+            <version>8.0.0_r2</version>
+          </signature>
+          <annotations>
+            <annotation>org.medproof.app.ChecksApiLevel</annotation>
+          </annotations>
+          <!-- Classes of dependencies are not checked otherwise, and this one is Android 15. -->
+          <excludeDependencies>
+            <excludeDependency>org.robolectric:android-all</excludeDependency>
+          </excludeDependencies>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>process-classes</phase>
+            <goals><goal>check</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>
         <executions>
-          <!-- What makes the APK, and what goes into it. `tools.sha256` has their hashes. -->
+          <!-- What makes and tests the APK, and what goes into it. `tools.sha256` has their hashes. -->
           <execution>
             <id>tools</id>
             <phase>none</phase>
@@ -138,6 +173,8 @@
                 <artifactItem><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>5.19.1</version><type>aar</type></artifactItem>
                 <artifactItem><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin.version}</version></artifactItem>
                 <artifactItem><groupId>org.robolectric</groupId><artifactId>android-all</artifactId><version>15-robolectric-13954326</version></artifactItem>
+                <artifactItem><groupId>org.robolectric</groupId><artifactId>android-all</artifactId><version>8.0.0_r4-robolectric-r1</version></artifactItem>
+                <artifactItem><groupId>com.pinterest.ktlint</groupId><artifactId>ktlint-cli</artifactId><version>1.8.0</version><classifier>all</classifier></artifactItem>
                 <artifactItem><groupId>androidx.test</groupId><artifactId>monitor</artifactId><version>1.8.0</version><type>aar</type></artifactItem>
               </artifactItems>
             </configuration>
@@ -162,7 +199,9 @@
             <medproof.demo>${medproof.demo}</medproof.demo>
             <medproof.pictures>${medproof.pictures}</medproof.pictures>
             <medproof.photographs>${medproof.photographs}</medproof.photographs>
-            <!-- The tests' Android is the one above; nothing more is fetched. -->
+            <medproof.target>${medproof.target}</medproof.target>
+            <robolectric.enabledSdks>${medproof.api}</robolectric.enabledSdks>
+            <!-- The tests' Androids are those above; nothing more is fetched. -->
             <robolectric.offline>true</robolectric.offline>
             <robolectric.usePreinstrumentedJars>false</robolectric.usePreinstrumentedJars>
             <robolectric.dependency.dir>${medproof.target}/android-app/tools</robolectric.dependency.dir>

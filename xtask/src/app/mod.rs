@@ -1,6 +1,7 @@
 //! `cargo xtask app`: the Android app for patients as a signed APK, made without Google's SDK and NDK.
 
 mod apk;
+mod lint;
 mod order;
 mod photographs;
 mod scanner;
@@ -19,6 +20,9 @@ use std::path::{Path, PathBuf};
 
 /// What making the app needs.
 pub(crate) const NEEDS: &[&Part] = &[&setup::JVM];
+
+/// The tools that testing the app needs.
+pub(crate) const TEST_NEEDS: &[&Part] = &[&setup::JVM, &setup::ICU];
 
 /// An app may be slow to load over a phone's connection.
 const MOST_BYTES: u64 = 8 << 20;

@@ -1,12 +1,12 @@
-//! The stage `app` of `cargo xtask test`: the app's screens, on the JVM, against a node of this machine.
+//! The stage `app` of `cargo xtask test`: the linters, and the app's screens on the JVM against a node of this machine.
 
 use super::order::Order;
-use super::{apk, folder, maven, scanner, tools};
+use super::{apk, folder, lint, maven, scanner, tools};
 use crate::bindings::{kotlin, renew};
 use crate::demonstration::{self, DemoNode};
 use crate::maven::TESTS_ALONE;
 use crate::stage::{Outcome, Run};
-use crate::{Result, command, made};
+use crate::{Result, all_passed, command, made};
 use std::{env, fs};
 
 /// Builds the app's classes and tests with all that they need, once a run.
@@ -20,7 +20,10 @@ pub(crate) fn build() -> Result {
     })
 }
 
-/// Links the app for the node, and runs its tests.
+/// The oldest API level that the app supports, and the newest that Robolectric runs on Java 17.
+const API_LEVELS: [u32; 2] = [26, 35];
+
+/// Runs the linters and the tests on each API level, whichever of them fails.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         return Ok(Outcome::Skipped("the app's tools are for Linux with an x86-64 processor".into()));
@@ -29,6 +32,12 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
         return Ok(Outcome::Skipped("Maven's registry does not answer; the app's tools come from there".into()));
     }
     build()?;
+    let tests = all_passed(API_LEVELS.map(|api_level| test(run, api_level)));
+    all_passed([tests, lint::android(), lint::kotlin()]).map(|()| Outcome::Passed)
+}
+
+/// Links the app for a new node, and runs its tests on one API level.
+fn test(run: &mut Run, api_level: u32) -> Result {
     let node = DemoNode::start()?;
     let nodes = [node.address.clone()];
     let linked = apk::link(&demonstration::data()?.join("anchor.mpanchor"), &nodes, &Order::default())?;
@@ -48,5 +57,10 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let mut test = maven();
     test.args(TESTS_ALONE).arg(format!("-Dmedproof.node={}", node.address));
     test.arg(format!("-Dmedproof.demo={}", node.stated().display()));
-    run.check(test.arg(format!("-Dmedproof.pictures={pictures}")))
+    test.arg(format!("-Dmedproof.api={api_level}"));
+    if api_level != API_LEVELS[0] {
+        // These use nothing of Android, so one run is enough.
+        test.arg("-Dsurefire.excludes=**/PatternsTest*,**/CodeReaderTest*,**/PhotographsTest*,**/*$*");
+    }
+    run.check(test.arg(format!("-Dmedproof.pictures={pictures}"))).map(drop)
 }

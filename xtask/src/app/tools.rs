@@ -16,7 +16,7 @@ pub(super) fn provide() -> Result {
 
 /// Android's classes and resources: the build compiles and links with them, and the tests run them.
 pub(super) fn android() -> Result<PathBuf> {
-    tool("android-all")
+    tool("android-all-15")
 }
 
 /// A tool by the beginning of its file's name.

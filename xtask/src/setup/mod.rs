@@ -5,6 +5,7 @@
 mod browser;
 mod cargo_tools;
 mod debian_rust;
+mod icu;
 mod jvm;
 mod kotlin;
 mod musl;
@@ -18,6 +19,7 @@ mod wheels;
 
 pub(crate) use browser::BROWSER;
 pub(crate) use cargo_tools::{CARGO_CYCLONEDX, CARGO_DENY, CARGO_FUZZ, CARGO_LLVM_COV, WASM_BINDGEN, WASM_PACK};
+pub(crate) use icu::ICU;
 pub(crate) use jvm::JVM;
 pub(crate) use kotlin::{KOTLIN, debian, kotlin_home};
 pub(crate) use musl::MUSL;
@@ -59,6 +61,7 @@ const PARTS: &[&Part] = &[
     &PYTHON,
     &PYTHON_PACKAGING,
     &JVM,
+    &ICU,
     &CARGO_DENY,
     &CARGO_CYCLONEDX,
     &BROWSER,

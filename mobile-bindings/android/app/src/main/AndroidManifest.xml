@@ -31,8 +31,8 @@
                 <action android:name="android.intent.action.MAIN" />
                 <category android:name="android.intent.category.LAUNCHER" />
             </intent-filter>
-            <!-- The link of a pack at one of the nodes: GS1 Digital Link. -->
-            <intent-filter>
+            <!-- The link of a pack at one of the nodes: GS1 Digital Link. Nodes serve no `assetlinks.json` to verify it with. -->
+            <intent-filter android:autoVerify="false">
                 <action android:name="android.intent.action.VIEW" />
                 <category android:name="android.intent.category.DEFAULT" />
                 <category android:name="android.intent.category.BROWSABLE" />

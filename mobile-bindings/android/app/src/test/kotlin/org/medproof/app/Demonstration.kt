@@ -9,6 +9,7 @@ import java.net.HttpURLConnection
 import java.net.InetSocketAddress
 import java.net.Socket
 import java.net.URI
+import java.util.concurrent.CountDownLatch
 
 /** The demonstration node that the tests ask, and what its `demo.json` states. The file has tokens for its staff. */
 object Demonstration {
@@ -41,7 +42,12 @@ object Demonstration {
 
     /** The register of the app, with a node that nobody can reach: the port is taken, and nothing listens there. */
     fun withoutConnection() {
-        val own = Medproof.of(RuntimeEnvironment.getApplication()).network
+        val before = Medproof.of(RuntimeEnvironment.getApplication())
+        // Two checkers must not write the same memory.
+        val idle = CountDownLatch(1)
+        before.ask({ idle.countDown() }) {}
+        idle.await()
+        val own = before.network
         Medproof.use(Medproof(Network("", own.anchor, listOf("http://127.0.0.1:${silent.localPort}"), own.folder)))
     }
 

@@ -3,8 +3,9 @@ package org.medproof.app
 import android.Manifest.permission.POST_NOTIFICATIONS
 import android.app.Notification
 import android.app.NotificationManager
-import android.app.job.JobScheduler
+import android.app.job.JobParameters
 import org.junit.Assert.assertEquals
+import org.junit.Assert.assertFalse
 import org.junit.Assert.assertTrue
 import org.junit.Before
 import org.junit.Test
@@ -15,11 +16,12 @@ import org.robolectric.RuntimeEnvironment
 import org.robolectric.Shadows.shadowOf
 import org.robolectric.annotation.Config
 import org.robolectric.annotation.GraphicsMode
+import org.robolectric.shadow.api.Shadow
 
 /** My medicines: what is kept, and what is noticed while nobody looks. */
 @RunWith(RobolectricTestRunner::class)
 @GraphicsMode(GraphicsMode.Mode.NATIVE)
-@Config(sdk = [35], qualifiers = "w360dp-h740dp-xhdpi")
+@Config(sdk = [26, 35], qualifiers = "w360dp-h740dp-xhdpi")
 class KeptTest {
     private val app = RuntimeEnvironment.getApplication()
 
@@ -36,23 +38,36 @@ class KeptTest {
         person.press("Type the code")
         person.type("Product code", scan)
         person.press("Continue")
-        person.press("I already have it")
+        person.press("At work with medicines")
+        person.press("I am about to give it to a patient")
         person.press("Keep in My medicines")
         person.sees("Kept in My medicines")
         person.sees("pack of")
-        assertEquals(1, app.service<JobScheduler>().allPendingJobs.size)
+        person.press("Check another pack")
+        person.press("My medicines (1)")
+        person.until("green") { person.seesGreen() }
+        val beforeRecall = Cabinet(app).all().single()
 
+        person.leave()
         Demonstration.recall(gtin, lot)
+        person.comeBack()
+        person.until("the recall") {
+            assertFalse("green after the recall", person.seesGreen())
+            "Do not take this medicine" in person.text
+        }
+
+        person.press("MedProof")
+        person.leave()
+        Cabinet(app).keep(beforeRecall)
         val job = Robolectric.setupService(DailyCheck::class.java)
         val manager = app.service<NotificationManager>()
-        person.until("a notification") {
-            if (manager.activeNotifications.isEmpty()) Renewal({ Medproof.of(app, it) }, Cabinet(app)) { Notices.tell(job, Cabinet(app).all()) }.go()
-            manager.activeNotifications.isNotEmpty()
-        }
+        job.onStartJob(Shadow.newInstanceOf(JobParameters::class.java))
+        person.until("the end of the job") { shadowOf(job).isJobFinished }
+        assertFalse(shadowOf(job).isRescheduleNeeded)
         val told = manager.activeNotifications.single().notification.extras.getString(Notification.EXTRA_TEXT).orEmpty()
         assertTrue(told, told.startsWith("Recalled since you last looked: "))
 
-        person.press("Check another pack")
+        person.comeBack()
         person.sees("Recalled since you last looked")
         person.picture("start-news")
         person.press("A pack in My medicines must not be used")

@@ -3,6 +3,7 @@ package org.medproof.app
 import android.content.Intent
 import android.graphics.Bitmap
 import android.graphics.Canvas
+import android.os.Bundle
 import android.os.Looper
 import android.view.View
 import android.view.View.MeasureSpec
@@ -17,7 +18,7 @@ import java.io.File
 
 /** Somebody who uses the app: sees its text, presses what says something, and types. */
 class Person(intent: Intent? = null) : AutoCloseable {
-    private val controller: ActivityController<MainActivity> = Robolectric.buildActivity(MainActivity::class.java, intent).setup()
+    private var controller: ActivityController<MainActivity> = Robolectric.buildActivity(MainActivity::class.java, intent).setup()
     val activity: MainActivity get() = controller.get()
 
     /** All text that stands open, in its order. */
@@ -57,6 +58,30 @@ class Person(intent: Intent? = null) : AutoCloseable {
     fun turn() {
         controller.recreate()
     }
+
+    /** Switches to another app. */
+    fun leave() {
+        controller.pause().stop()
+    }
+
+    /** Returns from another app. */
+    fun comeBack() {
+        controller.restart().resume()
+    }
+
+    /** Replaces the activity as Android does after it ended the process: only the saved `Bundle` is left. */
+    fun loseProcess() {
+        val state = Bundle()
+        controller.pause().stop().saveInstanceState(state).destroy()
+        Medproof.use(null)
+        controller = Robolectric.buildActivity(MainActivity::class.java).setup(state)
+    }
+
+    /** Returns the visible views of a class. */
+    fun <T : View> all(type: Class<T>): List<T> = views().filterIsInstance(type)
+
+    /** Returns true if some text has the colour of good news. */
+    fun seesGreen(): Boolean = all(TextView::class.java).any { it.currentTextColor == Colours(false).tone("ok") }
 
     /** What somebody with weak eyes, a shaking hand or a screen reader needs of every screen. */
     fun canUseAll() {

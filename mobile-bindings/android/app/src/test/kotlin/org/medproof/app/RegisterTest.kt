@@ -17,7 +17,7 @@ import org.robolectric.annotation.GraphicsMode
 /** Another register: added by its code, used, and removed. */
 @RunWith(RobolectricTestRunner::class)
 @GraphicsMode(GraphicsMode.Mode.NATIVE)
-@Config(sdk = [35], qualifiers = "w360dp-h740dp-xhdpi")
+@Config(sdk = [26, 35], qualifiers = "w360dp-h740dp-xhdpi")
 class RegisterTest {
     private val app = RuntimeEnvironment.getApplication()
     private val node = SelfSigned()
@@ -79,6 +79,15 @@ class RegisterTest {
         assertNotNull(Invitation.of("]Q1https://node.example/#network=$fingerprint"))
         val others = listOf("https://node.example/", "https://a@node.example/#network=$fingerprint", "https://node.example/#network=12", "]d20109504000059101")
         for (other in others) assertNull(other, Invitation.of(other))
+    }
+
+    @Test
+    fun anAddressIsParsedBeforeItsHostIsCompared() {
+        assertEquals("node.example", hostOf("https://NODE.example.:443"))
+        assertEquals("[::1]", hostOf("http://[::1]:7410"))
+        assertNull(hostOf("http://localhost:80@other.example"))
+        assertNull(Invitation.of("http://localhost:80@other.example/#network=$fingerprint"))
+        assertNull(Invitation.of("https://../#network=$fingerprint"))
     }
 
     private fun Person.scan(code: String) = activity.go((found(listOf("]Q1$code"), null) as Found.Next).screen)

@@ -17,7 +17,7 @@ import org.robolectric.annotation.GraphicsMode
 /** The screens as a person meets them, against a node of this machine. */
 @RunWith(RobolectricTestRunner::class)
 @GraphicsMode(GraphicsMode.Mode.NATIVE)
-@Config(sdk = [35], qualifiers = "w360dp-h740dp-xhdpi")
+@Config(sdk = [26, 35], qualifiers = "w360dp-h740dp-xhdpi")
 class ScreensTest {
     @Before
     fun forgetTheLastTest() = Medproof.use(null)

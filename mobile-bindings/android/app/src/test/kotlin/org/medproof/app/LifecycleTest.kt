@@ -1,0 +1,151 @@
+package org.medproof.app
+
+import android.app.Activity
+import android.app.job.JobInfo
+import android.app.job.JobScheduler
+import android.content.ComponentName
+import android.content.Intent
+import android.graphics.Bitmap
+import android.graphics.Color
+import android.net.Uri
+import android.os.Looper
+import com.google.zxing.BarcodeFormat
+import com.google.zxing.MultiFormatWriter
+import org.junit.Assert.assertEquals
+import org.junit.Assert.assertFalse
+import org.junit.Assert.assertTrue
+import org.junit.Before
+import org.junit.Test
+import org.junit.runner.RunWith
+import org.medproof.LookupPolicy
+import org.medproof.Outcome
+import org.medproof.Purpose
+import org.medproof.app.screens.Answer
+import org.robolectric.RobolectricTestRunner
+import org.robolectric.RuntimeEnvironment
+import org.robolectric.Shadows.shadowOf
+import org.robolectric.annotation.Config
+import org.robolectric.annotation.GraphicsMode
+import org.robolectric.shadows.ShadowSystemClock
+import org.robolectric.util.ReflectionHelpers
+import org.robolectric.util.ReflectionHelpers.ClassParameter
+import java.io.ByteArrayOutputStream
+import java.io.File
+import java.time.Duration
+import java.util.concurrent.CountDownLatch
+
+/** The app while Android recreates its activity, ends its process, or keeps it in the background. */
+@RunWith(RobolectricTestRunner::class)
+@GraphicsMode(GraphicsMode.Mode.NATIVE)
+@Config(sdk = [26, 35], qualifiers = "w360dp-h740dp-xhdpi")
+class LifecycleTest {
+    private val app = RuntimeEnvironment.getApplication()
+    private val scan: String = Demonstration.ward.first()
+    private val serial: String = scan.substring(21).substringBefore('\u001D')
+
+    @Before
+    fun begin(): Unit = Medproof.use(null)
+
+    @Test
+    fun aPhotoIsReadAfterTheActivityWasRecreatedBehindThePicker(): Unit = Person().use { person ->
+        val request = person.openPicker("Choose a photo")
+        person.turn()
+        person.pick(request, fileOf(photo()))
+        person.sees(serial)
+    }
+
+    @Test
+    fun aPhotoIsReadWhileThePhoneIsTurned(): Unit = Person().use { person ->
+        val turned = CountDownLatch(1)
+        Medproof.of(app).beside({ turned.await() }) {}
+        person.pick(person.openPicker("Choose a photo"), fileOf(photo()))
+        person.turn()
+        turned.countDown()
+        person.sees(serial)
+    }
+
+    @Test
+    fun aSavedAnswerAndAPhotoSurviveTheEndOfTheProcess(): Unit = Person().use { person ->
+        val proof = requireNotNull((Medproof.of(app).check(scan, Purpose.BUYER, lookup = LookupPolicy.BUNDLE) as Outcome.Answered).proof)
+        val savedRequest = person.openPicker("Open a saved answer")
+        person.loseProcess()
+        person.pick(savedRequest, fileOf(proof))
+        person.sees("A saved answer is open")
+        val photoRequest = person.openPicker("Choose a photo")
+        person.loseProcess()
+        Demonstration.withoutConnection()
+        person.pick(photoRequest, fileOf(photo()))
+        person.press("I am about to buy it")
+        person.sees("From a saved answer")
+        person.sees("This code is registered and not yet given out")
+        assertFalse(person.seesGreen())
+    }
+
+    @Test
+    fun anotherAppsFileIsNotReadOnTheMainThread() {
+        val uri = Uri.parse("content://files.example/pack.mproof")
+        var isOnMainThread = true
+        shadowOf(app.contentResolver).registerInputStreamSupplier(uri) {
+            isOnMainThread = Looper.getMainLooper().isCurrentThread
+            throw IllegalStateException("the provider crashed")
+        }
+        Person(Intent(Intent.ACTION_VIEW, uri)).use { it.sees("This file is not a saved answer") }
+        assertFalse(isOnMainThread)
+    }
+
+    @Test
+    fun anAnswerThatWaitedInTheBackgroundIsCheckedAgain(): Unit = Person().use { person ->
+        person.activity.go(Answer(Pack(scan, purpose = Purpose.BUYER)))
+        person.until("green") { person.seesGreen() }
+        person.leave()
+        ShadowSystemClock.advanceBy(Duration.ofHours(1))
+        Demonstration.withoutConnection()
+        person.comeBack()
+        assertFalse(person.seesGreen())
+        person.sees("No server answered")
+    }
+
+    @Test
+    fun theDailyJobOfAnEarlierReleaseIsReplacedByOneThatNeedsANetworkAndSurvivesAReboot() {
+        val scheduler = app.service<JobScheduler>()
+        scheduler.schedule(JobInfo.Builder(1, ComponentName(app, DailyCheck::class.java)).setPeriodic(DAY_MS).build())
+        Person().close()
+        val job = scheduler.allPendingJobs.single()
+        assertTrue(job.isPersisted && job.isPeriodic)
+        assertEquals(JobInfo.NETWORK_TYPE_ANY, ReflectionHelpers.callInstanceMethod<Int>(job, "getNetworkType"))
+        // A phone throws a SecurityException without them; Robolectric does not.
+        val manifest = File(System.getProperty("medproof.target"), "android-app/AndroidManifest.xml").readText()
+        assertTrue(listOf("RECEIVE_BOOT_COMPLETED", "ACCESS_NETWORK_STATE").all { "\"android.permission.$it\"" in manifest })
+    }
+
+    private fun Person.openPicker(label: String): Int {
+        press(label)
+        return shadowOf(activity).nextStartedActivityForResult.requestCode
+    }
+
+    private fun Person.pick(requestCode: Int, file: Uri) {
+        ReflectionHelpers.callInstanceMethod<Any?>(
+            activity,
+            "onActivityResult",
+            ClassParameter.from(Integer.TYPE, requestCode),
+            ClassParameter.from(Integer.TYPE, Activity.RESULT_OK),
+            ClassParameter.from(Intent::class.java, Intent().setData(file)),
+        )
+    }
+
+    private fun fileOf(content: ByteArray): Uri = Uri.parse("content://files.example/${content.contentHashCode()}").also {
+        shadowOf(app.contentResolver).registerInputStreamSupplier(it) { content.inputStream() }
+    }
+
+    private fun photo(): ByteArray {
+        val link = "https://id.example/01/${scan.substring(5, 19)}/21/$serial"
+        val symbol = MultiFormatWriter().encode(link, BarcodeFormat.QR_CODE, SIDE, SIDE)
+        val pixels = IntArray(SIDE * SIDE) { if (symbol[it % SIDE, it / SIDE]) Color.BLACK else Color.WHITE }
+        val picture = Bitmap.createBitmap(pixels, SIDE, SIDE, Bitmap.Config.ARGB_8888)
+        return ByteArrayOutputStream().also { picture.compress(Bitmap.CompressFormat.PNG, 100, it) }.toByteArray()
+    }
+
+    private companion object {
+        const val SIDE: Int = 300
+    }
+}
