@@ -16,7 +16,7 @@ withDemo(async (here) => {
   ({ node, browser } = here);
   const gtin = await newMedicine(node);
   packs = await newLot(node, gtin, "WARD7", 12);
-  boxes = await newLot(node, gtin, "BOX24", 4, undefined, 24);
+  boxes = await newLot(node, gtin, "BOX24", 6, undefined, 24);
   for (const [family, number] of [["Curie", "20001"], ["Hopper", "20002"], ["Noether", "20003"]]) await newWearer(node, family, number);
 });
 
@@ -122,15 +122,29 @@ test("a part of an earlier dispensing goes back, and the later one stays", { tim
   await inspect(page, "en", "returns");
   const curie = page.locator("#returns > li").last();
   await curie.locator("input").fill("7");
-  await curie.locator("button").click();
+  await curie.locator("form button").click();
   await page.getByText("The patient has only 6 from this dispensing.").waitFor();
-  await curie.locator("input").fill("2");
-  await press(page, "#returns > li:last-child button", "done");
-  assert.equal(await page.locator("h1").innerText(), "Taken back into the box: 2");
+  await curie.locator("input").fill("２");
+  await press(page, "#returns > li:last-child form button", "done");
+  assert.equal(await page.locator("h1").innerText(), "Units back in the box: 2");
   assert.deepEqual((await opened()).map(({ left }) => left), [15]);
   await wristband(page, "20001", "Curie");
   await press(page, "#records", "patient");
   assert.match(await page.locator(".packs > li").first().innerText(), /Quantity\s+4/);
+  await page.context().close();
+});
+
+test("an amount outlasts a refused box, and a whole box says how much it held", { timeout: 120_000 }, async () => {
+  const page = await arrive(browser, node, "nurse");
+  await wristband(page, "20002", "Hopper");
+  await page.locator("#amount").fill("2");
+  await scan(page, node.demo.outcomes.recalled.scan);
+  await page.locator('#round > [data-progress="refused"]').waitFor();
+  await scan(page, boxes.pop());
+  await given(page);
+  await scan(page, boxes.pop());
+  await given(page, 2);
+  assert.match(await page.locator("#round").innerText(), /The whole box: 24[\s\S]+Part of the box: 2/);
   await page.context().close();
 });
 

@@ -31,7 +31,7 @@ export async function returnable(node: Calls, code: string): Promise<Dispensing[
   return dispensings.filter((dispensing) => outstanding(dispensing) > 0);
 }
 
-/** Puts `amount` units of a dispensing back into the pack, or all of it. */
+/** Records a return of `amount` units, or without one that the dispensing was a mistake. */
 export async function undo(node: Calls, code: string, { id }: Dispensing, amount?: number): Promise<void> {
   await node.change("/v1/dispensings/undo", { code, dispensing: id, amount });
 }

@@ -27,17 +27,20 @@ export async function findsBatches(node: Calls): Promise<boolean> {
 export interface Given {
   patient: Patient;
   count: number;
+  /** Sum of the quantities that these records state. NaN if one states none. */
+  units: number;
 }
 
 export async function givenTo(node: Calls, product: string, lots: string[]): Promise<Given[]> {
-  const counts = new Map<string, number>();
+  const counts = new Map<string, Omit<Given, "patient">>();
   for (const lot of lots) {
     for (const entry of await entriesOf(node, product, lot)) {
       const reference = patientIn(entry);
-      counts.set(reference, (counts.get(reference) ?? 0) + 1);
+      const { count, units } = counts.get(reference) ?? { count: 0, units: 0 };
+      counts.set(reference, { count: count + 1, units: units + (entry.quantity?.value ?? NaN) });
     }
   }
-  return Promise.all([...counts].map(async ([reference, count]) => ({ patient: await node.get<Patient>(`/fhir/${reference}`), count })));
+  return Promise.all([...counts].map(async ([reference, sums]) => ({ patient: await node.get<Patient>(`/fhir/${reference}`), ...sums })));
 }
 
 /** Who was given this very pack, if a record names it, and the newest such record. */

@@ -31,6 +31,8 @@ export function give(app: App, about: About): Shown {
     const items = round.lines.map(itemOf);
     if (items.some((item, at) => item !== list.children[at]) || items.length !== list.childElementCount) list.replaceChildren(...items);
     if (news) told.textContent = news.is === "twice" ? filled(text.lineTwice, { name: titleOf(app, news.line) }) : `${titleOf(app, news.line)}: ${stateOf(app, round, news.line)}`;
+    // The nurse scans another box next, and still means only a part of it.
+    if (news?.line.progress === "refused" && amount.input.value === "") amount.input.value = String(news.line.amount ?? "");
     // On a phone the list begins below the screen's edge, and nobody scrolls between two scans.
     if (news?.line.progress === "refused") itemOf(news.line).scrollIntoView({ block: "center" });
   };
@@ -68,9 +70,9 @@ export function give(app: App, about: About): Shown {
       element("div", { class: "ways" },
         button(text.giveDone, "main", finish, "finish"),
         button(text.doneRecords, "plain", () => go("patient", { patient }), "records")),
+      amount.whole,
       told,
       list,
-      amount.whole,
       folded(text.scansType, "type", ...codeForm(app, { label: text.giveField, hint: text.giveHint }, take)),
     ],
     take,

@@ -42,11 +42,15 @@ export function titleOf({ text, language }: App, { seen, scan }: Line): string {
 
 /** How many units somebody wrote; nothing if that is no number. */
 export function amountIn(typed: string): number | undefined {
-  const count = /^\d{1,5}$/.test(typed) ? Number(typed) : 0;
+  // Chinese input methods type full-width digits.
+  const digits = typed.normalize("NFKC");
+  const count = /^\d{1,5}$/.test(digits) ? Number(digits) : 0;
   return count >= 1 && count <= MOST ? count : undefined;
 }
 
 function amountOf(text: ConsoleWords, { amount, progress, errand }: Line): string | null {
+  const whole = amount === undefined ? (errand?.dispensing?.amount ?? 0) : 0;
+  if (whole > 1) return filled(text.lineWhole, { count: whole });
   return amount !== undefined && errand && progress !== "refused" ? filled(text.lineAmount, { count: amount }) : null;
 }
 
@@ -72,11 +76,14 @@ function ways(app: App, round: Round, line: Line): (HTMLElement | null)[] {
 }
 
 /** Of a box that is open somebody says how much goes to this patient. */
-function howMany({ text }: App, round: Round, line: Line): HTMLElement {
+function howMany({ text, open }: App, round: Round, line: Line): HTMLElement {
   const left = line.seen?.verdict.axes.quantity_left ?? 0;
   const field = textField(`amount-${line.number}`, filled(text.lineHowMany, { count: left }), "");
   const send = () => {
-    const count = amountIn(field.input.value.trim());
+    const typed = field.input.value.trim();
+    // A slow scanner typed a wristband here: the next number must not go to this patient.
+    if (/^[A-Za-z]/.test(typed)) return open(typed);
+    const count = amountIn(typed);
     if (count === undefined || count > left) return field.fail(count === undefined ? text.lineAmountWrong : filled(text.lineTooMany, { count: left }));
     round.goOn(line, count);
   };

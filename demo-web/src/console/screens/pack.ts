@@ -27,17 +27,19 @@ export async function pack(app: App, { scan = "" }: About): Promise<Shown> {
   const judgement = await judged(app, seen);
   const { explanation: { overall }, reasons } = judgement;
   const receiver = await receiverOf(app, seen);
+  const isShared = receiver !== undefined && app.opens("returns") && (await returnable(app.node, seen.scan)).length > 1;
   const isOut = seen.verdict.axes.states.pack === DISPENSED;
   return {
     // To whoever gave it out, that it was given out is no alarm.
     title: isOut && receiver ? text.packOut : overall.title,
     severity: isOut && receiver ? "note" : overall.severity,
     content: [
-      receiver ? element("p", {}, filled(text.packGivenTo, { name: nameOf(receiver.patient), day: dayOf(receiver.entry.whenHandedOver ?? "", app.language) })) : null,
+      receiver ? element("p", {}, filled(isShared ? text.packGivenToSeveral : text.packGivenTo, { name: nameOf(receiver.patient), day: dayOf(receiver.entry.whenHandedOver ?? "", app.language) })) : null,
       overall.detail !== null && !(isOut && receiver) && element("p", {}, overall.detail),
       reasons.length > 0 && element("ul", {}, ...reasons.map(({ title }) => element("li", {}, element("strong", {}, title)))),
       overall.next !== null && !(isOut && receiver) && element("p", {}, overall.next),
       packPairs(app, seen),
+      seen.verdict.axes.states.pack === OPENED && pairs([text.openedLeft, String(seen.verdict.axes.quantity_left)]),
       ...nextSteps(app, seen),
       folded(text.packWhy, "why", await cardOf(app, seen, judgement)),
       button(text.packAgain, "link", () => app.go("start"), "again"),
@@ -137,8 +139,8 @@ function begin(app: App, seen: Seen, deed: Deed): void {
     if (deed === "ward-issue" && (await wards(app.node)).length > 0) return app.go("ward", { seen });
     if (deed === "undo" && [OPENED, DISPENSED].includes(seen.verdict.axes.states.pack ?? 0)) {
       const [first, second] = await returnable(app.node, seen.scan);
-      // With one unit out there is nothing to choose.
-      return first && !second && outstanding(first) === 1 ? takeBack(app, seen, first, 1) : app.go("returns", { seen });
+      // With one unit out and no patient there is nothing to choose.
+      return first && !second && outstanding(first) === 1 && first.record === undefined ? takeBack(app, seen, first) : app.go("returns", { seen });
     }
     const answer = await app.node.change(deed === "undo" ? `/v1/packs/undo?kind=${seen.undoable ?? 0}` : `/v1/packs/${deed}`, [seen.scan]);
     app.replace("done", { seen, deed, waits: answer.status === 202 });

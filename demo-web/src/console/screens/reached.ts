@@ -1,5 +1,5 @@
 import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
+import { button, pairs } from "../../shared/fields.js";
 import { dayOf } from "../../shared/hospital/days.js";
 import type { Patient } from "../../shared/hospital/fhir.js";
 import { filled } from "../../shared/language.js";
@@ -34,6 +34,8 @@ export async function reached(app: App, { recalled }: About): Promise<Shown> {
     });
     draw();
     const shown = line(app, {}, patient);
+    const units = given[at]?.units ?? NaN;
+    if (!Number.isNaN(units)) shown.append(pairs([text.returnsDispensed, String(units)]));
     shown.append(state);
     if (rights.may("post /fhir/{kind}")) shown.append(element("div", { class: "ways" }, button(text.reachedYes, "plain", () => tell(true)), button(text.reachedNo, "plain", () => tell(false))));
     return shown;

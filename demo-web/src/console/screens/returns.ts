@@ -1,6 +1,6 @@
 import { moment } from "@medproof/verify/explain";
 import { element } from "../../shared/dom.js";
-import { form, pairs, textField } from "../../shared/fields.js";
+import { button, form, pairs, textField } from "../../shared/fields.js";
 import { nameOf, numberOf, type Patient } from "../../shared/hospital/fhir.js";
 import { filled } from "../../shared/language.js";
 import type { About, App, Shown } from "../app.js";
@@ -45,5 +45,6 @@ function item(app: App, seen: Seen, dispensing: Dispensing, patient: Patient | u
       [text.returnsDispensed, String(dispensing.amount)],
       [text.returnsReturned, dispensing.returned > 0 ? String(dispensing.returned) : null],
     ),
-    form(text.deedUndo, send, field.whole));
+    form(text.returnsSend, send, field.whole),
+    element("div", { class: "ways" }, button(text.returnsMistake, "plain", () => app.work(() => takeBack(app, seen, dispensing)))));
 }

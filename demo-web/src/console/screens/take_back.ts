@@ -3,8 +3,8 @@ import { type Dispensing, outstanding, returnable, undo } from "../dispensings.j
 import { recordOf } from "../given.js";
 import type { Seen } from "../packs.js";
 
-/** Reverses a dispensing, and shows the result. */
-export async function takeBack(app: App, seen: Seen, dispensing: Dispensing, amount: number): Promise<void> {
+/** Records that the patient returned `amount` units, or without one that the dispensing was a mistake. */
+export async function takeBack(app: App, seen: Seen, dispensing: Dispensing, amount?: number): Promise<void> {
   const { node, opens } = app;
   const isUnlinked = dispensing.record === undefined && opens("reached") && (await returnable(node, seen.scan)).length === 1;
   // A program that dispenses in two requests writes a record that the node cannot connect to the dispensing.
@@ -12,9 +12,8 @@ export async function takeBack(app: App, seen: Seen, dispensing: Dispensing, amo
   const unlinked = isUnlinked ? (await recordOf(node, seen.verdict.axes.lot_ledger, pack))?.entry : undefined;
   await undo(node, seen.scan, dispensing, amount);
   if (unlinked) {
-    const value = outstanding(dispensing) - amount;
-    const change = value > 0 ? { quantity: { ...unlinked.quantity, value } } : { status: "entered-in-error" };
+    const change = amount === undefined ? { status: "entered-in-error" } : { quantity: { ...unlinked.quantity, value: outstanding(dispensing) - amount } };
     await node.rewrite(`/fhir/${unlinked.resourceType}/${encodeURIComponent(unlinked.id ?? "")}`, { ...unlinked, ...change });
   }
-  app.replace("done", { seen, deed: "undo", ...(dispensing.amount > 1 && { count: String(amount) }) });
+  app.replace("done", { seen, deed: "undo", ...(dispensing.amount > 1 && { count: String(amount ?? outstanding(dispensing)) }) });
 }

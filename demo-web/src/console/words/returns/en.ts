@@ -8,7 +8,11 @@ export const english = {
   returnsStaff: "Dispensed by",
   returnsDispensed: "Quantity",
   returnsReturned: "Already taken back",
-  returnsHowMany: "How many of the {count} go back?",
+  returnsHowMany: "How many of the {count} did the patient return?",
   returnsTooMany: "The patient has only {count} from this dispensing.",
-  returnsDone: "Taken back into the box: {count}",
+  returnsSend: "The patient returned these",
+  returnsMistake: "Dispensed by mistake: undo all of it",
+  returnsDone: "Units back in the box: {count}",
+  lineWhole: "The whole box: {count}",
+  packGivenToSeveral: "It went to several patients, last to {name} on {day}.",
 };

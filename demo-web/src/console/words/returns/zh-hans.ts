@@ -12,5 +12,9 @@ export const chinese: typeof english = {
   returnsReturned: "已退数量",
   returnsHowMany: "退药数量（最多 {count}）",
   returnsTooMany: "该次发药最多可退 {count}。",
-  returnsDone: "已退回药盒：{count}",
+  returnsSend: "登记患者退药",
+  returnsMistake: "误发，整笔撤销",
+  returnsDone: "已退药，数量 {count}",
+  lineWhole: "整盒发出，数量 {count}",
+  packGivenToSeveral: "已拆零发给多位患者，最近一次于{day}发给{name}。",
 };
