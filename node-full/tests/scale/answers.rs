@@ -100,6 +100,9 @@ impl Three {
                 "proofs" | "bundles" | "timeline" => {
                     questions.extend(self.scans.iter().map(|scan| format!("{path}?code={scan}")))
                 }
+                // Only the writer knows the staff behind the random calls.
+                "dispensings" => questions
+                    .extend(self.scans.iter().skip(random::scans().len()).map(|scan| format!("{path}?code={scan}"))),
                 "notices" | "recalls/impact" => questions.extend(self.lots.iter().map(|lot| format!("{path}?{lot}"))),
                 "export/{list}" => questions
                     .extend(["medicines", "lots", "stock"].map(|list| path.replace("{list}", list) + "?format=csv")),
