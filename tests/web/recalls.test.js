@@ -113,7 +113,7 @@ test("a medicine that was given out to the last pack is recalled, and a nurse fi
   await nurse.locator(".found li", { hasText: all }).locator("button").click();
   await screen(nurse, "recall");
   await press(nurse, "#reached", "reached");
-  assert.match(await told(nurse), /Still to be reached: 1[\s\S]+Curie\s+Not called yet/);
+  assert.match(await told(nurse), /Still to be reached: 1[\s\S]+Curie\s+Quantity\s+1\s+Not called yet/);
   await inspect(nurse, "en", "reached");
   for (const [button, says] of [["Not reached", "Still to be reached: 1"], ["Reached", "Still to be reached: 0"]]) {
     await nurse.getByRole("button", { name: button, exact: true }).click();
