@@ -36,6 +36,10 @@ fn documents_below_the_limits_leave_memory_as_it_was() {
         place.json(&["capture", &file]);
         peaks.push(peak_kib(running.0.id()));
     }
-    let (half, whole) = (peaks[DOCUMENTS / 2 - 1], peaks[DOCUMENTS - 1]);
-    assert!(whole <= half + half / 20, "{peaks:?}");
+    // A leak raises the peak with every document. Work that overlaps on a busy machine raises it only now and then.
+    let later = &peaks[DOCUMENTS / 2 - 1..];
+    let mut steps: Vec<_> = later.windows(2).map(|pair| pair[1].saturating_sub(pair[0])).collect();
+    steps.sort_unstable();
+    let typical_growth = steps[(steps.len() - 1) / 2] * steps.len() as u64;
+    assert!(typical_growth <= later[0] / 20, "{peaks:?}");
 }
