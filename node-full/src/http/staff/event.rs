@@ -125,5 +125,5 @@ fn behind(app: &AppState, id: &str) -> Result<u64, Problem> {
 
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 
-/// How often an idle stream checks its token.
+/// Interval at which an idle stream checks its token.
 const RECHECK_INTERVAL: Duration = Duration::from_secs(1);

@@ -1,4 +1,4 @@
-//! Who the caller is, and who the members are.
+//! Describes the caller, and lists the members.
 
 use super::{
     super::{answer, app_state::Shared, ask::Asked},

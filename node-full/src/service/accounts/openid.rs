@@ -289,7 +289,7 @@ pub(super) fn printable(text: &str) -> String {
     text.chars().take(MAX_SHOWN_CHARS).map(|c| if is_plain(c) { c } else { ' ' }).collect()
 }
 
-/// How long somebody may take at the service.
+/// Maximum duration of a login at the provider.
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(600);
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
