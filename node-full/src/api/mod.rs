@@ -5,6 +5,7 @@
 pub mod account;
 pub mod alert;
 pub mod api_key;
+pub(crate) mod caller;
 pub mod chain;
 pub mod code;
 pub mod dispensing;
@@ -25,6 +26,7 @@ pub mod proof;
 pub mod recall;
 pub mod recorded;
 pub mod report;
+pub(crate) mod role;
 pub mod stock;
 pub mod text;
 pub mod trade;

@@ -6,12 +6,12 @@ use super::{
     year::{Batch, CASE, SHARE, Year},
 };
 use crate::{
-    api::fault::Result,
-    ledger::{index::Index, node::Node, rows::Rows},
-    service::{
-        access::{Caller, Purpose, Staff},
-        records::{By, Given, Kind, Records, Resource},
+    api::{
+        caller::{Caller, Purpose, Staff},
+        fault::Result,
     },
+    ledger::{index::Index, node::Node, rows::Rows},
+    service::records::{By, Given, Kind, Records, Resource},
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::PackId, leaf::Leaf};
 use serde_json::json;

@@ -1,5 +1,7 @@
 //! Signing events for members whose keys the node has: the next number, a fresh salt, a signature.
 
+pub use crate::ledger::config::{APPROVED_LANES, DOCUMENT_LANES};
+
 use crate::{
     api::{
         code::Code,
@@ -220,12 +222,6 @@ fn is_free(counter: &Counter, number: u64) -> bool {
     let bits = place.and_then(|place| counter.used.get(place));
     bits.is_some_and(|bits| bits >> (below % 8) & 1 == 0)
 }
-
-/// The bit of lanes for documents; the lane that an operator sets is without it.
-pub const DOCUMENT_LANES: u16 = 1 << 15;
-
-/// The bit of lanes for what validators approve; the lane that an operator sets is without it.
-pub const APPROVED_LANES: u16 = 1 << 14;
 
 /// How long a signed event may wait for a block.
 const LIFETIME_MS: u64 = DAY_MS;

@@ -1,6 +1,6 @@
 //! `genesis.toml`, which people write and compare, and the genesis that it stands for.
 
-pub use crate::api::member::Role;
+pub use crate::api::role::Role;
 
 use crate::{
     api::{

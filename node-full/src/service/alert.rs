@@ -16,7 +16,6 @@ use crate::{
         alert::Outcome,
         code::Code,
         fault::{Fault, Result},
-        problem::Problem,
     },
     ledger::{
         keyring,
@@ -117,7 +116,7 @@ pub(crate) fn open(rows: &dyn Rows) -> Result<Vec<Vec<u8>>> {
 /// Puts what anybody may hand in into the inbox; answers its id, or that of the same from a moment ago. Later the same is
 /// another alert: a code that was copied is reported by more than one. Refused while too much of the kind waits for
 /// somebody to look at it: whoever floods the node fills no disk.
-pub(crate) fn hand_in(rows: &dyn Rows, alert: &Alert) -> std::result::Result<String, Problem> {
+pub(crate) fn hand_in(rows: &dyn Rows, alert: &Alert) -> Result<String> {
     let same = alert.digest();
     let known = rows.get(SAME, &same)?;
     if let Some((time, id)) = known.as_deref().and_then(<[u8]>::split_first_chunk::<8>)
@@ -128,7 +127,7 @@ pub(crate) fn hand_in(rows: &dyn Rows, alert: &Alert) -> std::result::Result<Str
     let first = open_key(&alert.cause, "");
     let waiting = rows.from(OPEN, &first, MOST_HANDED_IN)?;
     if waiting.last().is_some_and(|(key, _)| waiting.len() == MOST_HANDED_IN && key.starts_with(&first)) {
-        return Err(Problem::new(Code::NodeBusy).retry_after_s(3_600));
+        return Err(Fault::new(Code::NodeBusy));
     }
     let mut changes = alert.changes()?;
     changes.push(alert.newest(&same));
@@ -170,7 +169,7 @@ mod tests {
     #[test]
     fn the_same_report_is_one_for_a_moment_and_too_many_are_refused_until_somebody_looks() {
         let rows = MemoryRows::default();
-        let hand_in = |alert: &Alert| hand_in(&rows, alert).map_err(|problem| problem.code().to_owned());
+        let hand_in = |alert: &Alert| hand_in(&rows, alert).map_err(|error| error.code());
         let first = hand_in(&report(0, 1_000)).expect("kept");
         assert_eq!(hand_in(&report(0, 1_000 + A_MOMENT_MS - 1)), Ok(first.clone()));
         let later = report(0, 1_000 + A_MOMENT_MS);
@@ -179,7 +178,7 @@ mod tests {
             let alert = report(serial, 2_000);
             rows.put(alert.changes().expect("rows")).expect("kept");
         }
-        assert_eq!(hand_in(&report(1, 3_000)), Err("node.busy".into()));
+        assert_eq!(hand_in(&report(1, 3_000)), Err(Code::NodeBusy));
         // Forks are counted by themselves, and what was looked at is not counted.
         let fork = Alert::new("fork", "trust.fork", UnixMillis(1), Value::Null).expect("an alert");
         assert!(hand_in(&fork).is_ok());

@@ -36,7 +36,7 @@ pub(crate) fn report(services: &Services, mut report: Report, now: UnixMillis) -
         _ => report.code = without_words(&report.code),
     }
     let alert = Alert::new("report", "report.suspected", now, json!(report))?;
-    Ok(HandedIn { id: alert::hand_in(&*services.rows, &alert)?, height: None })
+    Ok(HandedIn { id: file_alert(services, &alert)?, height: None })
 }
 
 /// Takes two certified headers of one height: the worst that can happen to a chain.
@@ -56,7 +56,7 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
     tracing::error!(height = height.0, "two certified headers of one height were handed in");
     let details = json!({ "height": height.0, "fork": to_fragment(bytes) });
     let alert = Alert::new("fork", "trust.fork", now, details)?;
-    Ok(HandedIn { id: alert::hand_in(&*services.rows, &alert)?, height: Some(height.0) })
+    Ok(HandedIn { id: file_alert(services, &alert)?, height: Some(height.0) })
 }
 
 /// Refuses free text where a code belongs, and more than any page sends.
@@ -86,4 +86,12 @@ fn without_words(code: &str) -> String {
         |pair: &&str| pair.split('=').next().is_some_and(|name| name.bytes().all(|byte| byte.is_ascii_digit()));
     let kept: Vec<&str> = query.split(['&', ';']).filter(is_element).collect();
     if kept.is_empty() { path.into() } else { format!("{path}?{}", kept.join("&")) }
+}
+
+/// Adds an alert to the inbox and returns its ID. A full inbox asks the client to retry in an hour.
+fn file_alert(services: &Services, alert: &Alert) -> Result<String, Problem> {
+    alert::hand_in(&*services.rows, alert).map_err(|error| match error.code() {
+        Code::NodeBusy => Problem::from(error).retry_after_s(3_600),
+        _ => error.into(),
+    })
 }

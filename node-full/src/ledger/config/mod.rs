@@ -11,10 +11,7 @@ use crate::{
         code::Code,
         fault::{Fault, Result},
     },
-    ledger::{
-        author::{APPROVED_LANES, DOCUMENT_LANES},
-        folder::{self, Folder},
-    },
+    ledger::folder::{self, Folder},
 };
 use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
@@ -266,6 +263,12 @@ impl Default for Login {
 
 /// The first number that no GLN has.
 pub(crate) const OWN_SITE: u64 = 10_000_000_000_000;
+
+/// The bit of lanes for documents; the lane that an operator sets is without it.
+pub const DOCUMENT_LANES: u16 = 1 << 15;
+
+/// The bit of lanes for what validators approve; the lane that an operator sets is without it.
+pub const APPROVED_LANES: u16 = 1 << 14;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

@@ -4,12 +4,12 @@
 
 use super::{By, Deed, Id, Kind, Records};
 use crate::{
+    api::caller::{Caller, Purpose, Staff},
     api::{
         code::Code,
         fault::{Fault, Result},
     },
     ledger::{keyring, rows::Rows},
-    service::access::{Caller, Purpose, Staff},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use sha2::{Digest, Sha256};

@@ -65,6 +65,7 @@ pub use write::Written;
 
 use crate::{
     api::{
+        caller::{Caller, Purpose},
         code::Code,
         fault::{Fault, Result},
     },
@@ -72,10 +73,7 @@ use crate::{
         config, keyring,
         rows::{Change, Rows},
     },
-    service::{
-        access::{self, Caller},
-        alert::Alert,
-    },
+    service::alert::Alert,
 };
 use commitment::Committed;
 use invitation::Invitations;
@@ -332,7 +330,7 @@ impl Records {
         let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
         let entries = seen.iter().map(|(id, known)| self.entry(storage, by, (*id, known), deed));
         let mut changes = entries.collect::<Result<Vec<_>>>()?;
-        if by.caller.purpose == Some(access::Purpose::Etreat) {
+        if by.caller.purpose == Some(Purpose::Etreat) {
             let patients: BTreeSet<Id> = seen.iter().map(|(id, _)| id.patient()).collect();
             for patient in patients {
                 let details = json!({ "subject": by.caller.subject, "patient": patient.to_string() });
@@ -348,7 +346,7 @@ impl Records {
         let access = Access {
             time_ms: by.now.0,
             subject: by.caller.subject.clone(),
-            purpose: by.caller.purpose.map_or("", access::Purpose::name).to_owned(),
+            purpose: by.caller.purpose.map_or("", Purpose::name).to_owned(),
             deed,
             resource: format!("{}/{id}", known.kind.name()),
         };

@@ -4,11 +4,11 @@
 
 use super::*;
 use crate::{
+    api::caller::Purpose,
     ledger::{
         folder::{self, Folder},
         rows::MemoryRows,
     },
-    service::access::Purpose,
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use std::{

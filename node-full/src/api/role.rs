@@ -1,0 +1,42 @@
+//! The roles that a member can have on the ledger.
+
+use clap::ValueEnum;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// What an organisation is on the ledger.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema, ValueEnum)]
+#[serde(rename_all = "lowercase")]
+#[repr(u8)]
+pub enum Role {
+    /// Admits, suspends, recalls.
+    Regulator = 1,
+    /// Registers products, lots and packs.
+    Manufacturer = 2,
+    /// Buys and sells.
+    Wholesaler = 3,
+    /// Receives, dispenses, keeps patients' records.
+    Hospital = 4,
+    /// Receives and dispenses.
+    Pharmacy = 5,
+}
+
+impl Role {
+    /// All of them, in the order of their numbers.
+    pub const ALL: [Self; 5] = [Self::Regulator, Self::Manufacturer, Self::Wholesaler, Self::Hospital, Self::Pharmacy];
+
+    /// The bit that stands for the role in a member's leaf.
+    pub const fn bit(self) -> u16 {
+        1 << (self as u8 - 1)
+    }
+
+    /// The roles as one set of bits.
+    pub fn bits(roles: &[Self]) -> u16 {
+        roles.iter().fold(0, |bits, role| bits | role.bit())
+    }
+
+    /// The known roles in a set of bits.
+    pub fn of_bits(bits: u16) -> Vec<Self> {
+        Self::ALL.into_iter().filter(|role| bits & role.bit() != 0).collect()
+    }
+}
