@@ -60,7 +60,17 @@ impl std::fmt::Display for Error {
     }
 }
 
-impl std::error::Error for Error {}
+impl std::error::Error for Error {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        match self {
+            Self::Signing(error) => Some(error),
+            Self::Chain(error) => Some(error.as_ref()),
+            Self::Certificate(error) => Some(error),
+            Self::Disk(error) | Self::Listen(error) => Some(error),
+            Self::Config(_) | Self::Engine(_) | Self::MissingBlock | Self::WriteAheadLog => None,
+        }
+    }
+}
 
 impl From<ChainError> for Error {
     fn from(error: ChainError) -> Self {

@@ -100,7 +100,15 @@ impl std::fmt::Display for SigningError {
     }
 }
 
-impl std::error::Error for SigningError {}
+impl std::error::Error for SigningError {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        match self {
+            Self::Unreadable(error) => Some(error),
+            Self::Disk(error) => Some(error),
+            _ => None,
+        }
+    }
+}
 
 impl SigningState {
     /// Reads the file at `path`; `None` if there is none.

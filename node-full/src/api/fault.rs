@@ -3,13 +3,20 @@
 use crate::api::code::Code;
 use medproof_rules::Refusal;
 use medproof_store::StoreError;
-use std::{fmt, io, path::Path};
+use std::{
+    error::Error,
+    fmt, io,
+    panic::{RefUnwindSafe, UnwindSafe},
+    path::Path,
+    sync::Arc,
+};
 
 /// A failure that a person is told about: a code of the message catalogue and what it names.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct Fault {
     code: Code,
     values: Vec<(&'static str, String)>,
+    source: Option<Arc<dyn Error + Send + Sync>>,
 }
 
 /// The answer of whatever may fail in the node.
@@ -18,7 +25,7 @@ pub type Result<T = ()> = std::result::Result<T, Fault>;
 impl Fault {
     /// A failure without values.
     pub fn new(code: impl Into<Code>) -> Self {
-        Self { code: code.into(), values: Vec::new() }
+        Self { code: code.into(), values: Vec::new(), source: None }
     }
 
     /// The same failure, naming one thing more: the value of the placeholder `name`.
@@ -28,14 +35,37 @@ impl Fault {
         self
     }
 
+    /// Attaches the underlying error for [`Error::source`], without showing it to the user.
+    #[must_use]
+    pub fn with_source(mut self, source: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        self.source = Some(source.into().into());
+        self
+    }
+
+    /// Attaches the underlying error, and fills the message's `cause` placeholder with its text.
+    #[must_use]
+    pub fn caused_by(self, cause: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        let cause = cause.into();
+        self.with("cause", &cause).with_source(cause)
+    }
+
     /// A file that could not be read or written.
     pub fn file(path: &Path, cause: &io::Error) -> Self {
-        Self::new(Code::NodeFile).with("path", path.display()).with("cause", cause)
+        // `io::Error` is not `Clone`.
+        let copy = cause
+            .raw_os_error()
+            .map_or_else(|| io::Error::new(cause.kind(), cause.to_string()), io::Error::from_raw_os_error);
+        Self::new(Code::NodeFile).with("path", path.display()).caused_by(copy)
     }
 
     /// A file whose contents are not what they should be.
     pub fn contents(path: &Path, cause: impl fmt::Display) -> Self {
         Self::new(Code::NodeFileContents).with("path", path.display()).with("cause", cause)
+    }
+
+    /// Creates the error for a file that could not be parsed or serialised, and keeps the cause as its source.
+    pub fn invalid_file(path: &Path, cause: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        Self::new(Code::NodeFileContents).with("path", path.display()).caused_by(cause)
     }
 
     /// Its code.
@@ -61,16 +91,73 @@ impl fmt::Display for Fault {
     }
 }
 
-impl std::error::Error for Fault {}
+impl Error for Fault {
+    fn source(&self) -> Option<&(dyn Error + 'static)> {
+        self.source.as_deref().map(|source| source as _)
+    }
+}
+
+/// Compares the code and the values, but not the source.
+impl PartialEq for Fault {
+    fn eq(&self, other: &Self) -> bool {
+        self.code == other.code && self.values == other.values
+    }
+}
+
+impl Eq for Fault {}
+
+// The source is only ever read, so a panic cannot leave it half changed.
+impl UnwindSafe for Fault {}
+impl RefUnwindSafe for Fault {}
 
 impl From<StoreError> for Fault {
     fn from(cause: StoreError) -> Self {
-        cause.values().into_iter().fold(Self::new(&cause), |fault, (name, value)| fault.with(name, value))
+        cause
+            .values()
+            .into_iter()
+            .fold(Self::new(&cause), |fault, (name, value)| fault.with(name, value))
+            .with_source(cause)
     }
 }
 
 impl From<Refusal> for Fault {
     fn from(refusal: Refusal) -> Self {
-        refusal.item.into_iter().fold(Self::new(refusal.rule), |fault, item| fault.with("item", item))
+        refusal
+            .item
+            .into_iter()
+            .fold(Self::new(refusal.rule), |fault, item| fault.with("item", item))
+            .with_source(refusal)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn source<T: Error + 'static>(error: &Fault) -> Option<&T> {
+        error.source()?.downcast_ref()
+    }
+
+    #[test]
+    fn file_error_keeps_the_io_error() {
+        for cause in [io::Error::from_raw_os_error(2), io::Error::new(io::ErrorKind::NotFound, "gone")] {
+            let error = Fault::file(Path::new("config.toml"), &cause);
+            assert_eq!(source::<io::Error>(&error).map(io::Error::kind), Some(io::ErrorKind::NotFound));
+            assert_eq!(error.to_string(), format!("node.file path=`config.toml` cause=`{cause}`"));
+        }
+    }
+
+    #[test]
+    fn store_error_survives_conversion_and_cloning() {
+        let error = Fault::from(StoreError::WrongKey);
+        assert_eq!(source(&error.clone()), Some(&StoreError::WrongKey));
+    }
+
+    #[test]
+    fn source_is_neither_shown_nor_compared() {
+        let plain = Fault::new(Code::NodeStore);
+        let with_source = plain.clone().with_source(fmt::Error);
+        assert!(source::<fmt::Error>(&with_source).is_some() && plain.source().is_none());
+        assert_eq!((with_source.to_string(), &with_source), (plain.to_string(), &plain));
     }
 }

@@ -360,7 +360,7 @@ impl Year {
             running.spawn(async move { node.act(member, role, &body).await });
         }
         while let Some(done) = running.join_next().await {
-            done.map_err(|cause| Fault::new(Code::NodeStopped).with("cause", cause))??;
+            done.map_err(|cause| Fault::new(Code::NodeStopped).caused_by(cause))??;
         }
         Ok(())
     }

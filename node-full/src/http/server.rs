@@ -38,7 +38,7 @@ pub async fn serve(router: Router, config: &Api) -> Result<Serving> {
     if !config.listen.ip().is_loopback() && tls.is_none() && !config.behind_proxy {
         return Err(Fault::new(Code::NodeHttpPlain).with("address", config.listen));
     }
-    let listen = |cause| Fault::new(Code::NodeHttpListen).with("address", config.listen).with("cause", cause);
+    let listen = |cause| Fault::new(Code::NodeHttpListen).with("address", config.listen).caused_by(cause);
     let listener = TcpListener::bind(config.listen).map_err(listen)?;
     listener.set_nonblocking(true).map_err(listen)?;
     let address = listener.local_addr().map_err(listen)?;
@@ -101,12 +101,12 @@ fn tls(config: &Api) -> Result<Option<ServerConfig>> {
     };
     let chain = certificates(certificate)?;
     let secret = PrivateKeyDer::from_pem_slice(&folder::read_private(key)?);
-    let secret = secret.map_err(|cause| Fault::contents(key, cause))?;
+    let secret = secret.map_err(|cause| Fault::invalid_file(key, cause))?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let built = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, secret));
-    let mut built = built.map_err(|cause| Fault::contents(certificate, cause))?;
+    let mut built = built.map_err(|cause| Fault::invalid_file(certificate, cause))?;
     built.alpn_protocols = vec![b"http/1.1".to_vec()];
     Ok(Some(built))
 }
@@ -114,7 +114,7 @@ fn tls(config: &Api) -> Result<Option<ServerConfig>> {
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>> {
     let pem = folder::read(path)?;
     let chain: std::result::Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
-    chain.map_err(|cause| Fault::contents(path, cause))
+    chain.map_err(|cause| Fault::invalid_file(path, cause))
 }
 
 /// How long calls may still run when the node stops.

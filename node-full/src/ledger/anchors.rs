@@ -83,7 +83,7 @@ impl Anchors {
 /// The anchor in use, as the data folder has it.
 pub fn stored(folder: &Folder) -> Result<Anchor> {
     Anchor::from_bytes(&folder::read(&folder.anchor())?)
-        .map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()))
+        .map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))
 }
 
 /// Until when a new client can begin with `anchor`.
@@ -119,7 +119,7 @@ fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
     let header = header(view, Height(low))?;
     let set = view.set(header.next_set_hash())?.ok_or_else(damaged)?;
     let period_ms = period_ms(view, anchor, &header)?.max(SHORTEST_PERIOD_MS);
-    Anchor::new(anchor.name(), anchor.is_demo(), header, set, period_ms).map_err(|_| damaged())
+    Anchor::new(anchor.name(), anchor.is_demo(), header, set, period_ms).map_err(|cause| damaged().with_source(cause))
 }
 
 /// The trusting period in force at `header`, which comes after `anchor`.

@@ -24,5 +24,5 @@ pub(crate) async fn detached<T: Send + 'static>(work: impl FnOnce() -> Result<T>
 fn runtime() -> Result<&'static Runtime> {
     static RUNTIME: LazyLock<io::Result<Runtime>> =
         LazyLock::new(|| Builder::new_multi_thread().worker_threads(1).thread_name("servers").enable_all().build());
-    RUNTIME.as_ref().map_err(|cause| Fault::new(Code::CliRuntime).with("cause", cause))
+    RUNTIME.as_ref().map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))
 }

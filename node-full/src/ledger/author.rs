@@ -177,7 +177,8 @@ impl Author {
             body_hash: body_hash(&body),
         };
         let signature = key.sign(&head.signed_message());
-        Event::new(head, body, signature).map_err(|cause| Fault::new(Code::NodeEvent).with("cause", cause.code()))
+        Event::new(head, body, signature)
+            .map_err(|cause| Fault::new(Code::NodeEvent).with("cause", cause.code()).with_source(cause))
     }
 
     /// Gives back the number of an event that was refused or never sent: the next one takes it.

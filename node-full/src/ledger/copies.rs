@@ -30,8 +30,9 @@ pub fn make(
 /// Names the folder above `to` if it is missing or closed to this process. The store would blame the ledger or the disk.
 fn require_place(to: &Path) -> Result {
     let above = folder_of(to);
-    rustix::fs::access(above.join("."), Access::WRITE_OK)
-        .map_err(|cause| Fault::new(Code::CliBackupFailed).with("cause", format!("{}: {cause}", above.display())))
+    rustix::fs::access(above.join("."), Access::WRITE_OK).map_err(|cause| {
+        Fault::new(Code::CliBackupFailed).with("cause", format!("{}: {cause}", above.display())).with_source(cause)
+    })
 }
 
 /// Notes that a copy was finished at `time`. The copy itself does not say so: who restores it has none yet.

@@ -73,7 +73,7 @@ impl<'a> Draft<'a> {
         let applied = match self.executor.get_mut().apply(&event) {
             Ok(applied) => applied,
             Err(Refused::Refused(refusal)) => return Err(Fault::new(refusal.rule)),
-            Err(Refused::Read(cause)) => return Err(Fault::new(Code::NodeStore).with("cause", cause)),
+            Err(Refused::Read(cause)) => return Err(Fault::new(Code::NodeStore).caused_by(cause)),
         };
         self.len_bytes += event.body().len() + ENVELOPE_BYTES;
         self.rows.get_mut().waiting.push((event.clone(), applied));
@@ -101,7 +101,7 @@ impl<'a> Draft<'a> {
 impl Above for Draft<'_> {
     fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
         let mut executor = self.executor.borrow_mut();
-        let leaf = executor.leaf(path).map_err(|cause| Fault::new(Code::NodeStore).with("cause", cause))?;
+        let leaf = executor.leaf(path).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
         Ok(leaf.cloned())
     }
 

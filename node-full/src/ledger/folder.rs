@@ -159,12 +159,12 @@ pub fn read(path: &Path) -> Result<Vec<u8>> {
 
 /// Reads a TOML file. A fault names the line.
 pub fn read_toml<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
-    let text = String::from_utf8(read(path)?).map_err(|cause| Fault::contents(path, cause))?;
+    let text = String::from_utf8(read(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
     toml::from_str(&text).map_err(|cause| {
         // What the whole file lacks is in no line.
         let before = cause.span().filter(|span| span.end > 0).and_then(|span| text.get(..span.start));
         let line = before.map(|before| format!("line {}: ", before.split('\n').count()));
-        Fault::contents(path, line.unwrap_or_default() + cause.message())
+        Fault::contents(path, line.unwrap_or_default() + cause.message()).with_source(cause)
     })
 }
 

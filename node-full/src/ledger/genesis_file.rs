@@ -156,7 +156,7 @@ impl GenesisFile {
 
     /// As TOML.
     pub fn to_toml(&self) -> Result<String> {
-        toml::to_string(self).map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause))
+        toml::to_string(self).map_err(|cause| Fault::new(Code::NodeGenesis).caused_by(cause))
     }
 
     /// The genesis; keys and their signatures are checked.
@@ -182,7 +182,7 @@ impl GenesisFile {
             members,
         };
         let checked = Genesis::from_bytes(&genesis.to_bytes());
-        checked.map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()))
+        checked.map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
     }
 
     fn set(&self) -> Result<ValidatorSet> {
@@ -191,21 +191,23 @@ impl GenesisFile {
             validators.push(Validator { key: PublicKey(hex_field("key", &first.key)?), power: first.power });
         }
         validators.sort_by_key(|validator| validator.key);
-        ValidatorSet::new(validators).map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()))
+        ValidatorSet::new(validators)
+            .map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
     }
 }
 
 /// The genesis of the chain in `folder`.
 pub fn stored(folder: &folder::Folder) -> Result<Genesis> {
     let path = folder.genesis();
-    Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()))
+    Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))
 }
 
 /// The first state of a chain.
 pub fn first_state(genesis: &Genesis) -> Result<MemoryTree> {
     let mut tree = MemoryTree::new();
     let leaves = genesis.leaves().into_iter().map(|(path, leaf)| (path, Some(leaf.to_value()))).collect();
-    tree.update(leaves).map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()))?;
+    tree.update(leaves)
+        .map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))?;
     Ok(tree)
 }
 
@@ -214,7 +216,7 @@ pub fn first_anchor(genesis: &Genesis) -> Result<Anchor> {
     let header = Header::from(&genesis.header(first_state(genesis)?.root()));
     let period = genesis.parameters.trusting_period_ms;
     let anchor = Anchor::new(&genesis.name, genesis.demo, header, genesis.set.clone(), period);
-    anchor.map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()))
+    anchor.map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
 }
 
 const DAY_MS: u64 = 86_400_000;

@@ -69,7 +69,7 @@ pub fn public_key(key: &SigningKey) -> PublicKey {
 /// 32 bytes from the operating system.
 pub fn random() -> Result<[u8; 32]> {
     let mut bytes = [0; 32];
-    getrandom::fill(&mut bytes).map_err(|cause| Fault::new(Code::NodeRandom).with("cause", cause))?;
+    getrandom::fill(&mut bytes).map_err(|cause| Fault::new(Code::NodeRandom).caused_by(cause))?;
     Ok(bytes)
 }
 

@@ -55,7 +55,7 @@ impl NetworkFile {
 
     /// Writes the file.
     pub fn save(&self, path: &Path) -> Result {
-        folder::write_public(path, toml::to_string(self).map_err(|cause| Fault::contents(path, cause))?.as_bytes())
+        folder::write_public(path, toml::to_string(self).map_err(|cause| Fault::invalid_file(path, cause))?.as_bytes())
     }
 
     /// How many founders have yet to join.

@@ -58,7 +58,7 @@ pub(super) fn certificates(authorities: Option<&Path>) -> Result<Vec<Certificate
 
 /// The password or secret key in a file that only its owner may read.
 pub(super) fn secret(path: &Path) -> Result<String> {
-    let text = String::from_utf8(folder::read_private(path)?).map_err(|cause| Fault::contents(path, cause))?;
+    let text = String::from_utf8(folder::read_private(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
     Ok(text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())
 }
 

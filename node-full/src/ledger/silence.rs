@@ -27,6 +27,7 @@ pub fn of_error(error: Error) -> Fault {
         Error::Chain(cause) => of_chain(cause.as_ref()).unwrap_or_else(|| other(&error)),
         _ => other(&error),
     }
+    .with_source(error)
 }
 
 fn of_chain(cause: &(dyn std::error::Error + Send + Sync + 'static)) -> Option<Fault> {

@@ -68,7 +68,7 @@ fn key(member: MemberId, request: &Digest) -> Vec<u8> {
 }
 
 fn store_fault(cause: serde_json::Error) -> Fault {
-    Fault::new(Code::NodeStore).with("cause", cause)
+    Fault::new(Code::NodeStore).caused_by(cause)
 }
 
 const TABLE: &str = "actor";

@@ -90,7 +90,7 @@ impl Alert {
 
     /// The rows that keep it.
     pub(crate) fn changes(&self) -> Result<Vec<Change>> {
-        let value = serde_json::to_vec(self).map_err(|cause| Fault::new(Code::NodeStore).with("cause", cause))?;
+        let value = serde_json::to_vec(self).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
         let is_open = self.outcome.is_none();
         Ok(vec![
             Change { table: TABLE, key: self.id.clone().into_bytes(), value: Some(value) },

@@ -57,7 +57,7 @@ pub(crate) fn keep(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> Res
     if all(rows, member)?.len() >= MOST {
         return Err(Fault::new(Code::RequestTooLarge));
     }
-    let value = serde_json::to_vec(query).map_err(|_| damaged())?;
+    let value = serde_json::to_vec(query).map_err(|cause| damaged().with_source(cause))?;
     rows.put(vec![Change { table: TABLE, key: key(member, &query.name), value: Some(value) }])
 }
 
@@ -71,7 +71,7 @@ fn key(member: MemberId, name: &str) -> Vec<u8> {
 }
 
 fn read(value: &[u8]) -> Result<NamedQuery> {
-    serde_json::from_slice(value).map_err(|_| damaged())
+    serde_json::from_slice(value).map_err(|cause| damaged().with_source(cause))
 }
 
 fn damaged() -> Fault {

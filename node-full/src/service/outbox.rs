@@ -208,7 +208,7 @@ impl Outbox {
         }
         let mut refused = Vec::new();
         while let Some(ended) = running.join_next().await {
-            let (waiting, sent) = ended.map_err(|cause| Fault::new(Code::NodeStopped).with("cause", cause))?;
+            let (waiting, sent) = ended.map_err(|cause| Fault::new(Code::NodeStopped).caused_by(cause))?;
             let sent = match sent {
                 Ok(sent) => sent.map(|_| ()),
                 Err(_) => match self.passed_over(&waiting.event)? {

@@ -237,7 +237,7 @@ fn kid(key: &VerifyingKey) -> String {
 }
 
 fn part(value: &impl Serialize) -> Result<String> {
-    let json = serde_json::to_vec(value).map_err(|cause| Fault::new(Code::TokenMalformed).with("cause", cause))?;
+    let json = serde_json::to_vec(value).map_err(|cause| Fault::new(Code::TokenMalformed).caused_by(cause))?;
     Ok(URL_SAFE_NO_PAD.encode(json))
 }
 

@@ -196,7 +196,7 @@ impl Config {
     /// Writes it into the data folder.
     pub fn save(&self, folder: &Folder) -> Result {
         let path = folder.config();
-        let text = toml::to_string(self).map_err(|cause| Fault::contents(&path, cause))?;
+        let text = toml::to_string(self).map_err(|cause| Fault::invalid_file(&path, cause))?;
         folder::write_public(&path, text.as_bytes())
     }
 }

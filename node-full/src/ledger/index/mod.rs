@@ -19,5 +19,7 @@ use medproof_core::encoding::DecodeError;
 
 /// A row's value, or the fault that names the table.
 pub(crate) fn decoded<T>(table: &'static str, value: std::result::Result<T, DecodeError>) -> Result<T> {
-    value.map_err(|cause| Fault::new(Code::NodeIndex).with("table", table).with("cause", cause.code()))
+    value.map_err(|cause| {
+        Fault::new(Code::NodeIndex).with("table", table).with("cause", cause.code()).with_source(cause)
+    })
 }

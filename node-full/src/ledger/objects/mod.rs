@@ -17,7 +17,6 @@ use bytes::Bytes;
 use futures_util::TryStreamExt;
 use object_store::{Error, ObjectStore, ObjectStoreExt, PutMode, local::LocalFileSystem, path::Path};
 use std::{
-    fmt::Display,
     sync::atomic::{AtomicU64, Ordering},
     thread,
 };
@@ -113,8 +112,8 @@ impl Objects {
     }
 }
 
-fn failed(url: &str, cause: impl Display) -> Fault {
-    Fault::new(Code::NodeObjects).with("address", url).with("cause", cause)
+fn failed(url: &str, cause: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> Fault {
+    Fault::new(Code::NodeObjects).with("address", url).caused_by(cause)
 }
 
 /// How the address of a bucket begins.

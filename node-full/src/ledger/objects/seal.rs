@@ -46,8 +46,7 @@ impl Seal {
     pub(crate) fn close(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
         let [nonce @ .., _, _, _, _, _, _, _, _] = keyring::random()?;
         let sealed = self.cipher.encrypt(&nonce.into(), Payload { msg: bytes, aad: name.as_bytes() });
-        Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| Fault::new(Code::NodeStore).with("cause", cause))?]
-            .concat())
+        Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?].concat())
     }
 
     /// `None` unless it was sealed with this key, for this chain and under this name.

@@ -62,10 +62,12 @@ impl From<tokio_postgres::Error> for Fault {
 }
 
 /// Names the two innermost causes: what failed, and why.
-fn failed(error: impl Error + 'static) -> Fault {
+fn failed(error: impl Error + Send + Sync + 'static) -> Fault {
     let causes = std::iter::successors(Some(&error as &dyn Error), |error| (*error).source());
     let causes: Vec<String> = causes.map(ToString::to_string).collect();
-    Fault::new(Code::NodePostgres).with("cause", causes.rchunks(2).next().unwrap_or_default().join(": "))
+    Fault::new(Code::NodePostgres)
+        .with("cause", causes.rchunks(2).next().unwrap_or_default().join(": "))
+        .with_source(error)
 }
 
 const NAME: &str = "postgres";

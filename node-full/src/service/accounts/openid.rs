@@ -205,7 +205,7 @@ impl OpenId {
         ];
         let mut call = self.agent()?.post(&begun.service.token_endpoint).config().http_status_as_error(false).build();
         if let Some(path) = &self.settings.openid_secret {
-            let secret = String::from_utf8(folder::read(path)?).map_err(|cause| Fault::contents(path, cause))?;
+            let secret = String::from_utf8(folder::read(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
             call = call.header("authorization", basic(client, secret.trim()));
             form.retain(|(name, _)| *name != "client_id");
         }

@@ -141,8 +141,7 @@ impl Audit {
     fn write(&self, state: &mut State, entries: Vec<Entry>, with: Vec<Change>) -> Result {
         let (mut head, mut changes) = (state.head, with);
         for entry in entries {
-            let json =
-                serde_json::to_string(&entry).map_err(|cause| Fault::new(Code::NodeAudit).with("cause", cause))?;
+            let json = serde_json::to_string(&entry).map_err(|cause| Fault::new(Code::NodeAudit).caused_by(cause))?;
             let key = head.count.to_be_bytes().to_vec();
             head = Head { count: head.count + 1, hash: export::chained(&head.hash, &json) };
             let value = [&head.hash.0[..], json.as_bytes()].concat();
@@ -163,7 +162,7 @@ fn number(key: &[u8]) -> Result<u64> {
 }
 
 fn parse(json: &str) -> Result<Entry> {
-    serde_json::from_str(json).map_err(|cause| Fault::new(Code::NodeAudit).with("cause", cause))
+    serde_json::from_str(json).map_err(|cause| Fault::new(Code::NodeAudit).caused_by(cause))
 }
 
 fn stored(value: &[u8]) -> Result<([u8; 32], &str)> {

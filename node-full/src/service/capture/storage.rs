@@ -87,7 +87,7 @@ pub(super) fn rows(member: MemberId, key: &[u8; 32], event: &Event<'_>, id: &str
     let time = kept.event_ms.to_be_bytes();
     let owner = member.0.to_be_bytes();
     let mark = |table, parts: &[&[u8]]| Change { table, key: parts.concat(), value: Some(Vec::new()) };
-    let value = serde_json::to_vec(kept).map_err(|cause| Fault::new(Code::NodeStore).with("cause", cause))?;
+    let value = serde_json::to_vec(kept).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
     let row = Change { table: EVENT, key: [&owner[..], key].concat(), value: Some(value) };
     let mut rows = vec![row, mark(TIME, &[&owner, &time, key])];
     for (field, text) in index_keys(event, id) {
@@ -218,7 +218,7 @@ fn job_key(member: MemberId, job: &str) -> Vec<u8> {
 
 /// JSON, a line feed, bytes.
 fn headed(head: &impl Serialize, bytes: &[u8]) -> Result<Vec<u8>> {
-    let mut value = serde_json::to_vec(head).map_err(|cause| Fault::new(Code::NodeStore).with("cause", cause))?;
+    let mut value = serde_json::to_vec(head).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
     value.push(b'\n');
     value.extend_from_slice(bytes);
     Ok(value)

@@ -20,7 +20,7 @@ impl House {
             if of != member {
                 break;
             }
-            let product = product_text(&ProductCode::from_wire(product).map_err(|_| damaged())?);
+            let product = product_text(&ProductCode::from_wire(product).map_err(|cause| damaged().with_source(cause))?);
             let own = stock.iter().filter(|row| row.product == product && is_fit(row, &today));
             levels.push(ReorderLevel { packs: own.map(|row| row.packs).sum(), level: number_in(&level)?, product });
         }

@@ -113,12 +113,12 @@ impl Known {
         let mut known = Self { next, ..Self::default() };
         for (key, site) in rows.from(IN_WARDS, &[], usize::MAX)? {
             let (member, pack) = member_in(&key)?;
-            let pack = PackId::from_wire(pack).map_err(|_| damaged())?;
+            let pack = PackId::from_wire(pack).map_err(|cause| damaged().with_source(cause))?;
             known.in_wards.insert((member, pack), Site(number_in(&site)?));
         }
         for (key, flow) in rows.from(MONTHS, &[], usize::MAX)? {
             let (member, month) = member_in(&key)?;
-            let month = String::from_utf8(month.to_vec()).map_err(|_| damaged())?;
+            let month = String::from_utf8(month.to_vec()).map_err(|cause| damaged().with_source(cause))?;
             let (received, given) = flow.split_at_checked(size_of::<u64>()).ok_or_else(damaged)?;
             known.months.insert((member, month), Flow { received: number_in(received)?, given: number_in(given)? });
         }
@@ -212,7 +212,7 @@ fn member_in(key: &[u8]) -> Result<(MemberId, &[u8])> {
 }
 
 fn number_in(value: &[u8]) -> Result<u64> {
-    value.try_into().map(u64::from_be_bytes).map_err(|_| damaged())
+    value.try_into().map(u64::from_be_bytes).map_err(|cause| damaged().with_source(cause))
 }
 
 fn damaged() -> Fault {

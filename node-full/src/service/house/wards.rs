@@ -40,7 +40,10 @@ impl House {
             if of != member {
                 break;
             }
-            wards.push(Ward { site: number_in(site)?, name: String::from_utf8(name).map_err(|_| damaged())? });
+            wards.push(Ward {
+                site: number_in(site)?,
+                name: String::from_utf8(name).map_err(|cause| damaged().with_source(cause))?,
+            });
         }
         wards.sort_by(|a, b| a.name.cmp(&b.name));
         Ok(wards)

@@ -79,7 +79,7 @@ fn keep_owners(node: &Node, kept: &mut BTreeMap<String, Owner>) -> Result {
         return Ok(());
     }
     *kept = owners;
-    folder::write_public(&path, &serde_json::to_vec(kept).map_err(|cause| Fault::contents(&path, cause))?)
+    folder::write_public(&path, &serde_json::to_vec(kept).map_err(|cause| Fault::invalid_file(&path, cause))?)
 }
 
 /// For how many ticks each finding has lasted, by its code and name.

@@ -49,7 +49,7 @@ impl Secret {
     /// The text as it is kept at `place`.
     pub(super) fn seal(&self, place: Place<'_>, text: &[u8]) -> Result<Vec<u8>> {
         let mut nonce = [0; NONCE_BYTES];
-        getrandom::fill(&mut nonce).map_err(|cause| Fault::new(Code::NodeRandom).with("cause", cause))?;
+        getrandom::fill(&mut nonce).map_err(|cause| Fault::new(Code::NodeRandom).caused_by(cause))?;
         let payload = Payload { msg: text, aad: &place.bytes() };
         let sealed = self.cipher().encrypt(&nonce.into(), payload).map_err(|_| Fault::new(Code::RecordDamaged))?;
         Ok([&nonce[..], &sealed].concat())

@@ -315,11 +315,12 @@ fn pause(failures: u32) -> Duration {
 /// The question of a query that was read before it was kept.
 pub(crate) fn parsed(named: &NamedQuery) -> Result<Query> {
     let pairs = named.pairs().ok_or_else(damaged)?;
-    Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str()))).map_err(|_| damaged())
+    Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
+        .map_err(|cause| damaged().with_source(cause))
 }
 
 fn row(member: MemberId, subscription: &Subscription) -> Result<Change> {
-    let value = serde_json::to_vec(subscription).map_err(|_| damaged())?;
+    let value = serde_json::to_vec(subscription).map_err(|cause| damaged().with_source(cause))?;
     Ok(Change { table: TABLE, key: key(member, &subscription.id), value: Some(value) })
 }
 
@@ -328,7 +329,7 @@ fn key(member: MemberId, id: &str) -> Vec<u8> {
 }
 
 fn read(value: &[u8]) -> Result<Subscription> {
-    serde_json::from_slice(value).map_err(|_| damaged())
+    serde_json::from_slice(value).map_err(|cause| damaged().with_source(cause))
 }
 
 fn damaged() -> Fault {
