@@ -19,6 +19,7 @@ mod capture;
 mod capture_crashes;
 mod chance;
 mod cli;
+mod cli_messages;
 mod cold_chain;
 mod demo;
 mod dispensing;

@@ -20,7 +20,7 @@ fn backup_names_what_is_wrong_with_its_folder() {
             assert!(said.contains(&format!("{}: {cause}", place.file(above))), "{said}");
         }
         let said = refusal(&place, &["backup", &place.file("file")]);
-        assert!(said.contains("Something is in this place already"), "{said}");
+        assert!(said.contains(&format!("{} already exists", place.file("file"))), "{said}");
     }
 }
 

@@ -148,7 +148,7 @@ fn what_is_refused_is_listed_and_the_rest_is_done() {
     let sent = place.call(&["pack", "ward-issue", &scan("A1"), &scan("nobody"), &scan("A2")]);
     let text = String::from_utf8_lossy(&sent.stdout).into_owned();
     assert_eq!(code(&sent), Some(1), "{text}");
-    assert!(text.contains("2 of 3 were recorded") && text.contains("\n2: "), "{text}");
+    assert!(text.contains("Issued 2 of 3 items to a ward") && text.contains("\n2: "), "{text}");
     let listed = place.json(&["medicine", "list", "amxl"]);
     assert_eq!(listed["total"], 1);
     assert_eq!(place.json(&["medicine", "show", GTIN])["lots"][0]["lot"], "L1");
@@ -584,7 +584,7 @@ fn the_program_says_what_is_missing_in_both_languages() {
     fs::write(place.data().join("config.toml"), "[member]\nlane = 32768\n").expect("written");
     let refused = place.call(&["run"]);
     let text = String::from_utf8_lossy(&refused.stderr).into_owned();
-    assert!(code(&refused) == Some(1) && text.starts_with("The lane is one that the node keeps"), "{text}");
+    assert!(code(&refused) == Some(1) && text.starts_with("This lane is reserved for the node"), "{text}");
 }
 
 #[test]

@@ -85,7 +85,8 @@ fn a_list_is_shown_asked_about_and_registered_once() {
     let (list, wrong) = (place.file("list.csv", list.as_bytes()), list.replace(",A2", ",Ä2"));
     let shown = place.text(&["import", &list, "--dry-run"], 0);
     assert!(shown.contains("New medicines: 1. New lots: 1. New packs: 2."), "{shown}");
-    assert!(shown.contains(&format!("2: {GTIN}  阿莫西林  L1  {year}-05-31  A1  to be registered")), "{shown}");
+    let row = format!("\n2    {GTIN}  阿莫西林  L1   {year}-05-31  A1      to be registered");
+    assert!(shown.contains("\nRow  Product  ") && shown.contains(&row), "{shown}");
     // Nobody can be asked.
     assert!(place.text(&["import", &list], 1).starts_with("Nothing was registered"));
     assert_eq!(place.packs(), 0);
@@ -101,11 +102,11 @@ fn a_list_is_shown_asked_about_and_registered_once() {
     place.text(&["export", "stock", "--out", &out], 0);
     assert!(place.text(&["import", &out, "--dry-run"], 0).contains("Registered already: 2"));
     // What was registered by mistake is taken back with the same list, and registered as it should have been.
-    assert!(place.text(&["pack", "take-back", "--file", &list], 0).contains("2 of 2"));
+    assert!(place.text(&["pack", "take-back", "--file", &list], 0).contains("Cancelled the registration of 2 items"));
     let right =
         place.file("right.csv", format!("GTIN;Lot;EXP;SN\n{GTIN};L2;{};A1\n", calendar::expiry_date()).as_bytes());
     assert!(place.text(&["import", &right, "--yes"], 0).contains("New packs: 1."));
-    assert!(place.text(&["pack", "put-away", "--file", &right], 0).contains("1 of 1"));
+    assert!(place.text(&["pack", "put-away", "--file", &right], 0).contains(" into stock"));
     assert!(place.text(&["pack", "take-back", "--file", &right], 1).contains("Something has happened to the pack"));
 }
 

@@ -1,7 +1,8 @@
 //! People who log in with a name and a password, or with a badge.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, de::Error};
+use std::collections::BTreeMap;
 
 /// Whether people can log in at the house's own login service.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
@@ -28,7 +29,7 @@ pub struct OpenIdBegun {
 }
 
 /// What somebody shows to be let in.
-#[derive(Clone, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Serialize, JsonSchema)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum Login {
     /// A name and a password.
@@ -50,6 +51,25 @@ pub enum Login {
         /// The word that belongs to it.
         state: String,
     },
+}
+
+/// Written by hand, so that an error names the field that is missing or unknown.
+impl<'de> Deserialize<'de> for Login {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut fields = BTreeMap::<String, String>::deserialize(deserializer)?;
+        let forms: [&'static [&str]; 3] = [&["name", "password"], &["badge"], &["code", "state"]];
+        let form = forms.into_iter().find(|form| form.iter().any(|name| fields.contains_key(*name)));
+        let form = form.unwrap_or(&["name", "password"]);
+        if let Some(unknown) = fields.keys().find(|name| !form.contains(&name.as_str())) {
+            return Err(D::Error::unknown_field(unknown, form));
+        }
+        let mut take = |name| fields.remove(name).ok_or_else(|| D::Error::missing_field(name));
+        Ok(match form {
+            ["badge"] => Self::Badge { badge: take("badge")? },
+            ["code", ..] => Self::OpenId { code: take("code")?, state: take("state")? },
+            _ => Self::Password { name: take("name")?, password: take("password")? },
+        })
+    }
 }
 
 /// A session of somebody who was let in.

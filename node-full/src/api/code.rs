@@ -112,6 +112,7 @@ codes! {
     CliAnswer = "cli.answer" => INTERNAL_SERVER_ERROR,
     CliArguments = "cli.arguments" => INTERNAL_SERVER_ERROR,
     CliBackupFailed = "cli.backup.failed" => INTERNAL_SERVER_ERROR,
+    CliCancelled = "cli.cancelled" => INTERNAL_SERVER_ERROR,
     CliClock = "cli.clock" => INTERNAL_SERVER_ERROR,
     CliClockShift = "cli.clock-shift" => INTERNAL_SERVER_ERROR,
     CliDeliveryNobody = "cli.delivery.nobody" => INTERNAL_SERVER_ERROR,

@@ -7,6 +7,7 @@ use crate::api::{
     code::Code,
     fault::Fault,
     messages::{self, Language},
+    phrases::{CAUSE_PHRASE, phrase},
 };
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -16,7 +17,7 @@ use medproof_core::event::EventKind;
 use medproof_rules::nmvs;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fmt::Display};
 
 /// A refused or failed call.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -54,9 +55,15 @@ impl Problem {
 
     /// The same problem, with the value of a placeholder.
     #[must_use]
-    pub fn with(mut self, name: &str, value: impl std::fmt::Display) -> Self {
+    pub fn with(mut self, name: &str, value: impl Display) -> Self {
         self.values.insert(name.into(), value.to_string());
         self
+    }
+
+    /// Replaces the code's general detail with the phrase `cause`, which takes the same placeholder values.
+    #[must_use]
+    pub(crate) fn because(self, cause: &'static str) -> Self {
+        self.with(CAUSE_PHRASE, cause)
     }
 
     /// The same problem, with a member that programs read.
@@ -126,7 +133,12 @@ impl Problem {
 
     /// The problem as JSON, without a status: one item's answer among many.
     pub fn to_item(&self, language: Language) -> Value {
-        let told = messages::tell(self.code(), &self.values, language);
+        let mut told = messages::tell(self.code(), &self.values, language);
+        if let Some(cause) = self.values.get(CAUSE_PHRASE) {
+            let values: Vec<_> =
+                self.values.iter().map(|(name, value)| (name.as_str(), value as &dyn Display)).collect();
+            told.detail = phrase(cause, &values, language);
+        }
         let mut members = self.extra.clone();
         let texts = [("title", told.title), ("detail", told.detail), ("next", told.next)];
         members.insert("type".into(), self.code().into());

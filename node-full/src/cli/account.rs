@@ -2,8 +2,10 @@
 
 use super::{
     Context,
+    confirm::Confirmation,
     node_client::{NodeClient, typed},
-    output::{Answer, Result},
+    output::{Answer, Output, Result},
+    table::table,
 };
 use clap::Subcommand;
 use medproof_node::{
@@ -40,43 +42,59 @@ pub(crate) enum Account {
     Close {
         /// The account's name.
         name: String,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
 impl Account {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
-        let change = |name: &str, update: AccountUpdate| {
-            made(node.post(&format!("/v1/accounts/{}", path_segment(name)), &[], &update)?)
+        let output = &context.output;
+        let change = |done: &str, name: &str, update: AccountUpdate| {
+            made(output, done, node.post(&format!("/v1/accounts/{}", path_segment(name)), &[], &update)?)
         };
         match self {
-            Self::Add { name, staff } => {
-                made(node.post("/v1/accounts", &[], &NewAccount { name, staff: names(&staff) })?)
-            }
+            Self::Add { name, staff } => made(
+                output,
+                "done.account-add",
+                node.post("/v1/accounts", &[], &NewAccount { name, staff: names(&staff) })?,
+            ),
             Self::List => {
                 let found = node.get("/v1/accounts", &[])?;
                 let Accounts { accounts } = typed(&found)?;
-                Ok(Answer::lines(accounts.iter().map(line).collect(), found))
+                Ok(Answer::lines(
+                    table(output, "columns.accounts", accounts.iter().map(|account| cells(output, account))),
+                    found,
+                ))
             }
-            Self::Password { name } => change(&name, AccountUpdate { new_password: true, ..AccountUpdate::default() }),
-            Self::Unlink { name } => {
-                made(node.post(&format!("/v1/accounts/{}/unlink", path_segment(&name)), &[], &json!({}))?)
+            Self::Password { name } => {
+                change("done.account-password", &name, AccountUpdate { new_password: true, ..AccountUpdate::default() })
             }
-            Self::Close { name } => change(&name, AccountUpdate { closed: Some(true), ..AccountUpdate::default() }),
+            Self::Unlink { name } => made(
+                output,
+                "done.account-unlink",
+                node.post(&format!("/v1/accounts/{}/unlink", path_segment(&name)), &[], &json!({}))?,
+            ),
+            Self::Close { name, confirmation } => {
+                confirmation.require_for(output, "ask.account-close", || name.clone())?;
+                change("done.account-close", &name, AccountUpdate { closed: Some(true), ..AccountUpdate::default() })
+            }
         }
     }
 }
 
-/// The account, and its first password below it.
-fn made(answer: Value) -> Result<Answer> {
+/// Says what was done to the account. A new password follows on a line of its own.
+fn made(output: &Output, done: &str, answer: Value) -> Result<Answer> {
     let MadeAccount { account, password, .. } = typed(&answer)?;
-    Ok(Answer::lines([Some(line(&account)), password].into_iter().flatten().collect(), answer))
+    let done = output.phrase(done, &[("name", &account.name), ("roles", &account.staff.join(", "))]);
+    Ok(Answer::lines([Some(done), password].into_iter().flatten().collect(), answer))
 }
 
 pub(super) fn names(staff: &[Staff]) -> Vec<String> {
     staff.iter().map(|role| role.name().to_owned()).collect()
 }
 
-fn line(Known { name, staff, is_closed, .. }: &Known) -> String {
-    format!("{name}  {}{}", staff.join(" "), if *is_closed { "  -" } else { "" })
+fn cells(output: &Output, Known { name, staff, is_closed, .. }: &Known) -> [String; 3] {
+    [name.clone(), staff.join(" "), output.phrase(if *is_closed { "word.closed" } else { "word.open" }, &[])]
 }

@@ -3,8 +3,10 @@
 use super::{
     Context,
     account::names,
+    confirm::Confirmation,
     node_client::{NodeClient, typed},
     output::{Answer, Result},
+    table::table,
 };
 use clap::Subcommand;
 use medproof_core::header::UnixMillis;
@@ -30,47 +32,46 @@ pub(crate) enum ApiKey {
         #[arg(long)]
         purpose: Option<Purpose>,
     },
-    /// List the API keys, with who created (+) and revoked (-) each.
+    /// List the API keys, with who created and revoked each.
     List,
     /// Revoke an API key.
     Revoke {
         /// The program's name.
         name: String,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
 impl ApiKey {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
+        let output = &context.output;
         match self {
             Self::Add { name, staff, purpose } => {
                 let purpose = purpose.map(|purpose| purpose.name().to_owned());
-                let response = node.post("/v1/api-keys", &[], &NewApiKey { name, staff: names(&staff), purpose })?;
+                let response =
+                    node.post("/v1/api-keys", &[], &NewApiKey { name: name.clone(), staff: names(&staff), purpose })?;
                 let CreatedApiKey { secret, .. } = typed(&response)?;
+                output.note(&output.phrase("done.api-key-add", &[("name", &name)]));
                 Ok(Answer::lines(vec![secret], response))
             }
             Self::List => {
                 let response = node.get("/v1/api-keys", &[])?;
                 let ApiKeys { keys } = typed(&response)?;
-                Ok(Answer::lines(keys.iter().map(line).collect(), response))
+                Ok(Answer::lines(table(output, "columns.api-keys", keys.iter().map(cells)), response))
             }
-            Self::Revoke { name } => {
+            Self::Revoke { name, confirmation } => {
+                confirmation.require_for(output, "ask.api-key-revoke", || name.clone())?;
                 let response = node.post(&format!("/v1/api-keys/{}/revoke", path_segment(&name)), &[], &json!({}))?;
-                Ok(Answer::lines(vec![line(&typed(&response)?)], response))
+                Ok(Answer::lines(vec![output.phrase("done.api-key-revoke", &[("name", &name)])], response))
             }
         }
     }
 }
 
-fn line(key: &api_key::ApiKey) -> String {
-    let event = |sign: char, event: &KeyEvent| format!("{sign} {} {}", written(UnixMillis(event.time_ms)), event.by);
-    let revoked = key.revoked.as_ref().map(|revoked| event('-', revoked));
-    let cells = [
-        Some(key.name.clone()),
-        Some(key.staff.join(" ")),
-        key.purpose.clone(),
-        Some(event('+', &key.created)),
-        revoked,
-    ];
-    cells.into_iter().flatten().collect::<Vec<_>>().join("  ")
+fn cells(key: &api_key::ApiKey) -> [String; 5] {
+    let event = |event: &KeyEvent| format!("{} {}", written(UnixMillis(event.time_ms)), event.by);
+    let revoked = key.revoked.as_ref().map(event).unwrap_or_default();
+    [key.name.clone(), key.staff.join(" "), key.purpose.clone().unwrap_or_default(), event(&key.created), revoked]
 }

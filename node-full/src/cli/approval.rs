@@ -1,11 +1,16 @@
 //! `medproof approval`: requests for the validators' approval, read, signed and sent.
 
 use super::{
-    Context, doctor,
-    medicine::recorded,
+    Context,
+    confirm::Confirmation,
+    doctor,
+    labels::Labels,
     node_client::NodeClient,
     output::{Answer, Result, Told},
+    proposal::describe,
     run_file::RunFile,
+    serials::read_json,
+    table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_core::{encoding::Message, genesis::Genesis, hash::Digest};
@@ -15,7 +20,7 @@ use medproof_node::{
         fault::{self, Fault},
     },
     ledger::{
-        clock::Clock,
+        clock::{self, Clock},
         folder::{self, Folder},
         genesis_file::Role,
         keyring::{public_key, to_hex},
@@ -39,12 +44,16 @@ pub(crate) enum Approval {
     Sign {
         /// The request; the signature is written into it.
         file: PathBuf,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
     /// Send an approved request; run this on the node of the member that asked.
     Send {
         /// The request; signatures in separate copies add up.
         #[arg(required = true)]
         files: Vec<PathBuf>,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
@@ -59,12 +68,14 @@ pub(crate) struct ForApproval {
 impl Approval {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let chain_id = chain_id(&context.folder)?;
+        let output = &context.output;
+        let read = |file: &Path| read_json::<Request>(context, file);
         match self {
             Self::Show { file } => {
                 let request = read(&file)?;
-                answer(&request, &request.read(&chain_id)?)
+                answer(context, &request, &request.read(&chain_id)?)
             }
-            Self::Sign { file } => {
+            Self::Sign { file, confirmation } => {
                 let mut request = read(&file)?;
                 let asked = request.read(&chain_id)?;
                 request.standing(&asked)?;
@@ -72,29 +83,49 @@ impl Approval {
                 if asked.is_new(&public_key(&key)) {
                     require_vote(&context.folder, &to_hex(&public_key(&key).0))?;
                 }
+                confirmation.require_for(output, "ask.approval-sign", || describe(context, &asked).join("\n"))?;
                 request.sign(&asked, &key, Clock::wall().now())?;
                 write(&file, &json!(request))?;
-                answer(&request, &asked)
+                output.note(&output.phrase("done.approval-sign", &[("path", &file.display())]));
+                answer(context, &request, &asked)
             }
-            Self::Send { files } => {
+            Self::Send { files, confirmation } => {
                 let mut requests = files.iter().map(|file| read(file));
                 let first = requests.next().ok_or_else(|| Fault::new(Code::ApprovalUnreadable))??;
                 let whole = requests.try_fold(first, |whole, next| whole.joined(next?))?;
-                whole.approved(&whole.read(&chain_id)?)?;
+                let proposal = whole.read(&chain_id)?;
+                whole.approved(&proposal)?;
+                let change = describe(context, &proposal).join("\n");
+                confirmation.require_for(output, "ask.approval-send", || change.clone())?;
                 // What is done in the authority's office is sent by its staff.
                 let is_office = whole.role() == Role::Regulator;
                 let node = if is_office { NodeClient::of_the_authority(context) } else { NodeClient::new(context) };
-                recorded(node?.post("/v1/approvals", &[], &whole)?)
+                Ok(output.recorded(
+                    "done.approval-send",
+                    &[("change", &change)],
+                    node?.post("/v1/approvals", &[], &whole)?,
+                ))
             }
         }
     }
 }
 
 impl ForApproval {
+    /// Returns true if the change takes effect now, without a request for approval.
+    pub(super) const fn is_immediate(&self) -> bool {
+        self.file.is_none()
+    }
+
     /// Makes a change at `path`, or writes down the request for it.
-    pub(super) fn post(&self, node: &NodeClient, path: &str, body: &impl Serialize) -> Result<Answer> {
+    pub(super) fn post(
+        &self,
+        node: &NodeClient,
+        path: &str,
+        body: &impl Serialize,
+        report: impl FnOnce(Value) -> Answer,
+    ) -> Result<Answer> {
         match &self.file {
-            None => recorded(node.post(path, &[], body)?),
+            None => node.post(path, &[], body).map(report),
             Some(file) => written(file, node.post(path, &[("approval", "request")], body)?),
         }
     }
@@ -109,33 +140,37 @@ pub(super) fn written(file: &Path, request: Value) -> Result<Answer> {
     Ok(Answer::told(Told::new("cli.approval.request").with("path", file.display()), request))
 }
 
-fn answer(request: &Request, asked: &Asked) -> Result<Answer> {
+fn answer(context: &Context, request: &Request, asked: &Asked) -> Result<Answer> {
     let Standing { signed_power, total_power, new_missing, is_complete } = request.standing(asked)?;
     let code = if is_complete { "cli.approval.complete" } else { "cli.approval.open" };
     let told = Told::new(code).with("found", signed_power).with("known", total_power).with("missing", new_missing);
     let mut view = request.view(asked);
-    let mut lines = Vec::new();
-    list("", &view, &mut lines);
+    let labels = Labels::new(context);
+    let (member, role) = (labels.member(request.member().0), labels.roles(&[request.role()]));
+    let time = clock::written(request.not_after());
+    let mut lines = describe(context, asked);
+    lines.push(context.output.phrase("change.requester", &[("member", &member), ("role", &role), ("time", &time)]));
+    lines.push(String::new());
+    lines.extend(signers(context, &labels, request, asked));
+    lines.extend([String::new(), context.output.tell(&told)]);
     if let Value::Object(members) = &mut view {
         members.insert("signed_power".into(), signed_power.into());
         members.insert("total_power".into(), total_power.into());
         members.insert("new_missing".into(), new_missing.into());
         members.insert("complete".into(), is_complete.into());
     }
-    Ok(Answer { lines, ..Answer::told(told, view) })
+    Ok(Answer::lines(lines, view))
 }
 
-/// One line for each value in `value`, named by where it stands.
-pub(super) fn list(name: &str, value: &Value, lines: &mut Vec<String>) {
-    let below = |part: &str| if name.is_empty() { part.to_owned() } else { format!("{name}.{part}") };
-    match value {
-        Value::Object(members) => members.iter().for_each(|(part, value)| list(&below(part), value, lines)),
-        Value::Array(values) => {
-            (1..).zip(values).for_each(|(number, value): (u32, _)| list(&below(&number.to_string()), value, lines));
-        }
-        Value::String(text) => lines.push(format!("{name}: {text}")),
-        other => lines.push(format!("{name}: {other}")),
-    }
+/// Lists the current validators, and whether each has signed.
+fn signers(context: &Context, labels: &Labels<'_>, request: &Request, proposal: &Asked) -> Vec<String> {
+    let rows = proposal.set.validators().iter().map(|validator| {
+        let key = to_hex(&validator.key.0);
+        let signed =
+            context.output.phrase(if request.is_signed_by(&validator.key) { "word.yes" } else { "word.no" }, &[]);
+        [labels.validator_owner(&key), validator.power.to_string(), signed, key]
+    });
+    table(&context.output, "columns.signers", rows)
 }
 
 /// Refuses where the node in `folder` would not vote with its `key`: taken in, such a validator is counted and never signs,
@@ -153,10 +188,6 @@ fn chain_id(folder: &Folder) -> fault::Result<Digest> {
     let path = folder.genesis();
     let genesis = Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()))?;
     Ok(genesis.chain_id())
-}
-
-fn read(file: &Path) -> fault::Result<Request> {
-    serde_json::from_slice(&folder::read(file)?).map_err(|cause| Fault::contents(file, cause))
 }
 
 fn write(file: &Path, request: &Value) -> fault::Result {

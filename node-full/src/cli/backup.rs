@@ -63,7 +63,12 @@ impl Restore {
         let data = &context.folder;
         RunFile::absent(data)?;
         let key = store_key(data)?;
-        let restore = |from: &Path| Store::restore(from, &data.store(), &key).map_err(Fault::from);
+        let restore = |from: &Path| {
+            Store::restore(from, &data.store(), &key).map_err(|error| match error {
+                StoreError::Exists => Fault::from(error),
+                _ => with_path(error.into(), &self.from),
+            })
+        };
         let manifest = match bucket(data, &self.from)? {
             None => {
                 fs::read_dir(&self.from).map_err(|cause| Fault::file(&self.from, &cause))?;
@@ -83,14 +88,24 @@ impl Restore {
 /// Copies the ledger. All failures of a running node have one code, on which scripts rely; the cause says the rest.
 fn into_folder(context: &Context, to: PathBuf) -> Result<Value> {
     let is_running = RunFile::find(&context.folder)?.is_some();
-    match control::perform(&context.folder, &Request::Backup(to)) {
+    let result = control::perform(&context.folder, &Request::Backup(to.clone())).map_err(|failure| match failure {
+        Failure::Fault(fault) if fault.code() == Code::from(&StoreError::Exists) => with_path(fault, &to).into(),
+        other => other,
+    });
+    match result {
         Err(Failure::Fault(fault)) if is_running && fault.code() != Code::CliBackupFailed => {
-            let said = context.output.message(&(&fault).into());
+            let said = context.output.message(&(&with_path(fault, &context.folder.store())).into());
             let cause = format!("{} ({})", said.title, said.detail.trim_end_matches(['.', '。']));
             Err(Fault::new(Code::CliBackupFailed).with("cause", cause).into())
         }
         done => done,
     }
+}
+
+/// Adds `path` to an error of the store, which does not know its own path, unless the error names one already.
+pub(super) fn with_path(fault: Fault, path: &Path) -> Fault {
+    let has_path = fault.values().iter().any(|(name, _)| *name == "path");
+    if matches!(fault.code(), Code::Store(_)) && !has_path { fault.with("path", path.display()) } else { fault }
 }
 
 /// The bucket that `place` names, with the server and key of `[objects]`; `None` for a folder.
@@ -107,7 +122,11 @@ pub(crate) fn migrate(context: &Context) -> Result<Answer> {
     let migrated = medproof_store::migrate(&data.store(), &store_key(data)?, &mut |rows| bar.set_position(rows));
     bar.finish_and_clear();
     let known = STORE_VERSION.0;
-    let Some(done) = migrated.map_err(Fault::from)? else {
+    let migrated = migrated.map_err(|error| match error {
+        StoreError::Exists => with_path(error.into(), &data.store().with_extension("v1")),
+        _ => error.into(),
+    });
+    let Some(done) = migrated? else {
         return Ok(Answer::told(Told::new("cli.migrate.same").with("known", known), json!({ "version": known })));
     };
     let told = Told::new("cli.migrate").with("found", done.from.0).with("known", known);

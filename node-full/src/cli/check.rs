@@ -3,7 +3,7 @@
 use super::{
     Context,
     node_client::{NodeClient, typed},
-    output::{Answer, Failure, Output, Result, Told},
+    output::{Answer, Failure, INPUT_FILE, Output, Result, Told},
     patient,
 };
 use clap::{Args, ValueEnum};
@@ -156,9 +156,18 @@ impl Prove {
 
 impl Verify {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        self.check(context).map_err(|failure| match failure {
+            Failure::Fault(fault) if fault.code() == Code::CliAnchor => {
+                fault.with(INPUT_FILE, self.anchor.display()).into()
+            }
+            other => other,
+        })
+    }
+
+    fn check(&self, context: &Context) -> Result<Answer> {
         let anchor = folder::read(&self.anchor)?;
         if let Some(record) = &self.record {
-            return patient::verify(&anchor, record, &read_proof(&self.proof)?);
+            return patient::verify(&context.output, &anchor, record, &read_proof(&self.proof)?);
         }
         let Some(code) = &self.scan else { return anchored(&anchor, &self.proof) };
         let mode = if self.carried { "carried" } else { "online" };

@@ -2,27 +2,33 @@
 
 use super::{
     node_client::{NodeClient, typed},
-    output::{Answer, Result, Told},
+    output::{Answer, Output, Result, Told},
+    table::table,
 };
 use jiff::{Timestamp, tz::TimeZone};
 use medproof_node::api::dispensing::{Dispensing, Dispensings, NewDispensing, UndoDispensing};
 use serde_json::json;
 
 /// Dispenses to a patient, and prints the name of the record.
-pub(super) fn dispense(node: &NodeClient, request: &NewDispensing) -> Result<Answer> {
+pub(super) fn dispense(output: &Output, node: &NodeClient, request: &NewDispensing) -> Result<Answer> {
     let response = node.post("/v1/dispensings", &[], request)?;
-    let Dispensing { record, ledger, .. } = typed(&response)?;
+    let Dispensing { record, ledger, amount, .. } = typed(&response)?;
+    let NewDispensing { code, patient, .. } = request;
+    output.note(&output.phrase("done.patient-dispense", &[("count", &amount), ("code", code), ("patient", patient)]));
     let lines = record.iter().map(|record| format!("{RECORD}/{record}")).collect();
     let told = ledger.map(|_| Told::new("cli.pending").with("done", 1).with("count", 1));
     Ok(Answer { told, ..Answer::lines(lines, json!({ "resourceType": RECORD, "id": record, "dispensing": response })) })
 }
 
 /// Prints the dispensings of a pack, one a line.
-pub(super) fn list(node: &NodeClient, scan: &str) -> Result<Answer> {
+pub(super) fn list(output: &Output, node: &NodeClient, scan: &str) -> Result<Answer> {
     let response = node.get("/v1/dispensings", &[("code", scan)])?;
     let Dispensings { left, dispensings, .. } = typed(&response)?;
     let told = Told::new("cli.dispensings").with("count", dispensings.len()).with("left", left);
-    Ok(Answer { lines: dispensings.iter().map(line).collect(), ..Answer::told(told, response) })
+    Ok(Answer {
+        lines: table(output, "columns.dispensings", dispensings.iter().map(cells)),
+        ..Answer::told(told, response)
+    })
 }
 
 /// Reverses a dispensing, or a part of it.
@@ -32,11 +38,11 @@ pub(super) fn undo(node: &NodeClient, query: &[(&str, &str)], request: &UndoDisp
     Ok(Answer::told(Told::new("cli.dispensing-returned").with("done", returned).with("count", amount), response))
 }
 
-fn line(dispensing: &Dispensing) -> String {
+fn cells(dispensing: &Dispensing) -> [String; 5] {
     let Dispensing { id, time_ms, amount, returned, staff, .. } = dispensing;
     let time = i64::try_from(*time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok()).unwrap_or_default();
     let time = TimeZone::system().to_datetime(time).strftime("%Y-%m-%d %H:%M");
-    format!("{id}  {time}  {amount:>5}  {returned:>5}  {}", staff.as_deref().unwrap_or("-"))
+    [id.clone(), time.to_string(), amount.to_string(), returned.to_string(), staff.as_deref().unwrap_or("-").to_owned()]
 }
 
 const RECORD: &str = "MedicationDispense";

@@ -1,8 +1,8 @@
 //! `medproof doctor`: what would keep the node from running, check by check.
 
 use super::{
-    Context,
-    output::{Answer, Output, Result, Told},
+    Context, backup,
+    output::{Answer, Result, Told},
     reach,
     run_file::RunFile,
 };
@@ -52,7 +52,7 @@ pub(crate) fn perform(context: &Context) -> Result<Answer> {
     checks.extend(servers(data));
     checks.extend(reach::checks(context, run.as_ref()));
     let is_well = checks.iter().all(|(_, found)| found.is_ok());
-    let lines = checks.iter().map(|(name, found)| line(&context.output, name, found)).collect();
+    let lines = checks.iter().map(|(name, found)| line(context, name, found)).collect();
     let views: Vec<Value> = checks
         .iter()
         .map(|(name, found)| json!({ "check": name, "fault": found.as_ref().err().map(ToString::to_string) }))
@@ -62,10 +62,13 @@ pub(crate) fn perform(context: &Context) -> Result<Answer> {
     Ok(Answer { lines, exit: u8::from(!is_well), ..Answer::told(told, view) })
 }
 
-fn line(output: &Output, name: &str, found: &fault::Result) -> String {
+fn line(context: &Context, name: &str, found: &fault::Result) -> String {
     match found {
         Ok(()) => format!("+ {name}"),
-        Err(fault) => format!("- {name}: {}", output.tell(&fault.into()).replace('\n', "\n  ")),
+        Err(fault) => {
+            let fault = backup::with_path(fault.clone(), &context.folder.store());
+            format!("- {name}: {}", context.output.tell(&(&fault).into()).replace('\n', "\n  "))
+        }
     }
 }
 

@@ -43,7 +43,10 @@ impl Export {
         let format = match Format::of_name(&self.out.display().to_string()) {
             Some(Format::Csv) => "csv",
             Some(Format::Xlsx) => "xlsx",
-            _ => return Err(Fault::new(Code::CliArguments).with("cause", "--out: .xlsx, .csv").into()),
+            _ => {
+                let cause = context.output.phrase("invalid.export-name", &[("path", &self.out.display())]);
+                return Err(Fault::new(Code::CliArguments).with("cause", cause).into());
+            }
         };
         if self.out.exists() {
             return Err(Fault::new(Code::CliExists).with("path", self.out.display()).into());

@@ -2,7 +2,7 @@
 
 use super::{
     Context,
-    medicine::recorded,
+    labels::Labels,
     node_client::NodeClient,
     output::{Answer, Result},
     serials::Source,
@@ -51,16 +51,21 @@ pub(crate) enum Unit {
 impl Lot {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let Self::Add { product, lot, expiry } = self;
-        recorded(NodeClient::new(context)?.post("/v1/lots", &[], &NewLot { product, lot, expiry })?)
+        let new = NewLot { product, lot, expiry };
+        let receipt = NodeClient::new(context)?.post("/v1/lots", &[], &new)?;
+        let lot = Labels::new(context).lot(&new.product, Some(&new.lot));
+        Ok(context.output.recorded("done.lot-add", &[("lot", &lot), ("expiry", &new.expiry)], receipt))
     }
 }
 
 impl Unit {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
-        let (path, sscc, items) = match self {
-            Self::Pack { sscc, scans } => ("/v1/units/pack", sscc, scans.required()?),
-            Self::Unpack { sscc, scans } => ("/v1/units/unpack", sscc, scans.read()?),
+        let (path, done, sscc, items) = match self {
+            Self::Pack { sscc, scans } => ("/v1/units/pack", "done.unit-pack", sscc, scans.required()?),
+            Self::Unpack { sscc, scans } => ("/v1/units/unpack", "done.unit-unpack", sscc, scans.read()?),
         };
-        recorded(NodeClient::new(context)?.post(path, &[], &UnitContents { sscc, items })?)
+        let (done, count) = (if items.is_empty() { "done.unit-empty" } else { done }, items.len());
+        let receipt = NodeClient::new(context)?.post(path, &[], &UnitContents { sscc: sscc.clone(), items })?;
+        Ok(context.output.recorded(done, &[("sscc", &sscc), ("count", &count)], receipt))
     }
 }

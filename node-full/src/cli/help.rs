@@ -43,8 +43,14 @@ pub(super) fn explain(error: &clap::Error, language: Language) -> ExitCode {
     } else {
         let contexts = [ContextKind::InvalidArg, ContextKind::InvalidSubcommand, ContextKind::InvalidValue];
         let found: Vec<String> = contexts.iter().filter_map(|kind| Some(error.get(*kind)?.to_string())).collect();
-        let told = Told::new(Code::CliArguments.as_str()).with("cause", found.join(" "));
-        eprintln!("{}", Output::new(false, language).tell(&told));
+        let output = Output::new(false, language);
+        let mut cause = found.join(" ");
+        if let Some(choices) =
+            error.get(ContextKind::ValidValue).map(ToString::to_string).filter(|text| !text.is_empty())
+        {
+            cause = output.phrase("invalid.argument", &[("value", &cause), ("expected", &choices)]);
+        }
+        eprintln!("{}", output.tell(&Told::new(Code::CliArguments.as_str()).with("cause", cause)));
     }
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
 }

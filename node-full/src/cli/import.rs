@@ -1,22 +1,22 @@
 //! `medproof import`: a list of medicines, lots and packs, first as a preview, then as one act.
 
 use super::{
-    Context,
+    Context, confirm,
     node_client::NodeClient,
-    output::{Answer, Output, Result, Told},
+    output::{Answer, INPUT_FILE, Output, Result, Told},
     progress,
     serials::read_file,
+    table::table,
 };
 use clap::Args;
-use medproof_core::identity::Lot;
 use medproof_lists::{DateOrder, List, Options, day, product_code};
 use medproof_node::{
-    api::{code::Code, fault::Fault},
+    api::{code::Code, fault::Fault, names, problem::Problem},
     service::import::{self, Count, Fate, Part, parts},
 };
 use serde_json::{Value, json};
 use std::{
-    io::{self, BufRead, IsTerminal, Write},
+    io::{self, IsTerminal},
     path::PathBuf,
 };
 
@@ -74,7 +74,7 @@ struct Total {
 
 impl Import {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
-        let list = read(&self.file, &self.beside.options()?)?;
+        let list = read(&self.file, &self.beside.options(&context.output)?)?;
         let (node, parts) = (NodeClient::new(context)?, parts(&list));
         let mut total = Total::of(&list, &context.output);
         each(&parts, |part| {
@@ -107,19 +107,31 @@ impl Import {
 
 impl Beside {
     /// As the reader takes it.
-    pub(crate) fn options(&self) -> Result<Options> {
-        let wrong = |name: &str| Fault::new(Code::CliArguments).with("cause", format!("--{name}"));
-        let product = self.product.as_deref().map(|code| product_code(code).map_err(|_| wrong("product")));
-        let lot = self.lot.as_deref().map(|lot| Lot::new(lot).map_err(|_| wrong("lot")));
-        let expiry = self.expiry.as_deref().map(|text| day(text).ok_or_else(|| wrong("expiry")));
-        let dates = self.dates.as_deref().map(|name| DateOrder::from_name(name).ok_or_else(|| wrong("dates")));
+    pub(crate) fn options(&self, output: &Output) -> Result<Options> {
+        let wrong =
+            |name: &str, cause: &str| Fault::new(Code::CliArguments).with("cause", format!("--{name}: {cause}"));
+        // The API's parsers say why a value is invalid.
+        let explain = |name: &str, problem: Option<Problem>| {
+            let problem = problem.map(|problem| problem.to_item(output.language())).unwrap_or_default();
+            wrong(name, problem.get("detail").and_then(Value::as_str).unwrap_or_default())
+        };
+        let product = self
+            .product
+            .as_deref()
+            .map(|code| product_code(code).map_err(|_| explain("product", names::product(code).err())));
+        let lot = self.lot.as_deref().map(|lot| names::lot(lot).map_err(|problem| explain("lot", Some(problem))));
+        let expiry =
+            self.expiry.as_deref().map(|text| day(text).ok_or_else(|| explain("expiry", names::day(text).err())));
+        let orders = output.phrase("invalid.choice", &[("name", &"dates"), ("expected", &"dmy, mdy, ymd")]);
+        let dates = self.dates.as_deref().map(|name| DateOrder::from_name(name).ok_or_else(|| wrong("dates", &orders)));
         let (product, lot) = (product.transpose()?, lot.transpose()?);
         Ok(Options { product, lot, expiry: expiry.transpose()?, dates: dates.transpose()?, sheet: self.sheet.clone() })
     }
 }
 
 fn read(file: &std::path::Path, options: &Options) -> Result<List> {
-    Ok(medproof_lists::read(&read_file(file)?, options).map_err(|fault| import::fault(&fault))?)
+    Ok(medproof_lists::read(&read_file(file)?, options)
+        .map_err(|fault| import::fault(&fault).with(INPUT_FILE, file.display()))?)
 }
 
 /// Does something with each part, with a bar that counts rows.
@@ -158,10 +170,13 @@ impl Total {
 
     fn answer(&self, code: &str, list: &List, output: &Output) -> Answer {
         let notes: Vec<Value> = list.notes.iter().map(|note| import::view(note, output.language())).collect();
-        let mut lines: Vec<String> = self.rows.iter().map(|row| row_line(row, output)).collect();
+        let mut lines: Vec<String> = Vec::new();
+        if !self.rows.is_empty() {
+            lines = table(output, "columns.import", self.rows.iter().map(|row| row_cells(row, output)));
+        }
         let all = list.packs.len().max(list.lots.len()).max(list.products.len());
-        if !lines.is_empty() && all > lines.len() {
-            lines.push(format!("… +{}", all - lines.len()));
+        if !lines.is_empty() && all > self.rows.len() {
+            lines.push(format!("… +{}", all - self.rows.len()));
         }
         lines.extend(self.refused.iter().chain(&notes).take(MOST_LINES).map(fault_line));
         if self.refused.len() > MOST_LINES {
@@ -187,14 +202,11 @@ fn is_confirmed(total: &Total, list: &List, output: &Output) -> bool {
         return false;
     }
     output.show(&total.answer("cli.import.preview", list, output));
-    eprint!("{} [y/N] ", output.title(&Told::new("cli.import.question")));
-    let mut line = String::new();
-    let is_read = io::stderr().flush().and_then(|()| io::stdin().lock().read_line(&mut line)).is_ok();
-    is_read && matches!(line.trim().to_lowercase().as_str(), "y" | "yes" | "是")
+    confirm::ask(&output.title(&Told::new("cli.import.question")))
 }
 
 /// One row: what becomes of it, and what it names.
-fn row_line(row: &Value, output: &Output) -> String {
+fn row_cells(row: &Value, output: &Output) -> [String; 7] {
     let text = |name: &str| row.get(name).and_then(Value::as_str).unwrap_or_default();
     let fate = output.title(&Told::new(match text("fate") {
         "new" => "cli.import.new",
@@ -202,10 +214,9 @@ fn row_line(row: &Value, output: &Output) -> String {
         _ => "cli.import.refused",
     }));
     let number = row.get("row").and_then(Value::as_u64).unwrap_or_default();
-    let parts =
-        [text("product").trim_start_matches("1:"), text("name_en"), text("lot"), text("expiry"), text("serial")];
-    let parts = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("  ");
-    format!("{number}: {parts}  {fate}")
+    let product = text("product").trim_start_matches("1:");
+    [&number.to_string(), product, text("name_en"), text("lot"), text("expiry"), text("serial"), &fate]
+        .map(String::from)
 }
 
 fn fault_line(fault: &Value) -> String {

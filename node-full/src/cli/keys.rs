@@ -3,9 +3,11 @@
 use super::{
     Context,
     approval::ForApproval,
-    medicine::recorded,
+    confirm::Confirmation,
+    labels::Labels,
     node_client::NodeClient,
     output::{Answer, Result},
+    table::table,
     token::own_member,
 };
 use clap::{Args, Subcommand};
@@ -34,7 +36,7 @@ pub(crate) enum Keys {
         number: u16,
     },
     /// Make the member's next key on the running node, switch to it, and revoke the old one.
-    Rotate,
+    Rotate(Confirmation),
     /// Register a key that another program keeps.
     Register {
         /// The key, as `medproof keys new` printed it there.
@@ -52,6 +54,8 @@ pub(crate) enum Keys {
         number: u16,
         #[command(flatten)]
         whose: Whose,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
     /// Mark a key as compromised: packs that it registered since then must not be used.
     Compromised {
@@ -62,6 +66,8 @@ pub(crate) enum Keys {
         since: jiff::Timestamp,
         #[command(flatten)]
         whose: Whose,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
@@ -77,25 +83,43 @@ pub(crate) struct Whose {
 
 impl Keys {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
-        let (whose, body) = match self {
+        let (output, labels) = (&context.output, Labels::new(context));
+        let (whose, body, done, question) = match self {
             Self::List => return list(context),
             Self::New { member, number } => return new(context, member, KeyNumber(number)),
-            Self::Rotate => {
-                let path = path(own_member(&context.folder)?.0);
-                return recorded(NodeClient::new(context)?.post(&path, &[], &KeyUpdate::Rotate)?);
+            Self::Rotate(confirmation) => {
+                let (member, node) = (own_member(&context.folder)?.0, NodeClient::new(context)?);
+                confirmation.require_for(output, "ask.key-rotate", || labels.member(member))?;
+                let receipt = node.post(&path(member), &[], &KeyUpdate::Rotate)?;
+                return Ok(output.recorded("done.key-rotate", &[("member", &labels.member(member))], receipt));
             }
             Self::Register { key, signature, whose } => {
-                (whose, KeyUpdate::Register { key, signature, valid_from_ms: 0 })
+                (whose, KeyUpdate::Register { key, signature, valid_from_ms: 0 }, "done.key-register", None)
             }
-            Self::Revoke { number, whose } => (whose, KeyUpdate::Revoke { number }),
-            Self::Compromised { number, since, whose } => {
+            Self::Revoke { number, whose, confirmation } => {
+                (whose, KeyUpdate::Revoke { number }, "done.key-revoke", Some((confirmation, "ask.key-revoke")))
+            }
+            Self::Compromised { number, since, whose, confirmation } => {
                 // Before 1970 there was no key.
                 let since_ms = since.as_millisecond().try_into().unwrap_or_default();
-                (whose, KeyUpdate::Compromised { number, since_ms })
+                let question = Some((confirmation, "ask.key-compromised"));
+                (whose, KeyUpdate::Compromised { number, since_ms }, "done.key-compromised", question)
             }
         };
         let member = whose.member.map_or_else(|| own_member(&context.folder).map(|own| own.0), Ok)?;
-        whose.for_approval.post(&NodeClient::new(context)?, &path(member), &body)
+        let node = NodeClient::new(context)?;
+        let key = match &body {
+            KeyUpdate::Revoke { number } | KeyUpdate::Compromised { number, .. } => number.to_string(),
+            KeyUpdate::Register { key, .. } => key.clone(),
+            KeyUpdate::Rotate => String::new(),
+        };
+        let target = || output.phrase("label.key", &[("key", &key), ("member", &labels.member(member))]);
+        if let Some((confirmation, question)) = question.filter(|_| whose.for_approval.is_immediate()) {
+            confirmation.require_for(output, question, target)?;
+        }
+        whose
+            .for_approval
+            .post(&node, &path(member), &body, |receipt| output.recorded(done, &[("target", &target())], receipt))
     }
 }
 
@@ -105,11 +129,12 @@ fn path(member: u32) -> String {
 
 fn list(context: &Context) -> Result<Answer> {
     let keys = member_keys(&context.folder.keys())?;
-    let line = |(member, number, public): (u32, u32, String)| format!("{member}  {number}  {public}");
+    let labels = Labels::new(context);
+    let cells = |(member, number, public): (u32, u32, String)| [labels.member(member), number.to_string(), public];
     let rows = || keys.iter().map(|key| (key.member.0, u32::from(key.number.0), to_hex(&key.public().0)));
     let views: Vec<Value> =
         rows().map(|(member, number, public)| json!({ "member": member, "key": number, "public": public })).collect();
-    Ok(Answer::lines(rows().map(line).collect(), json!({ "keys": views })))
+    Ok(Answer::lines(table(&context.output, "columns.keys", rows().map(cells)), json!({ "keys": views })))
 }
 
 /// Makes a key and prints its public half with its signature over its registration.
@@ -121,6 +146,13 @@ fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<Answ
     let signature = to_hex(&key.register(&genesis.chain_id()).0);
     keyring::write_secret(&member_file(&context.folder.keys(), member, number), &key.secret())?;
     let public = to_hex(&key.public().0);
+    let path = member_file(&context.folder.keys(), member, number);
+    let target = Labels::new(context).member(member.0);
+    context.output.note(
+        &context
+            .output
+            .phrase("done.key-new", &[("number", &number.0), ("member", &target), ("path", &path.display())]),
+    );
     let lines = vec![format!("--key {public}"), format!("--signature {signature}")];
     let view = json!({ "member": member.0, "key": number.0, "public": public, "signature": signature });
     Ok(Answer::lines(lines, view))

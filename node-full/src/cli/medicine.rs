@@ -2,8 +2,10 @@
 
 use super::{
     Context,
+    labels::Labels,
     node_client::{NodeClient, typed},
-    output::{Answer, Failure, Result, Told},
+    output::{Answer, Failure, Output, Result},
+    table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_node::api::{
@@ -11,7 +13,6 @@ use medproof_node::api::{
     medicine::{Limits, Medicine as Found, MedicineInfo, Medicines, NewMedicine, NewProductAlias},
 };
 use medproof_rules::Rule;
-use serde_json::Value;
 
 /// Add and find medicines.
 #[derive(Debug, Subcommand)]
@@ -86,13 +87,24 @@ pub(crate) struct Add {
 impl Medicine {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
+        let (output, labels) = (&context.output, Labels::new(context));
         match self {
-            Self::Add(add) => recorded(node.post("/v1/medicines", &[], &add.into_medicine())?),
-            Self::Alias { product, alias } => {
-                recorded(node.post("/v1/medicines/alias", &[], &NewProductAlias { alias, product })?)
+            Self::Add(add) => {
+                let medicine = add.into_medicine();
+                let receipt = node.post("/v1/medicines", &[], &medicine)?;
+                Ok(output.recorded("done.medicine-add", &[("product", &labels.product(&medicine.product))], receipt))
             }
-            Self::List { words } => list(node.get("/v1/medicines", &[("q", &words.join(" "))])?),
-            Self::Show { product } => show(&node, &product),
+            Self::Alias { product, alias } => {
+                let new = NewProductAlias { alias, product };
+                let receipt = node.post("/v1/medicines/alias", &[], &new)?;
+                let product = labels.product(&new.product);
+                Ok(output.recorded("done.medicine-alias", &[("alias", &new.alias), ("product", &product)], receipt))
+            }
+            Self::List { words } => {
+                let found = node.get("/v1/medicines", &[("q", &words.join(" "))])?;
+                Ok(Answer::lines(medicine_table(output, &typed::<Medicines>(&found)?.medicines), found))
+            }
+            Self::Show { product } => show(output, &node, &product),
         }
     }
 }
@@ -121,18 +133,7 @@ impl Add {
     }
 }
 
-/// What the node recorded.
-pub(crate) fn recorded(receipt: Value) -> Result<Answer> {
-    let height = receipt.get("height").and_then(Value::as_u64).unwrap_or_default();
-    Ok(Answer::told(Told::new("cli.recorded").with("height", height), receipt))
-}
-
-fn list(found: Value) -> Result<Answer> {
-    let lines = typed::<Medicines>(&found)?.medicines.iter().map(line).collect();
-    Ok(Answer::lines(lines, found))
-}
-
-fn show(node: &NodeClient, product: &str) -> Result<Answer> {
+fn show(output: &Output, node: &NodeClient, product: &str) -> Result<Answer> {
     let code = product.rsplit(':').next().unwrap_or_default();
     let found = node.get("/v1/medicines", &[("q", code)])?;
     let medicines = typed::<Medicines>(&found)?.medicines;
@@ -143,22 +144,26 @@ fn show(node: &NodeClient, product: &str) -> Result<Answer> {
     let view = found.pointer(&format!("/medicines/{place}")).cloned().unwrap_or_default();
     let medicine = medicines.get(place).into_iter();
     let lots = medicine.clone().flat_map(|medicine| &medicine.lots);
-    let lots = lots.map(|lot| format!("  {}  {}  {}", lot.lot, lot.expiry, lot.state));
-    Ok(Answer::lines(medicine.map(line).chain(lots).collect(), view))
+    let lots = lots.map(|lot| [lot.lot.clone(), lot.expiry.clone(), output.state(&lot.state)]);
+    let lines = [medicine_table(output, medicine), vec![String::new()], table(output, "columns.lots", lots)].concat();
+    Ok(Answer::lines(lines, view))
 }
 
-fn line(Found { product, .. }: &Found) -> String {
+fn medicine_table<'a>(output: &Output, medicines: impl IntoIterator<Item = &'a Found>) -> Vec<String> {
+    table(output, "columns.medicines", medicines.into_iter().map(|medicine| cells(output, medicine)))
+}
+
+fn cells(output: &Output, Found { product, .. }: &Found) -> [String; 6] {
     let info = product.info.as_ref();
     let text = |of: fn(&MedicineInfo) -> &String| info.map(of).cloned().unwrap_or_default();
-    let parts = [
+    [
         product.product.clone(),
         text(|info| &info.name_zh),
         text(|info| &info.name_en),
         text(|info| &info.strength),
         text(|info| &info.holder),
-        product.state.clone(),
-    ];
-    parts.join("  ")
+        output.state(&product.state),
+    ]
 }
 
 /// Tenths of a degree, as the ledger counts.

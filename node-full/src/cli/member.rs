@@ -3,12 +3,15 @@
 use super::{
     Context,
     approval::ForApproval,
-    medicine::recorded,
+    choices::MEMBER_REASON,
+    confirm::Confirmation,
+    labels::Labels,
     node_client::{NodeClient, typed},
-    output::{Answer, Result},
+    output::{Answer, Result, Told},
+    table::table,
 };
-use clap::{Args, Subcommand, ValueEnum};
-use medproof_node::api::member::{self, MemberUpdate, Members, NewMember, Role};
+use clap::{Args, Subcommand};
+use medproof_node::api::member::{MemberUpdate, Members, NewMember, Role};
 
 /// Members of the chain.
 #[derive(Debug, Subcommand)]
@@ -35,7 +38,12 @@ pub(crate) enum Member {
         for_approval: ForApproval,
     },
     /// Suspend a member; for the authority.
-    Suspend(Standing),
+    Suspend {
+        #[command(flatten)]
+        standing: Standing,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
     /// Let a suspended member act again; for the authority.
     Resume(Standing),
     /// Exclude a member for good; needs the validators' approval.
@@ -85,7 +93,7 @@ pub(crate) struct Standing {
     /// The member's number.
     member: u32,
     /// The reason: 1 own wish, 2 licence ended, 3 key incident, 4 order of an authority.
-    #[arg(long, default_value_t = 0)]
+    #[arg(long, default_value_t = 0, value_parser = MEMBER_REASON)]
     reason: u8,
     #[command(flatten)]
     for_approval: ForApproval,
@@ -95,26 +103,52 @@ impl Member {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::of_the_authority(context)?;
         let path = |member: u32| format!("/v1/members/{member}");
+        let (output, labels) = (&context.output, Labels::new(context));
         match self {
-            Self::List => list(&node),
-            Self::Add(add) => add.for_approval.post(&node, "/v1/members", &add.member()),
+            Self::List => list(context, &node),
+            Self::Add(add) => add.for_approval.post(&node, "/v1/members", &add.member(), |receipt| {
+                let (member, roles) = (labels.member(add.member), labels.roles(&add.roles));
+                output.recorded("done.member-add", &[("member", &member), ("roles", &roles)], receipt)
+            }),
             Self::Rename { member, names } => {
                 let Names { name_zh, name_en, gln, domains } = names;
-                recorded(node.post(&path(member), &[], &MemberUpdate::Info { name_zh, name_en, gln, domains })?)
+                let (old, new) = (labels.member(member), labels.pick(name_zh.clone(), name_en.clone()));
+                let receipt = node.post(&path(member), &[], &MemberUpdate::Info { name_zh, name_en, gln, domains })?;
+                Ok(output.recorded("done.member-rename", &[("member", &old), ("name", &new)], receipt))
             }
             Self::Roles { member, roles, for_approval } => {
-                for_approval.post(&node, &path(member), &MemberUpdate::Roles { roles })
+                let names = labels.roles(&roles);
+                for_approval.post(&node, &path(member), &MemberUpdate::Roles { roles }, |receipt| {
+                    output.recorded(
+                        "done.member-roles",
+                        &[("member", &labels.member(member)), ("roles", &names)],
+                        receipt,
+                    )
+                })
             }
-            Self::Suspend(standing) => standing.post(&node, |reason| MemberUpdate::Suspend { reason }),
-            Self::Resume(standing) => standing.post(&node, |reason| MemberUpdate::Resume { reason }),
-            Self::Exclude(standing) => standing.post(&node, |reason| MemberUpdate::Exclude { reason }),
+            Self::Suspend { standing, confirmation } => {
+                if standing.for_approval.is_immediate() {
+                    confirmation.require_for(output, "ask.member-suspend", || labels.member(standing.member))?;
+                }
+                standing.post(context, &node, "done.member-suspend", |reason| MemberUpdate::Suspend { reason })
+            }
+            Self::Resume(standing) => {
+                standing.post(context, &node, "done.member-resume", |reason| MemberUpdate::Resume { reason })
+            }
+            // Exclusion needs the validators' approval, so `approval sign` and `approval send` ask instead.
+            Self::Exclude(standing) => {
+                standing.post(context, &node, "done.member-exclude", |reason| MemberUpdate::Exclude { reason })
+            }
         }
     }
 }
 
 impl Standing {
-    fn post(&self, node: &NodeClient, change: fn(u8) -> MemberUpdate) -> Result<Answer> {
-        self.for_approval.post(node, &format!("/v1/members/{}", self.member), &change(self.reason))
+    fn post(&self, context: &Context, node: &NodeClient, done: &str, change: fn(u8) -> MemberUpdate) -> Result<Answer> {
+        MEMBER_REASON.warn_if_unknown(&context.output, "--reason", Some(self.reason));
+        self.for_approval.post(node, &format!("/v1/members/{}", self.member), &change(self.reason), |receipt| {
+            context.output.recorded(done, &[("member", &Labels::new(context).member(self.member))], receipt)
+        })
     }
 }
 
@@ -126,14 +160,11 @@ impl Add {
     }
 }
 
-fn list(node: &NodeClient) -> Result<Answer> {
-    let found = node.get("/v1/members", &[])?;
-    let lines = typed::<Members>(&found)?.members.iter().map(line).collect();
-    Ok(Answer::lines(lines, found))
-}
-
-fn line(member: &member::Member) -> String {
-    let roles = member.roles.iter().filter_map(|role| Some(role.to_possible_value()?.get_name().to_owned()));
-    let roles = roles.collect::<Vec<_>>().join(",");
-    [&member.member.to_string(), &member.name_zh, &member.name_en, &roles, &member.state].map(String::as_str).join("  ")
+fn list(context: &Context, node: &NodeClient) -> Result<Answer> {
+    let (found, labels) = (node.get("/v1/members", &[])?, Labels::new(context));
+    let rows = typed::<Members>(&found)?.members.into_iter().map(|member| {
+        let state = context.output.title(&Told::new(format!("axis.issuer.member.{}", member.state)));
+        [member.member.to_string(), member.name_zh, member.name_en, labels.roles(&member.roles), state]
+    });
+    Ok(Answer::lines(table(&context.output, "columns.members", rows), found))
 }

@@ -29,6 +29,8 @@ mod audit;
 mod backup;
 mod capture;
 mod check;
+mod choices;
+mod confirm;
 mod control;
 mod demo;
 mod dispensing;
@@ -41,6 +43,7 @@ mod import;
 mod init;
 mod join;
 mod keys;
+mod labels;
 mod lan;
 mod medicine;
 mod member;
@@ -52,6 +55,7 @@ mod parameters;
 mod patient;
 mod postgres;
 mod progress;
+mod proposal;
 mod reach;
 mod recall;
 mod run;
@@ -59,6 +63,7 @@ mod run_file;
 mod scenario;
 mod serials;
 mod status;
+mod table;
 mod testnet;
 mod token;
 mod trade;
@@ -67,7 +72,7 @@ mod validator;
 use attempt::Attempt;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use medproof_node::{api::messages::Language, ledger::folder::Folder};
-use output::{Answer, Output};
+use output::{Answer, Failure, Output};
 use std::{path::PathBuf, process::ExitCode, sync::Arc};
 
 /// A ledger of medicine packs that answers with proofs.
@@ -202,6 +207,7 @@ pub(crate) fn main() -> ExitCode {
     let context = Context { folder: Folder::new(data), output, attempt };
     let exit = match command.perform(&context) {
         Ok(answer) => context.output.show(&answer),
+        Err(Failure::Fault(fault)) => context.output.fail(&backup::with_path(fault, &context.folder.store()).into()),
         Err(failure) => context.output.fail(&failure),
     };
     if let Some(told) = context.attempt.end().filter(|_| !json) {

@@ -4,11 +4,13 @@ use medproof_node::api::{
     code::Code,
     fault::Fault,
     messages::{self, Language},
+    phrases,
     text::{printable, printable_json},
 };
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
+    fmt::Display,
     io::{self, Write},
     process::ExitCode,
 };
@@ -90,7 +92,7 @@ impl Output {
     pub(crate) fn fail(&self, failure: &Failure) -> ExitCode {
         let text = match (failure, self.is_json) {
             (Failure::Fault(fault), true) => self.view(&fault.into()).to_string(),
-            (Failure::Fault(fault), false) => self.tell(&fault.into()),
+            (Failure::Fault(fault), false) => self.tell_with_file(fault),
             (Failure::Refused(problem), true) => problem.to_string(),
             (Failure::Refused(problem), false) => refused_lines(problem).join("\n"),
         };
@@ -102,6 +104,39 @@ impl Output {
     pub(crate) fn tell(&self, told: &Told) -> String {
         let message = self.message(told);
         printable(&paragraph(&message.title, &message.detail, &message.next))
+    }
+
+    /// Describes an error, and names the input file at fault if it has one.
+    fn tell_with_file(&self, fault: &Fault) -> String {
+        let files = fault.values().iter().filter(|(name, _)| *name == INPUT_FILE);
+        let files = files.map(|(_, path)| self.phrase("label.file", &[("path", path)]));
+        [self.tell(&fault.into())].into_iter().chain(files).collect::<Vec<_>>().join("\n")
+    }
+
+    /// Renders a phrase in the user's language.
+    pub(crate) fn phrase(&self, key: &str, values: &[(&str, &dyn Display)]) -> String {
+        phrases::phrase(key, values, self.language)
+    }
+
+    /// Prints a remark on standard error, so that standard output has only the value that scripts capture.
+    pub(crate) fn note(&self, text: &str) {
+        if !self.is_json {
+            eprintln!("{}", printable(text));
+        }
+    }
+
+    /// Reports a change to the ledger: the phrase `key` says what was done, and the `receipt` in which block.
+    pub(crate) fn recorded(&self, key: &str, values: &[(&str, &dyn Display)], receipt: Value) -> Answer {
+        let block = match receipt.get("height").and_then(Value::as_u64) {
+            Some(height) => self.phrase("done.block", &[("height", &height)]),
+            None => self.phrase("done.pending", &[]),
+        };
+        Answer::lines(vec![self.phrase(key, values), block], receipt)
+    }
+
+    /// Returns the display name of a product's or lot's state.
+    pub(crate) fn state(&self, state: &str) -> String {
+        self.title(&Told::new(format!("state-name.{state}")))
     }
 
     /// The first sentence alone.
@@ -182,6 +217,9 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
     }
     lines
 }
+
+/// Name of the error value that holds the path of the input file at fault.
+pub(crate) const INPUT_FILE: &str = "input_file";
 
 /// So many refused items are told to people; JSON has all of them.
 const MOST_LINES: usize = 20;

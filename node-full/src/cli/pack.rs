@@ -1,9 +1,13 @@
 //! `medproof pack`.
 
 use super::{
-    Context, dispensing,
+    Context,
+    choices::{DESTROY_REASON, PACK_HOLD_REASON, RETURN_REASON, UNDO_KIND},
+    confirm::Confirmation,
+    dispensing,
+    labels::Labels,
     node_client::NodeClient,
-    output::{Answer, Result, Told, is_done, item_lines},
+    output::{Answer, Output, Result, Told, is_done, item_lines},
     progress, serials,
     serials::Source,
 };
@@ -39,7 +43,7 @@ pub(crate) enum Pack {
         #[arg(long)]
         to: u32,
         /// The reason: 1 wrong goods, 2 recall, 3 expired, 4 damaged, 5 surplus, 6 quality.
-        #[arg(long)]
+        #[arg(long, value_parser = RETURN_REASON)]
         reason: Option<u8>,
         /// The id of the step of a trade that it belongs to.
         #[arg(long)]
@@ -77,13 +81,26 @@ pub(crate) enum Pack {
         deed: Deed,
     },
     /// Destroy; final.
-    Destroy(Reasoned),
+    Destroy {
+        /// The reason: 1 expired, 2 damaged, 3 recalled, 4 returned by a patient, 5 excursion, 6 order of an authority.
+        #[arg(long, value_parser = DESTROY_REASON)]
+        reason: Option<u8>,
+        #[command(flatten)]
+        deed: Deed,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
     /// Report as stolen; final.
-    Stolen(Deed),
+    Stolen {
+        #[command(flatten)]
+        deed: Deed,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
     /// Undo the last change.
     Undo {
         /// What to undo: 1000 dispensing (the default), 1001 partial dispensing, 1002 sample, 1003 export.
-        #[arg(long)]
+        #[arg(long, value_parser = UNDO_KIND)]
         kind: Option<u16>,
         /// Reverse this dispensing, as `pack dispensings` names it, and update the patient's record.
         #[arg(long, value_name = "ID", conflicts_with = "kind")]
@@ -144,10 +161,9 @@ pub(crate) struct Deed {
 /// Packs and units, and why.
 #[derive(Debug, Args)]
 pub(crate) struct Reasoned {
-    /// The reason. Destroy: 1 expired, 2 damaged, 3 recalled, 4 returned by a patient, 5 excursion, 6 order of an
-    /// authority; lock and quarantine: 1 quality, 2 suspected falsification, 3 damaged, 4 documents, 5 recall expected,
-    /// 6 temperature, 7 inspection.
-    #[arg(long)]
+    /// The reason: 1 quality, 2 suspected falsification, 3 damaged, 4 documents, 5 recall expected, 6 temperature,
+    /// 7 inspection.
+    #[arg(long, value_parser = PACK_HOLD_REASON)]
     reason: Option<u8>,
     #[command(flatten)]
     deed: Deed,
@@ -155,6 +171,8 @@ pub(crate) struct Reasoned {
 
 impl Pack {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+        self.warn_of_unknown_codes(&context.output);
+        let mut question = None;
         let (path, extra, deed) = match self {
             Self::Register(register) => return register.perform(context),
             Self::Ship { to, trade, deed } => ("ship", sent(to, trade), deed),
@@ -168,9 +186,15 @@ impl Pack {
             Self::Dispense(deed) => ("dispense", Vec::new(), deed),
             Self::Sample(deed) => ("sample", Vec::new(), deed),
             Self::Export { country, deed } => ("export", vec![("country", country)], deed),
-            Self::Destroy(Reasoned { reason, deed }) => ("destroy", named("reason", reason), deed),
-            Self::Stolen(deed) => ("stolen", Vec::new(), deed),
-            Self::Dispensings { scan } => return dispensing::list(&NodeClient::new(context)?, &scan),
+            Self::Destroy { reason, deed, confirmation } => {
+                question = Some((confirmation, "ask.destroy"));
+                ("destroy", named("reason", reason), deed)
+            }
+            Self::Stolen { deed, confirmation } => {
+                question = Some((confirmation, "ask.stolen"));
+                ("stolen", Vec::new(), deed)
+            }
+            Self::Dispensings { scan } => return dispensing::list(&context.output, &NodeClient::new(context)?, &scan),
             Self::Undo { dispensing: Some(id), amount, deed, .. } => return deed.undo_dispensing(context, id, amount),
             Self::Undo { kind, deed, .. } => ("undo", named("kind", kind), deed),
             Self::TakeBack(deed) => ("take-back", Vec::new(), deed),
@@ -179,7 +203,19 @@ impl Pack {
             Self::Quarantine(Reasoned { reason, deed }) => ("quarantine", named("reason", reason), deed),
             Self::Release(deed) => ("release", Vec::new(), deed),
         };
-        deed.perform(context, &format!("/v1/packs/{path}"), extra)
+        deed.perform(context, path, extra, question)
+    }
+
+    fn warn_of_unknown_codes(&self, output: &Output) {
+        match self {
+            Self::Return { reason, .. } => RETURN_REASON.warn_if_unknown(output, "--reason", *reason),
+            Self::Destroy { reason, .. } => DESTROY_REASON.warn_if_unknown(output, "--reason", *reason),
+            Self::Lock(hold) | Self::Quarantine(hold) => {
+                PACK_HOLD_REASON.warn_if_unknown(output, "--reason", hold.reason)
+            }
+            Self::Undo { kind, .. } => UNDO_KIND.warn_if_unknown(output, "--kind", *kind),
+            _ => {}
+        }
     }
 }
 
@@ -193,20 +229,37 @@ impl Deed {
         dispensing::undo(&NodeClient::new(context)?, &query, &UndoDispensing { code, dispensing, amount })
     }
 
-    fn perform(self, context: &Context, path: &str, mut query: Vec<(&'static str, String)>) -> Result<Answer> {
+    fn perform(
+        self,
+        context: &Context,
+        action: &str,
+        mut query: Vec<(&'static str, String)>,
+        question: Option<(Confirmation, &str)>,
+    ) -> Result<Answer> {
         let scans = self.scans.required()?;
         query.extend(named("site", self.site));
         query.extend(named("as", self.role));
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
         let node = NodeClient::new(context)?;
+        let (output, path) = (&context.output, format!("/v1/packs/{action}"));
+        if let Some((confirmation, question)) = question {
+            confirmation.require_for(output, question, || items_label(output, &scans, scans.len()))?;
+        }
         let bar = progress::bar(scans.len() as u64);
         let mut answers = Vec::new();
         for part in scans.chunks(MOST_PER_CALL) {
-            answers.push(node.post(path, &query, &part)?);
+            answers.push(node.post(&path, &query, &part)?);
             bar.inc(part.len() as u64);
         }
         bar.finish_and_clear();
-        Ok(summary(answers))
+        let consignee = query.iter().find(|(name, _)| *name == "consignee").and_then(|(_, number)| number.parse().ok());
+        let member = consignee.map(|number| Labels::new(context).member(number)).unwrap_or_default();
+        Ok(summary(answers, |done| {
+            output.phrase(
+                &format!("done.{action}"),
+                &[("target", &items_label(output, &scans, done)), ("member", &member)],
+            )
+        }))
     }
 }
 
@@ -235,6 +288,7 @@ impl Register {
         }
         bar.finish_and_clear();
         let told = Told::new("cli.registered").with("count", serials.len());
+        let told = told.with("name", Labels::new(context).lot(&self.product, Some(&self.lot)));
         let mut view = json!({ "count": serials.len(), "receipts": receipts });
         if let (Some(_), None, Value::Object(members)) = (self.count, &self.out, &mut view) {
             members.insert("serials".into(), json!(serials));
@@ -245,14 +299,25 @@ impl Register {
 }
 
 /// How many items were done, and why the others were not.
-fn summary(answers: Vec<Value>) -> Answer {
+fn summary(answers: Vec<Value>, describe: impl FnOnce(usize) -> String) -> Answer {
     let items = answers.iter().filter_map(|answer| answer.get("items")?.as_array()).flatten();
     let (done, all) = items.fold((0, 0), |(done, all), item| (done + usize::from(is_done(item)), all + 1));
-    let lines = answers.iter().flat_map(item_lines).collect();
+    let refused = answers.iter().flat_map(item_lines);
     let is_pending = answers.iter().any(|answer| answer.get("ledger").is_some_and(|ledger| ledger == "pending"));
-    let told = Told::new(if is_pending { "cli.pending" } else { "cli.done" }).with("done", done).with("count", all);
+    let told = is_pending.then(|| Told::new("cli.pending").with("done", done).with("count", all));
+    let lines = (!is_pending).then(|| describe(done)).into_iter().chain(refused).collect();
     let view = json!({ "done": done, "count": all, "answers": answers });
-    Answer { view, lines, told: Some(told), exit: u8::from(done < all) }
+    Answer { view, lines, told, exit: u8::from(done < all) }
+}
+
+/// Names a single item by its code, and several by their number.
+fn items_label(output: &Output, scans: &[String], done: usize) -> String {
+    match scans {
+        // Scanners separate fields with this control character.
+        [scan] if done == 1 => scan.replace('\u{1d}', " "),
+        _ if done == scans.len() => output.phrase("label.items", &[("count", &done)]),
+        _ => output.phrase("label.some-items", &[("done", &done), ("count", &scans.len())]),
+    }
 }
 
 /// To whom goods go, and under which trade.

@@ -2,12 +2,13 @@
 
 use super::{
     Context,
-    approval::{list, written},
-    node_client::NodeClient,
-    output::{Answer, Result},
+    approval::written,
+    node_client::{NodeClient, typed},
+    output::{Answer, Output, Result},
+    table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::api::chain::NewParameters;
+use medproof_node::api::chain::{InForce, NewParameters, ParametersView};
 use std::path::PathBuf;
 
 /// The chain's parameters.
@@ -45,9 +46,10 @@ impl Parameters {
         match self {
             Self::Show => {
                 let found = node.get("/v1/parameters", &[])?;
-                let mut lines = Vec::new();
-                list("", &found, &mut lines);
-                Ok(Answer::lines(lines, found))
+                let (InForce { parameters, rules_version }, output) = (typed(&found)?, &context.output);
+                let version = [output.phrase("parameter.rules-version", &[]), rules_version.to_string()];
+                let rows = rows(output, &parameters).into_iter().chain([version]);
+                Ok(Answer::lines(table(output, "columns.parameters", rows), found))
             }
             Self::Change(change) => written(&change.file, node.post("/v1/parameters", &[], &change.parameters())?),
         }
@@ -63,6 +65,16 @@ impl Change {
             rules_version: self.rules_version,
         }
     }
+}
+
+/// Returns the name and value of each parameter, in the units of `parameters change`.
+pub(super) fn rows(output: &Output, parameters: &ParametersView) -> [[String; 2]; 3] {
+    [
+        ("parameter.heartbeat", f64::from(parameters.heartbeat_ms) / 1_000.0),
+        ("parameter.undo", f64::from(parameters.undo_days)),
+        ("parameter.trusting-period", parameters.trusting_period_ms as f64 / DAY_MS as f64),
+    ]
+    .map(|(name, value)| [output.phrase(name, &[]), value.to_string()])
 }
 
 const DAY_MS: u64 = 86_400_000;

@@ -1,10 +1,13 @@
 //! `medproof patient`: patients and their records, which stay with the hospital.
 
 use super::{
-    Context, check, dispensing, lan,
+    Context, check,
+    confirm::Confirmation,
+    dispensing, lan,
     node_client::NodeClient,
-    output::{Answer, Result, Told},
+    output::{Answer, Output, Result, Told},
     run_file::RunFile,
+    table::table,
 };
 use clap::{Args, Subcommand};
 use jiff::{Timestamp, tz::TimeZone};
@@ -74,9 +77,11 @@ pub(crate) enum Patient {
     Erase {
         /// The patient.
         patient: String,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
     /// Remove the records whose key file is lost, so that the others can be read; final.
-    GiveUpLost,
+    GiveUpLost(Confirmation),
 }
 
 /// What is known of a patient.
@@ -134,12 +139,13 @@ pub(crate) struct Disclose {
 impl Patient {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
+        let output = &context.output;
         match self {
-            Self::Add(add) => entered(&node, "Patient", &add.document()?),
-            Self::Find(find) => find.perform(&node),
-            Self::Show { patient } => show(&node, &patient),
+            Self::Add(add) => entered(output, &node, "Patient", &add.document()?),
+            Self::Find(find) => find.perform(output, &node),
+            Self::Show { patient } => show(output, &node, &patient),
             Self::Dispense { patient, scan, amount } => {
-                dispensing::dispense(&node, &NewDispensing { code: scan, patient, amount })
+                dispensing::dispense(output, &node, &NewDispensing { code: scan, patient, amount })
             }
             Self::Record { file } => {
                 let bytes = folder::read(&file)?;
@@ -147,20 +153,28 @@ impl Patient {
                 let document = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&bytes);
                 let resource: Value =
                     serde_json::from_slice(document).map_err(|cause| Fault::contents(&file, cause))?;
-                entered(&node, text(&resource, "/resourceType"), &bytes)
+                entered(output, &node, text(&resource, "/resourceType"), &bytes)
             }
             Self::Disclose(disclose) => disclose.perform(context, &node),
             Self::Invite { patient } => invite(context, &node, &patient),
-            Self::WithLot { product, lot } => with_lot(&node, &product, &lot),
+            Self::WithLot { product, lot } => with_lot(output, &node, &product, &lot),
             Self::Accesses { patient } => {
                 let found = all(&node, "AuditEvent", &[("patient", &patient)])?;
-                Ok(Answer::lines(found.iter().map(access_line).collect(), json!({ "accesses": found })))
+                Ok(Answer::lines(
+                    table(output, "columns.accesses", found.iter().map(access_cells)),
+                    json!({ "accesses": found }),
+                ))
             }
-            Self::Erase { patient } => {
+            Self::Erase { patient, confirmation } => {
+                confirmation.require_for(output, "ask.patient-erase", || {
+                    let found = node.get(&format!("/fhir/Patient/{patient}"), &[]);
+                    found.map_or_else(|_| patient.clone(), |found| patient_label(&found))
+                })?;
                 node.order(&format!("/fhir/Patient/{patient}/$erase"))?;
-                Ok(Answer::told(Told::new("cli.patient.erased"), json!({ "patient": patient })))
+                Ok(Answer::told(Told::new("cli.patient.erased").with("key", &patient), json!({ "patient": patient })))
             }
-            Self::GiveUpLost => {
+            Self::GiveUpLost(confirmation) => {
+                confirmation.require(|| output.phrase("ask.patient-give-up", &[]))?;
                 let given_up = node.post("/fhir/$give-up-lost", &[], &json!({}))?;
                 let count = given_up.get("count").cloned().unwrap_or_default();
                 Ok(Answer::told(Told::new("cli.patient.given-up").with("count", count), given_up))
@@ -188,14 +202,14 @@ impl Add {
 }
 
 impl Find {
-    fn perform(self, node: &NodeClient) -> Result<Answer> {
+    fn perform(self, output: &Output, node: &NodeClient) -> Result<Answer> {
         let name = self.name.join(" ");
         let mut form = vec![("name", name.as_str())];
         form.extend(self.identifier.as_deref().map(|text| ("identifier", text)));
         form.extend(self.birth_date.as_deref().map(|text| ("birthdate", text)));
         form.retain(|(_, value)| !value.is_empty());
         let found = node.search("/fhir/Patient/_search", &form)?;
-        let lines = resources(&found).map(patient_line).collect();
+        let lines = table(output, "columns.patients", resources(&found).map(patient_cells));
         let told = Told::new("cli.patient.found").with("count", found.get("total").unwrap_or(&Value::Null));
         Ok(Answer { lines, ..Answer::told(told, found) })
     }
@@ -214,12 +228,12 @@ impl Disclose {
         folder::write_public(&self.proof, &proof)?;
         let told = Told::new("cli.patient.disclosed").with("path", self.out.display());
         let view = json!({ "path": self.out, "proof": self.proof, "record": record });
-        Ok(Answer { lines: field_lines(&disclosure), ..Answer::told(told, view) })
+        Ok(Answer { lines: field_lines(&context.output, &disclosure), ..Answer::told(told, view) })
     }
 }
 
 /// Whether disclosed fields belong to a record that the ledger has a commitment to.
-pub(super) fn verify(anchor: &[u8], record: &Path, proof: &[u8]) -> Result<Answer> {
+pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]) -> Result<Answer> {
     let bytes = folder::read(record)?;
     let disclosure = Disclosure::from_bytes(&bytes).map_err(|cause| Fault::contents(record, cause.code()))?;
     let refused = |code| move |cause: Problem| Fault::new(code).with("cause", cause.code);
@@ -231,7 +245,10 @@ pub(super) fn verify(anchor: &[u8], record: &Path, proof: &[u8]) -> Result<Answe
             let fields =
                 disclosure.fields().iter().map(|field| (field.name.clone(), String::from_utf8_lossy(&field.value)));
             let view = json!({ "fields": fields.collect::<std::collections::BTreeMap<_, _>>() });
-            Ok(Answer { lines: field_lines(&disclosure), ..Answer::told(Told::new("cli.record.committed"), view) })
+            Ok(Answer {
+                lines: field_lines(output, &disclosure),
+                ..Answer::told(Told::new("cli.record.committed"), view)
+            })
         }
         Some(false) => Err(Fault::new(Code::CliRecordOther).into()),
         None => Err(Fault::new(Code::CliRecordAbsent).into()),
@@ -239,21 +256,26 @@ pub(super) fn verify(anchor: &[u8], record: &Path, proof: &[u8]) -> Result<Answe
 }
 
 /// Enters a resource and answers its name.
-fn entered(node: &NodeClient, kind: &str, document: &[u8]) -> Result<Answer> {
+fn entered(output: &Output, node: &NodeClient, kind: &str, document: &[u8]) -> Result<Answer> {
     let place = node.post_document(&format!("/fhir/{kind}"), &[], document)?;
     let mut words = place.trim_start_matches("/fhir/").split('/');
     let (kind, id) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
     // A patient is asked for by the name alone, a record with its kind.
     let name = if kind == "Patient" { id.to_owned() } else { format!("{kind}/{id}") };
+    output.note(&match serde_json::from_slice(document) {
+        Ok(patient) if kind == "Patient" => output.phrase("done.patient-add", &[("patient", &patient_label(&patient))]),
+        _ => output.phrase("done.patient-record", &[("name", &format!("{kind}/{id}"))]),
+    });
     Ok(Answer::lines(vec![name], json!({ "resourceType": kind, "id": id })))
 }
 
-fn show(node: &NodeClient, patient: &str) -> Result<Answer> {
+fn show(output: &Output, node: &NodeClient, patient: &str) -> Result<Answer> {
     let found = node.get(&format!("/fhir/Patient/{patient}"), &[])?;
-    let mut lines = vec![patient_line(&found)];
+    let mut lines = table(output, "columns.patients", [patient_cells(&found)]);
     let mut records = all(node, "MedicationDispense", &[("patient", patient)])?;
     records.extend(all(node, "Immunization", &[("patient", patient)])?);
-    lines.extend(records.iter().map(record_line));
+    lines.push(String::new());
+    lines.extend(table(output, "columns.records", records.iter().map(record_cells)));
     Ok(Answer::lines(lines, json!({ "patient": found, "records": records })))
 }
 
@@ -274,7 +296,7 @@ fn next_of(bundle: &Value) -> Option<&str> {
 }
 
 /// Whom a recall has to reach, each with what they were given.
-fn with_lot(node: &NodeClient, product: &str, lot: &str) -> Result<Answer> {
+fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Result<Answer> {
     let mut records = all(node, "MedicationDispense", &[("medication.code", product), ("medication.lot-number", lot)])?;
     records.extend(all(node, "Immunization", &[("vaccine-code", product), ("lot-number", lot)])?);
     let mut given: BTreeMap<String, Vec<Value>> = BTreeMap::new();
@@ -282,13 +304,17 @@ fn with_lot(node: &NodeClient, product: &str, lot: &str) -> Result<Answer> {
         let patient = [text(&record, "/subject/reference"), text(&record, "/patient/reference")].concat();
         given.entry(patient).or_default().push(record);
     }
-    let (mut lines, mut patients) = (Vec::new(), Vec::new());
+    let (mut rows, mut patients) = (Vec::new(), Vec::new());
     for (patient, records) in given {
         let patient = node.get(&format!("/fhir/{patient}"), &[])?;
-        lines.push(patient_line(&patient));
-        lines.extend(records.iter().map(record_line));
+        rows.extend(records.iter().map(|record| {
+            let [id, name, birth_date, _, number] = patient_cells(&patient);
+            let [record, day, _, quantity, status] = record_cells(record);
+            [id, name, birth_date, number, day, quantity, status, record]
+        }));
         patients.push(json!({ "patient": patient, "records": records }));
     }
+    let lines = table(output, "columns.lot-patients", rows);
     let told = Told::new("cli.patient.with-lot").with("count", patients.len()).with("lot", lot);
     Ok(Answer { lines, ..Answer::told(told, json!({ "patients": patients })) })
 }
@@ -325,7 +351,13 @@ fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
     value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
 }
 
-fn patient_line(patient: &Value) -> String {
+/// Identifies a patient by name, date of birth and number, as far as they are known.
+fn patient_label(patient: &Value) -> String {
+    let [_, name, birth_date, _, number] = patient_cells(patient);
+    [name, birth_date, number].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
+}
+
+fn patient_cells(patient: &Value) -> [String; 5] {
     let name = text(patient, "/name/0/text");
     let whole = format!("{}{}", text(patient, "/name/0/family"), text(patient, "/name/0/given/0"));
     let spaced = format!("{} {}", text(patient, "/name/0/given/0"), text(patient, "/name/0/family"));
@@ -342,10 +374,10 @@ fn patient_line(patient: &Value) -> String {
         text(patient, "/gender"),
         text(patient, "/identifier/0/value"),
     ];
-    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("  ")
+    parts.map(String::from)
 }
 
-fn record_line(record: &Value) -> String {
+fn record_cells(record: &Value) -> [String; 5] {
     let name = format!("{}/{}", text(record, "/resourceType"), text(record, "/id"));
     let places = [
         "/contained/0/code/text",
@@ -356,10 +388,8 @@ fn record_line(record: &Value) -> String {
     ];
     let what = places.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
     let when = [text(record, "/whenHandedOver"), text(record, "/occurrenceDateTime")].concat();
-    let quantity = record.pointer("/quantity/value").map(|value| format!("  ×{value}")).unwrap_or_default();
-    let status = Some(text(record, "/status")).filter(|status| *status != "completed");
-    let status = status.map(|status| format!("  [{status}]")).unwrap_or_default();
-    format!("  {name}  {}  {what}{quantity}{status}", day_here(&when))
+    let quantity = record.pointer("/quantity/value").map(ToString::to_string).unwrap_or_default();
+    [name, day_here(&when), what.to_owned(), quantity, text(record, "/status").to_owned()]
 }
 
 /// The day of a moment, as people here count days; what is no moment stays as it is.
@@ -368,7 +398,7 @@ fn day_here(moment: &str) -> String {
     moment.parse().map_or_else(|_| moment.to_owned(), here)
 }
 
-fn access_line(event: &Value) -> String {
+fn access_cells(event: &Value) -> [String; 5] {
     let parts = [
         "/recorded",
         "/agent/0/who/identifier/value",
@@ -376,11 +406,14 @@ fn access_line(event: &Value) -> String {
         "/subtype/0/code",
         "/entity/0/what/reference",
     ];
-    parts.map(|place| text(event, place)).join("  ")
+    parts.map(|place| text(event, place).to_owned())
 }
 
-fn field_lines(disclosure: &Disclosure) -> Vec<String> {
-    let line =
-        |field: &medproof_core::disclosure::Field| format!("{}  {}", field.name, String::from_utf8_lossy(&field.value));
-    disclosure.fields().iter().map(line).collect()
+fn field_lines(output: &Output, disclosure: &Disclosure) -> Vec<String> {
+    let fields = disclosure.fields().iter();
+    table(
+        output,
+        "columns.fields",
+        fields.map(|field| [field.name.clone(), String::from_utf8_lossy(&field.value).into()]),
+    )
 }

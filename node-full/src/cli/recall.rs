@@ -2,8 +2,12 @@
 
 use super::{
     Context,
+    choices::{DEPTH, LOT_HOLD_REASON, SEVERITY},
+    confirm::Confirmation,
+    labels::Labels,
     node_client::{NodeClient, typed},
     output::{Answer, Result, Told},
+    table::table,
 };
 use clap::{Args, Subcommand, ValueEnum};
 use medproof_node::api::{
@@ -29,14 +33,14 @@ pub(crate) enum Recall {
         #[command(flatten)]
         of: Of,
         /// How bad it is: 1 is the worst, 3 the least, 0 not stated.
-        #[arg(long, default_value_t = 0)]
+        #[arg(long, default_value_t = 0, value_parser = SEVERITY)]
         severity: u8,
         /// How far it reaches: 1 wholesalers, 2 dispensers, 3 patients.
-        #[arg(long, default_value_t = 3)]
+        #[arg(long, default_value_t = 3, value_parser = DEPTH)]
         depth: u8,
         /// The reason, not for recall and withdraw: 1 quality, 2 inspection, 3 suspected falsification, 4 documents,
         /// 5 cleared, 6 entered by mistake.
-        #[arg(long, default_value_t = 0)]
+        #[arg(long, default_value_t = 0, value_parser = LOT_HOLD_REASON)]
         reason: u8,
         /// Why it is recalled; everybody who scans such a pack reads it.
         #[arg(long, value_enum)]
@@ -44,6 +48,8 @@ pub(crate) enum Recall {
         /// In which role the member acts, such as `hospital`; otherwise the first that may.
         #[arg(long = "as", value_name = "ROLE")]
         role: Option<String>,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
@@ -88,20 +94,30 @@ impl Recall {
         match self {
             Self::List => list(context, node.get("/v1/recalls", &[])?),
             Self::Impact(of) => impact(context, of.impact(&node)?),
-            Self::Add { measure, of, severity, depth, reason, cause, role } => {
+            Self::Add { measure, of, severity, depth, reason, cause, role, confirmation } => {
+                let output = &context.output;
+                SEVERITY.warn_if_unknown(output, "--severity", Some(severity));
+                DEPTH.warn_if_unknown(output, "--depth", Some(depth));
+                LOT_HOLD_REASON.warn_if_unknown(output, "--reason", Some(reason));
+                let target = Labels::new(context).lot(&of.product, of.lot.as_deref());
+                let (done, question) = phrases(measure);
+                if let Some(question) = question {
+                    confirmation.require_for(output, question, || target.clone())?;
+                }
                 let (product, lot, cause) = (of.product.clone(), of.lot.clone(), cause.map_or(0, |cause| cause as u8));
                 let asks = NewMeasure { measure, product, lot, severity, depth, reason, cause };
                 // The authority's own measures need its office.
                 let sender = if is_the_authoritys(measure) { &NodeClient::of_the_authority(context)? } else { &node };
                 let receipt = sender.post("/v1/recalls", role.as_deref().map(|role| ("as", role)).as_slice(), &asks)?;
                 let taken: TakenMeasure = typed(&receipt)?;
-                let told = Told::new("cli.recorded").with("height", taken.recorded.height);
+                let mut lines = output.recorded(done, &[("target", &target)], receipt.clone()).lines;
                 let reached = of.impact(&node)?;
-                let mut lines = impact(context, reached.clone())?.lines;
                 if taken.cause_recorded == Some(false) {
-                    lines.insert(0, context.output.title(&Told::new("cli.cause-missing")));
+                    lines.push(output.title(&Told::new("cli.cause-missing")));
                 }
-                Ok(Answer { lines, ..Answer::told(told, json!({ "receipt": receipt, "impact": reached })) })
+                lines.push(String::new());
+                lines.extend(impact(context, reached.clone())?.lines);
+                Ok(Answer::lines(lines, json!({ "receipt": receipt, "impact": reached })))
             }
         }
     }
@@ -115,6 +131,19 @@ impl Of {
     }
 }
 
+/// Returns the phrase that reports a measure, and the question for one that is hard to reverse.
+const fn phrases(measure: Measure) -> (&'static str, Option<&'static str>) {
+    match measure {
+        Measure::Recall => ("done.recall", Some("ask.recall")),
+        Measure::Withdraw => ("done.withdraw", Some("ask.withdraw")),
+        Measure::Lift => ("done.lift", Some("ask.lift")),
+        Measure::Quarantine => ("done.quarantine", None),
+        Measure::ReleaseQuarantine => ("done.release", None),
+        Measure::Lock => ("done.lock", None),
+        Measure::Unlock => ("done.unlock", None),
+    }
+}
+
 const fn is_the_authoritys(measure: Measure) -> bool {
     matches!(measure, Measure::Lock | Measure::Unlock | Measure::Lift)
 }
@@ -122,17 +151,16 @@ const fn is_the_authoritys(measure: Measure) -> bool {
 fn list(context: &Context, found: Value) -> Result<Answer> {
     let Measures { products, lots } = typed(&found)?;
     let line = |product: &str, names: &Names, lot: &str, state: &str| {
-        let state = context.output.title(&Told::new(format!("state-name.{state}")));
-        [product, &names.name_zh, &names.name_en, lot, &state].join("  ")
+        [product, &names.name_zh, &names.name_en, lot, &context.output.state(state)].map(String::from)
     };
     let products = products.iter().map(|of| line(&of.product, &of.names, "", &of.state));
     let lots = lots.iter().map(|of| line(&of.product, &of.names, &of.lot, &of.state));
-    Ok(Answer::lines(products.chain(lots).collect(), found))
+    Ok(Answer::lines(table(&context.output, "columns.recalls", products.chain(lots)), found))
 }
 
 /// One line a member and standing.
 fn impact(context: &Context, found: Value) -> Result<Answer> {
-    let reached: Impact = typed(&found)?;
+    let (reached, labels): (Impact, _) = (typed(&found)?, Labels::new(context));
     let line = |StockRow { product, lot, member, standing, packs, .. }: &StockRow| {
         let standing = match standing.as_str() {
             "held" => "cli.standing.held",
@@ -141,7 +169,7 @@ fn impact(context: &Context, found: Value) -> Result<Answer> {
             _ => "cli.standing.out",
         };
         let standing = context.output.title(&Told::new(standing));
-        format!("{product}  {lot}  {member}  {standing}  {packs}")
+        [product.clone(), lot.clone(), labels.member(*member), standing, packs.to_string()]
     };
-    Ok(Answer::lines(reached.stock.iter().map(line).collect(), found))
+    Ok(Answer::lines(table(&context.output, "columns.impact", reached.stock.iter().map(line)), found))
 }

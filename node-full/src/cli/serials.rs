@@ -1,5 +1,6 @@
 //! Codes from arguments, files and standard input, and serials that nobody can guess.
 
+use super::{Context, output::INPUT_FILE};
 use clap::Args;
 use medproof_core::{hash::sha256, identity::Lot};
 use medproof_lists::{Code as ListCode, Options, product_text};
@@ -7,10 +8,12 @@ use medproof_node::{
     api::{
         code::Code,
         fault::{Fault, Result},
+        json,
     },
     ledger::folder,
     service::import,
 };
+use serde::de::DeserializeOwned;
 use std::{
     io::Read,
     path::{Path, PathBuf},
@@ -32,7 +35,12 @@ impl Source {
         let mut codes = self.codes.clone();
         if let Some(path) = &self.file {
             let listed = medproof_lists::codes(&read_file(path)?, &Options::default());
-            codes.extend(listed.map_err(|fault| import::fault(&fault))?.into_iter().map(|(_, code)| code));
+            codes.extend(
+                listed
+                    .map_err(|fault| import::fault(&fault).with(INPUT_FILE, path.display()))?
+                    .into_iter()
+                    .map(|(_, code)| code),
+            );
         }
         Ok(codes)
     }
@@ -42,7 +50,7 @@ impl Source {
         let mut serials = self.codes.clone();
         if let Some(path) = &self.file {
             let listed = serials_of(&read_file(path)?, product, lot);
-            serials.extend(listed.map_err(|fault| import::fault(&fault))?);
+            serials.extend(listed.map_err(|fault| import::fault(&fault).with(INPUT_FILE, path.display()))?);
         }
         if serials.is_empty() { Err(Fault::new(Code::CliNoCodes)) } else { Ok(serials) }
     }
@@ -63,6 +71,11 @@ pub(crate) fn random(seed: &[u8; 32], count: usize) -> Vec<String> {
 /// The bytes of a file, or of standard input.
 pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>> {
     if path == Path::new("-") { standard_input(path) } else { folder::read(path) }
+}
+
+/// Reads a JSON file. An error names the file and the field at fault.
+pub(super) fn read_json<T: DeserializeOwned>(context: &Context, path: &Path) -> Result<T> {
+    json::parse(&folder::read(path)?).map_err(|error| Fault::contents(path, error.describe(context.output.language())))
 }
 
 fn serials_of(bytes: &[u8], product: &str, lot: &str) -> medproof_lists::Result<Vec<String>> {

@@ -4,10 +4,10 @@ use super::{
     Context,
     node_client::{NodeClient, typed},
     output::{Answer, Failure, Output, Result, Told},
+    table::align,
 };
 use medproof_node::api::network::{Finding, NetworkHealth, PeerHealth};
 use serde_json::{Value, json};
-use unicode_width::UnicodeWidthStr;
 
 pub(super) fn perform(context: &Context) -> Result<Answer> {
     let (network, output) = (network(context)?, &context.output);
@@ -44,11 +44,7 @@ fn table(output: &Output, nodes: &[PeerHealth]) -> Vec<String> {
     let legend = output.message(&Told::new("cli.status.columns"));
     let head = legend.title.split(", ").map(String::from).collect();
     let rows: Vec<Vec<String>> = [head].into_iter().chain(nodes.iter().map(cells)).collect();
-    let width =
-        |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.width()).max().unwrap_or(0);
-    let padded = |(column, cell): (usize, &String)| cell.clone() + &" ".repeat(width(column) + 2 - cell.width());
-    let lines = rows.iter().map(|row| row.iter().enumerate().map(padded).collect::<String>().trim_end().to_owned());
-    lines.chain([legend.detail]).collect()
+    align(&rows).into_iter().chain([legend.detail]).collect()
 }
 
 fn cells(node: &PeerHealth) -> Vec<String> {

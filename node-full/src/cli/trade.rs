@@ -2,22 +2,21 @@
 
 use super::{
     Context,
+    labels::Labels,
     node_client::{NodeClient, typed},
     output::{Answer, Result, Told, item_text},
-    serials::Source,
+    serials::{Source, read_json},
+    table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::{
-    api::{
-        self,
-        code::Code,
-        fault::Fault,
-        trade::{Delivery as Found, Step, TakenStep, TradeStep, Trades},
-    },
-    ledger::folder,
+use medproof_node::api::{
+    self,
+    code::Code,
+    fault::Fault,
+    trade::{Delivery as Found, Step, TakenStep, TradeStep, Trades},
 };
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The steps of a trade, from the order to the discrepancy report.
 #[derive(Debug, Subcommand)]
@@ -76,11 +75,13 @@ impl Order {
         match self {
             Self::List => {
                 let found = node.get("/v1/orders", &[])?;
-                let lines = typed::<Trades>(&found)?.steps.iter().map(line).collect();
+                let (Trades { steps, .. }, labels) = (typed(&found)?, Labels::new(context));
+                let lines =
+                    table(&context.output, "columns.orders", steps.iter().map(|step| cells(context, &labels, step)));
                 Ok(Answer::lines(lines, found))
             }
             Self::Add(NewStep { step, with, follows, document }) => {
-                taken(&node, (step, with, follows), read_document(&document)?)
+                taken(context, &node, (step, with, follows), read_json(context, &document)?)
             }
         }
     }
@@ -95,7 +96,7 @@ impl Delivery {
                 let report = count.check(&node)?;
                 let sender = typed::<Found>(&report)?.from.first().copied();
                 let sender = sender.ok_or_else(|| Fault::new(Code::CliDeliveryNobody))?;
-                let taken = taken(&node, (Step::Discrepancy, sender, Some(follows)), report.clone())?;
+                let taken = taken(context, &node, (Step::Discrepancy, sender, Some(follows)), report.clone())?;
                 let checked = checked(report)?;
                 let lines = taken.lines.into_iter().chain(checked.lines).collect();
                 let view = json!({ "receipt": taken.view, "report": checked.view });
@@ -112,15 +113,22 @@ impl Count {
 }
 
 /// Sends a step, and tells its id, by which the next one follows it.
-fn taken(node: &NodeClient, (step, with, follows): (Step, u32, Option<String>), document: Value) -> Result<Answer> {
+fn taken(
+    context: &Context,
+    node: &NodeClient,
+    (step, with, follows): (Step, u32, Option<String>),
+    document: Value,
+) -> Result<Answer> {
     let receipt = node.post(
         "/v1/orders",
         &[],
         &api::trade::NewStep { step, counterparty: with, follows, trade: None, document },
     )?;
-    let TakenStep { recorded, trade, .. } = typed(&receipt)?;
-    let told = Told::new("cli.recorded").with("height", recorded.height);
-    Ok(Answer { lines: vec![trade], ..Answer::told(told, receipt) })
+    let TakenStep { trade, .. } = typed(&receipt)?;
+    let (step, member) = (step_name(context, json!(step).as_str()), Labels::new(context).member(with));
+    let mut answer = context.output.recorded("done.order", &[("step", &step), ("member", &member)], receipt);
+    answer.lines.extend([context.output.phrase("done.order-id", &[]), trade]);
+    Ok(answer)
 }
 
 /// How many agreed, and each pack that did not.
@@ -139,11 +147,11 @@ fn checked(report: Value) -> Result<Answer> {
     Ok(Answer { lines, exit: u8::from(differ > 0), ..Answer::told(told, report) })
 }
 
-fn line(step: &TradeStep) -> String {
-    let between = format!("{} → {}", step.member, step.counterparty);
-    [&step.day, step.step.as_deref().unwrap_or_default(), &between, &step.trade].join("  ")
+fn cells(context: &Context, labels: &Labels<'_>, step: &TradeStep) -> [String; 5] {
+    let name = step_name(context, step.step.as_deref());
+    [step.day.clone(), name, labels.member(step.member), labels.member(step.counterparty), step.trade.clone()]
 }
 
-fn read_document(path: &Path) -> Result<Value> {
-    Ok(serde_json::from_slice(&folder::read(path)?).map_err(|cause| Fault::contents(path, cause))?)
+fn step_name(context: &Context, step: Option<&str>) -> String {
+    step.map(|step| context.output.phrase(&format!("step.{step}"), &[])).unwrap_or_default()
 }

@@ -3,9 +3,12 @@
 use super::{
     Context,
     approval::written,
+    confirm::Confirmation,
+    labels::Labels,
     node_client::{NodeClient, typed},
     output::{Answer, Result, Told},
     run_file::RunFile,
+    table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_node::{
@@ -27,7 +30,7 @@ pub(crate) enum Validator {
     /// This node's key, and the name by which other nodes reach it.
     Own,
     /// Replace a validator key that may no longer sign; stop the node first.
-    New,
+    New(Confirmation),
     /// Ask the validators to approve adding or removing validators.
     Change(Change),
 }
@@ -51,7 +54,7 @@ impl Validator {
         match self {
             Self::List => list(context),
             Self::Own => own(context),
-            Self::New => new(context),
+            Self::New(confirmation) => new(context, &confirmation),
             Self::Change(change) => change.ask(context),
         }
     }
@@ -88,16 +91,21 @@ fn own_key(folder: &Folder) -> Result<String> {
 fn list(context: &Context) -> Result<Answer> {
     let found = NodeClient::new(context)?.get("/v1/validators", &[])?;
     let own = own_key(&context.folder)?;
-    let line = |(key, power): (&String, &u32)| format!("{key}  {power}{}", if *key == own { "  *" } else { "" });
-    let lines = in_force(&found)?.iter().map(line).collect();
+    let labels = Labels::new(context);
+    let rows = in_force(&found)?.into_iter().map(|(key, power)| {
+        let member = labels.validator_owner(&key) + if key == own { " *" } else { "" };
+        [key, power.to_string(), member]
+    });
+    let lines = table(&context.output, "columns.validators", rows);
     Ok(Answer::lines(
         lines,
         json!({ "own": own, "validators": found.get("validators"), "height": found.get("height") }),
     ))
 }
 
-fn new(context: &Context) -> Result<Answer> {
+fn new(context: &Context, confirmation: &Confirmation) -> Result<Answer> {
     RunFile::absent(&context.folder)?;
+    confirmation.require_for(&context.output, "ask.validator-new", || context.folder.path().display().to_string())?;
     let key = keyring::to_hex(&node::new_validator_key(&context.folder)?.0);
     Ok(Answer::told(Told::new("cli.validator.new").with("key", &key), json!({ "key": key })))
 }
@@ -109,8 +117,9 @@ fn in_force(found: &Value) -> Result<BTreeMap<String, u32>> {
 }
 
 fn parse_power(text: &str) -> std::result::Result<(String, u32), String> {
-    let (key, power) = text.split_once('=').ok_or("KEY=POWER was expected")?;
+    let (key, power) = text.split_once('=').ok_or("expected KEY=POWER")?;
     keyring::from_hex::<32>(key).ok_or("a key has 64 hexadecimal digits")?;
-    let power = power.parse().ok().filter(|power| *power > 0).ok_or("the power is a whole number from 1 on")?;
+    let power =
+        power.parse().ok().filter(|power| *power > 0).ok_or("the power must be a whole number of at least 1")?;
     Ok((key.to_lowercase(), power))
 }

@@ -4,7 +4,7 @@ pub(super) use crate::api::names::{day, lot, parameter, product, product_text};
 
 use super::{gate::Origin, limits::Key, openapi, replay};
 use crate::{
-    api::{code::Code, messages::Language, problem::Problem, text},
+    api::{self, code::Code, invalid, messages::Language, problem::Problem, text},
     service::access::{self, Caller, Verb},
 };
 use axum::{
@@ -63,18 +63,29 @@ impl Asked {
 
     /// A parameter of the query, if it is there.
     pub(super) fn optional<T: FromStr>(&self, name: &'static str) -> Result<Option<T>, Problem> {
-        self.query.get(name).map(|text| text.parse().map_err(|_| parameter(name))).transpose()
+        self.query.get(name).map(|text| text.parse().map_err(|_| unparsable::<T>(name, text))).transpose()
     }
 
     /// A parameter of the query that has to be there.
     pub(super) fn required<T: FromStr>(&self, name: &'static str) -> Result<T, Problem> {
-        self.optional(name)?.ok_or_else(|| parameter(name))
+        self.optional(name)?.ok_or_else(|| invalid::missing(name))
     }
 
     /// A parameter as text.
     pub(super) fn text(&self, name: &'static str) -> Option<&str> {
         self.query.get(name).map(String::as_str)
     }
+}
+
+/// Explains why a query parameter does not parse as `T`, whose kind is told by the values that it accepts.
+fn unparsable<T: FromStr>(name: &str, text: &str) -> Problem {
+    let accepts = |sample: &str| sample.parse::<T>().is_ok();
+    let cause = match (accepts("1"), accepts("true")) {
+        (true, false) => "invalid.integer",
+        (false, true) => "invalid.boolean",
+        _ => "invalid.value",
+    };
+    invalid::value(name, text, cause)
 }
 
 /// Refuses a change whose query has a parameter that its handler would ignore: `?amount=3` must not dispense a whole pack.
@@ -96,8 +107,9 @@ fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
 /// A JSON body.
 pub(super) fn json<T: DeserializeOwned>(asked: &Asked, bytes: &[u8]) -> Result<T, Problem> {
     require_json(asked)?;
-    serde_json::from_str(&body_text(asked, bytes)?)
-        .map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause))
+    api::json::parse(body_text(asked, bytes)?.as_bytes()).map_err(|error| {
+        Problem::new(Code::RequestBody).because("invalid.body").with("cause", error.describe(asked.language))
+    })
 }
 
 /// Parses a JSON body with text that people will read, and refuses control and bidirectional characters in it.
@@ -110,7 +122,7 @@ pub(super) fn json_with_names<T: DeserializeOwned>(asked: &Asked, bytes: &[u8]) 
 /// A body as text, in whichever encoding it was saved: a mark, zero bytes or the call tell it.
 pub(super) fn body_text<'b>(asked: &Asked, bytes: &'b [u8]) -> Result<Cow<'b, str>, Problem> {
     source::to_text(bytes, charset(asked)).map_err(|fault| {
-        Problem::new(Code::RequestBody).with("cause", format!("{} is wanted, there is {}", fault.expected, fault.found))
+        Problem::new(Code::RequestBody).with("cause", format!("expected {}, found {}", fault.expected, fault.found))
     })
 }
 

@@ -229,6 +229,11 @@ impl Request {
         })
     }
 
+    /// Returns true if the request holds a signature for `key`. [`Self::standing`] verifies it.
+    pub fn is_signed_by(&self, key: &PublicKey) -> bool {
+        self.signature(key).is_some()
+    }
+
     fn signature(&self, key: &PublicKey) -> Option<Signature> {
         self.signatures.get(&to_hex(&key.0)).and_then(|text| from_hex(text)).map(Signature)
     }

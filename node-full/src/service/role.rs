@@ -5,6 +5,7 @@ use crate::{
     api::{
         code::Code,
         fault::{Fault, Result},
+        phrases::CAUSE_PHRASE,
     },
     ledger::{genesis_file::Role, node::Node},
 };
@@ -25,8 +26,14 @@ pub fn named_or_allowed(
     capacity: Option<Capacity>,
 ) -> Result<Role> {
     let Some(name) = name else { return allowed(node, caller, kind, capacity) };
-    let named = node.roles(caller.member)?.into_iter().find(|role| page_role(*role) == name);
-    let named = named.ok_or_else(|| Fault::new(Code::RequestParameter).with("name", "as"))?;
+    let roles = node.roles(caller.member)?;
+    let named = roles.iter().copied().find(|role| page_role(*role) == name).ok_or_else(|| {
+        let choices = roles.iter().map(|role| page_role(*role)).collect::<Vec<_>>().join(", ");
+        Fault::new(Code::RequestParameter)
+            .with("name", "as")
+            .with(CAUSE_PHRASE, "invalid.choice")
+            .with("expected", choices)
+    })?;
     // A member that is the regulator as well does not make regulators of all its staff.
     let may = named != Role::Regulator || caller.staff.contains(&Staff::Regulator);
     if may { Ok(named) } else { Err(Fault::new(Code::AccessStaffRole)) }

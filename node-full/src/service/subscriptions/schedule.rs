@@ -29,7 +29,7 @@ pub struct Schedule {
 struct Field(String);
 
 #[derive(Deserialize)]
-#[serde(untagged)]
+#[serde(untagged, expecting = "a number or a string")]
 enum Said {
     Number(u8),
     Text(String),

@@ -1,0 +1,77 @@
+//! Names for the numeric codes of `docs/EVENTS.md`. Options accept the name or the number.
+
+use super::output::Output;
+use clap::{
+    Arg, Command,
+    builder::{PossibleValue, PossibleValuesParser, TypedValueParser},
+};
+use std::{ffi::OsStr, str::FromStr};
+
+/// The names of consecutive codes, usable as the value parser of an option.
+#[derive(Clone, Copy)]
+pub(super) struct Choices<T> {
+    first: T,
+    names: &'static [&'static str],
+}
+
+pub(super) const MEMBER_REASON: Choices<u8> =
+    Choices { first: 1, names: &["own-wish", "licence-ended", "key-incident", "authority-order"] };
+pub(super) const RETURN_REASON: Choices<u8> =
+    Choices { first: 1, names: &["wrong-goods", "recall", "expired", "damaged", "surplus", "quality"] };
+pub(super) const DESTROY_REASON: Choices<u8> =
+    Choices { first: 1, names: &["expired", "damaged", "recalled", "patient-return", "excursion", "authority-order"] };
+pub(super) const PACK_HOLD_REASON: Choices<u8> = Choices {
+    first: 1,
+    names: &[
+        "quality",
+        "suspected-falsification",
+        "damaged",
+        "documents",
+        "recall-expected",
+        "temperature",
+        "inspection",
+    ],
+};
+pub(super) const LOT_HOLD_REASON: Choices<u8> = Choices {
+    first: 1,
+    names: &["quality", "inspection", "suspected-falsification", "documents", "cleared", "mistake"],
+};
+pub(super) const SEVERITY: Choices<u8> = Choices { first: 1, names: &["high", "medium", "low"] };
+pub(super) const DEPTH: Choices<u8> = Choices { first: 1, names: &["wholesalers", "dispensers", "patients"] };
+pub(super) const UNDO_KIND: Choices<u16> =
+    Choices { first: 1000, names: &["dispensing", "partial-dispensing", "sample", "export"] };
+
+impl<T: Copy + Into<u16>> Choices<T> {
+    /// Lists the choices if `code` is none of them. The node still decides: it may be newer than this program.
+    pub(super) fn warn_if_unknown(self, output: &Output, option: &str, code: Option<T>) {
+        // 0 means "not stated".
+        let Some(code) = code.map(Into::into).filter(|code| *code != 0) else { return };
+        if self.codes().all(|(known, _)| known != code) {
+            let choices: Vec<String> = self.codes().map(|(code, name)| format!("{name} ({code})")).collect();
+            let choices = choices.join(&output.phrase("word.comma", &[]));
+            output
+                .note(&output.phrase("invalid.code", &[("option", &option), ("value", &code), ("expected", &choices)]));
+        }
+    }
+
+    fn codes(self) -> impl Iterator<Item = (u16, &'static str)> {
+        (self.first.into()..).zip(self.names.iter().copied())
+    }
+}
+
+impl<T: Copy + Into<u16> + TryFrom<u16> + FromStr + Send + Sync + 'static> TypedValueParser for Choices<T> {
+    type Value = T;
+
+    fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<T, clap::Error> {
+        if let Some(number) = value.to_str().and_then(|text| text.parse().ok()) {
+            return Ok(number);
+        }
+        let name = PossibleValuesParser::new(self.names.iter().copied()).parse_ref(command, arg, value)?;
+        let code = self.codes().find(|(_, known)| *known == name).and_then(|(code, _)| T::try_from(code).ok());
+        code.ok_or_else(|| clap::Error::new(clap::error::ErrorKind::InvalidValue))
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new(self.names.iter().copied().map(PossibleValue::new)))
+    }
+}

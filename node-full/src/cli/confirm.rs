@@ -1,0 +1,52 @@
+//! Asks before a change that is hard to reverse. Scripts, which have no terminal, are never asked.
+
+use super::output::{Output, Result};
+use clap::Args;
+use medproof_node::api::{code::Code, fault::Fault, text::printable};
+use std::{
+    fmt,
+    io::{self, IsTerminal},
+};
+
+/// The `--yes` option.
+#[derive(Args)]
+pub(crate) struct Confirmation {
+    /// Do not ask for confirmation.
+    #[arg(long)]
+    yes: bool,
+}
+
+impl Confirmation {
+    /// Asks `question` on a terminal, and fails unless the user agrees.
+    pub(super) fn require(&self, question: impl FnOnce() -> String) -> Result<()> {
+        if self.yes || !is_interactive() || ask(&question()) {
+            Ok(())
+        } else {
+            Err(Fault::new(Code::CliCancelled).into())
+        }
+    }
+
+    /// Asks the phrase `key`, whose `{target}` is only computed when there is somebody to ask.
+    pub(super) fn require_for(&self, output: &Output, key: &str, target: impl FnOnce() -> String) -> Result<()> {
+        self.require(|| output.phrase(key, &[("target", &target())]))
+    }
+}
+
+/// Hides the flag: a command's `Debug` text identifies its retries, and a retry with `--yes` is the same command.
+impl fmt::Debug for Confirmation {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("Confirmation")
+    }
+}
+
+/// Returns true if a person can see a question and answer it.
+pub(super) fn is_interactive() -> bool {
+    io::stdin().is_terminal() && io::stderr().is_terminal()
+}
+
+/// Prints a question on standard error, and returns true if the answer is yes.
+pub(super) fn ask(question: &str) -> bool {
+    eprint!("{} [y/N] ", printable(question));
+    let mut line = String::new();
+    io::stdin().read_line(&mut line).is_ok() && matches!(line.trim().to_lowercase().as_str(), "y" | "yes" | "是")
+}

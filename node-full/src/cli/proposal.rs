@@ -1,0 +1,93 @@
+//! Describes in words the change that an approval request asks for.
+//!
+//! Every fact comes from the signed bytes. Names are added for reading only, always next to their number or key.
+
+use super::{Context, labels::Labels, parameters};
+use medproof_core::validators::Validator;
+use medproof_node::{
+    api::{chain::ParametersView, member::Role, text::printable_name},
+    ledger::{clock::written, keyring::to_hex},
+    service::approval::Asked,
+};
+use medproof_rules::body::{Act, MemberStanding};
+use std::fmt::Display;
+
+/// Returns one line for each part of the change.
+pub(super) fn describe(context: &Context, request: &Asked) -> Vec<String> {
+    let (output, labels) = (&context.output, Labels::new(context));
+    let about = |key: &str, member: u32, more: &[(&str, &dyn Display)]| {
+        let member = labels.member(member);
+        vec![output.phrase(key, &[&[("member", &member as &dyn Display)], more].concat())]
+    };
+    let standing = |key, fields: &MemberStanding| {
+        let reason = output.phrase(&format!("member-reason.{}", fields.reason as u8), &[]);
+        about(key, fields.member.0, &[("reason", &reason)])
+    };
+    let lines = match &request.body.act {
+        Act::MemberAdmit(fields) => vec![output.phrase(
+            "change.member-admit",
+            &[
+                ("name_en", &fields.info.name_en),
+                ("name_zh", &fields.info.name_zh),
+                ("number", &fields.member.0),
+                ("roles", &labels.roles(&Role::of_bits(fields.roles))),
+                ("gln", &or_dash(fields.info.gln.clone())),
+                ("domains", &or_dash(fields.info.domains.join(", "))),
+                ("key", &to_hex(&fields.key.0)),
+            ],
+        )],
+        Act::MemberRoles(fields) => {
+            about("change.member-roles", fields.member.0, &[("roles", &labels.roles(&Role::of_bits(fields.roles)))])
+        }
+        Act::MemberSuspend(fields) => standing("change.member-suspend", fields),
+        Act::MemberResume(fields) => standing("change.member-resume", fields),
+        Act::MemberExclude(fields) => standing("change.member-exclude", fields),
+        Act::KeyRegister(fields) => {
+            let (key, time) = (to_hex(&fields.new.key.0), written(fields.new.valid_from));
+            about("change.key-register", fields.new.member.0, &[("key", &key), ("time", &time)])
+        }
+        Act::KeyRevoke(fields) => about("change.key-revoke", fields.member.0, &[("number", &fields.number.0)]),
+        Act::KeyCompromised(fields) => about(
+            "change.key-compromised",
+            fields.member.0,
+            &[("number", &fields.number.0), ("time", &written(fields.since))],
+        ),
+        Act::Validators(fields) => validators(context, &labels, request.set.validators(), fields.set.validators()),
+        Act::Parameters(fields) => {
+            let values = parameters::rows(output, &ParametersView::from(&fields.parameters));
+            let values = values.into_iter().map(|[name, value]| format!("  {name}: {value}"));
+            [output.phrase("change.parameters", &[])].into_iter().chain(values).collect()
+        }
+        Act::RulesVersion(fields) => vec![output.phrase("change.rules-version", &[("number", &fields.version)])],
+        _ => vec![output.phrase("change.unknown", &[])],
+    };
+    // A line break in a name must not pass for another line of the description.
+    lines.iter().map(|line| printable_name(line)).collect()
+}
+
+fn validators(context: &Context, labels: &Labels<'_>, old: &[Validator], new: &[Validator]) -> Vec<String> {
+    let line = |phrase: &str, validator: &Validator, old_power: u32| {
+        let key = to_hex(&validator.key.0);
+        let member = labels.validator_owner(&key);
+        context
+            .output
+            .phrase(phrase, &[("member", &member), ("key", &key), ("power", &validator.power), ("old", &old_power)])
+    };
+    let power_in = |set: &[Validator], validator: &Validator| {
+        set.iter().find(|other| other.key == validator.key).map(|other| other.power)
+    };
+    let removed = old.iter().filter(|validator| power_in(new, validator).is_none());
+    let mut lines: Vec<_> = removed.map(|validator| line("change.validator-remove", validator, 0)).collect();
+    lines.extend(new.iter().filter_map(|validator| match power_in(old, validator) {
+        None => Some(line("change.validator-add", validator, 0)),
+        Some(power) if power != validator.power => Some(line("change.validator-power", validator, power)),
+        Some(_) => None,
+    }));
+    let total: u64 = new.iter().map(|validator| u64::from(validator.power)).sum();
+    lines.push(context.output.phrase("change.validator-total", &[("count", &new.len()), ("power", &total)]));
+    lines
+}
+
+fn or_dash(text: String) -> String {
+    if text.is_empty() { "-".to_owned() } else { text }
+}

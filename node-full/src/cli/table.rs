@@ -1,0 +1,30 @@
+//! Tables with headings and aligned columns.
+
+use super::output::Output;
+use medproof_node::api::text::printable_name;
+use unicode_width::UnicodeWidthStr;
+
+/// Lays out `rows` under the headings in the phrase `headings`, which separates them with `|`.
+pub(super) fn table<const N: usize>(
+    output: &Output,
+    headings: &str,
+    rows: impl IntoIterator<Item = [String; N]>,
+) -> Vec<String> {
+    let headings = output.phrase(headings, &[]).split('|').map(String::from).collect();
+    let rows: Vec<Vec<String>> = [headings].into_iter().chain(rows.into_iter().map(Vec::from)).collect();
+    let mut lines = align(&rows);
+    if rows.len() == 1 {
+        lines.push(output.phrase("word.no-rows", &[]));
+    }
+    lines
+}
+
+/// Pads each cell to the display width of its column.
+pub(super) fn align(rows: &[Vec<String>]) -> Vec<String> {
+    let rows: Vec<Vec<String>> = rows.iter().map(|row| row.iter().map(|cell| printable_name(cell)).collect()).collect();
+    let width =
+        |column| rows.iter().filter_map(|row| row.get(column)).map(|cell: &String| cell.width()).max().unwrap_or(0);
+    let widths: Vec<usize> = (0..rows.first().map_or(0, Vec::len)).map(width).collect();
+    let pad = |(cell, width): (&String, &usize)| cell.clone() + &" ".repeat(width + 2 - cell.width());
+    rows.iter().map(|row| row.iter().zip(&widths).map(pad).collect::<String>().trim_end().to_owned()).collect()
+}
