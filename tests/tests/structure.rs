@@ -191,5 +191,7 @@ fn product(file: &Path) -> String {
 fn sources(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("sources").map(|entry| entry.expect("an entry").path());
     let files = entries.flat_map(|path| if path.is_dir() { sources(&path) } else { vec![path] });
+    // The released endpoint table is a view of the route declarations, one floor above.
+    let files = files.filter(|path| !path.ends_with("service/access/compat.rs"));
     files.filter(|path| path.extension().is_some_and(|ending| ending == "rs") && !path.ends_with("tests.rs")).collect()
 }

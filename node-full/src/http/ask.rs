@@ -2,10 +2,10 @@
 
 pub(super) use crate::api::names::{day, lot, parameter, product, product_text};
 
-use super::{gate::Origin, limits::Key, openapi, replay};
+use super::{gate::Origin, limits::Key, replay, routes};
 use crate::{
     api::{self, code::Code, invalid, messages::Language, problem::Problem, text},
-    service::access::{self, Caller, Verb},
+    service::access::{Caller, Verb},
 };
 use axum::{
     extract::{FromRequestParts, MatchedPath, Query},
@@ -93,11 +93,13 @@ fn unparsable<T: FromStr>(name: &str, text: &str) -> Problem {
 /// FHIR and EPCIS have their own rules for parameters.
 fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
     let path = parts.extensions.get::<MatchedPath>().map(MatchedPath::as_str).filter(|path| path.starts_with("/v1/"));
-    let row = Verb::of(&parts.method).zip(path).and_then(|(verb, path)| access::find(verb, path));
-    let (Some(row), Some(query)) = (row.filter(|row| row.is_change()), parts.uri.query()) else { return Ok(()) };
+    let route = Verb::of(&parts.method).zip(path).and_then(|(verb, path)| routes::find(verb, path));
+    let (Some(route), Some(query)) = (route.filter(|route| route.endpoint.is_change()), parts.uri.query()) else {
+        return Ok(());
+    };
     let mut seen = HashMap::new();
     for (name, value) in pairs(query)? {
-        if !openapi::takes(row, &name) || *seen.entry(name.clone()).or_insert_with(|| value.clone()) != value {
+        if !route.has_param(&name) || *seen.entry(name.clone()).or_insert_with(|| value.clone()) != value {
             return Err(Problem::new(Code::RequestUnknownParameter).with("name", name));
         }
     }

@@ -9,6 +9,7 @@ use super::{
     limits::{Key, Limits},
     metrics::Metrics,
     replay::{self, Replay},
+    routes,
 };
 use crate::{
     api::{
@@ -219,10 +220,10 @@ fn entry(gate: &Gate, row: &Endpoint, caller: &Caller, response: &Response, requ
 
 fn find_row(request: &Request, path: &str) -> std::result::Result<&'static Endpoint, Problem> {
     let verb = Verb::of(request.method());
-    if let Some(row) = verb.and_then(|verb| access::find(verb, path)) {
-        return Ok(row);
+    if let Some(route) = verb.and_then(|verb| routes::find(verb, path)) {
+        return Ok(&route.endpoint);
     }
-    let allowed: Vec<_> = access::rows(path).map(|row| row.verb.name()).collect();
+    let allowed: Vec<_> = routes::endpoints_at(path).map(|row| row.verb.name()).collect();
     // The catch-all of the pages says nothing about what is there.
     if allowed.is_empty() || path == PAGES {
         return Err(Problem::new(Code::RequestPath));

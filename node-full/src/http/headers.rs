@@ -1,8 +1,9 @@
 //! What every answer says besides: where it may be read, what a browser may do with it, whether it may be kept.
 
+use super::routes;
 use crate::{
     api::{code::Code, problem::Problem},
-    service::access::{self, Access, Verb},
+    service::access::{Access, Verb},
 };
 use axum::{
     http::{HeaderName, HeaderValue, StatusCode, header},
@@ -11,7 +12,7 @@ use axum::{
 
 /// Adds the headers of an answer to a call of `path`.
 pub(super) fn add(path: &str, response: &mut Response) {
-    let is_open = access::rows(path).any(|row| row.access == Access::Open);
+    let is_open = routes::endpoints_at(path).any(|row| row.access == Access::Open);
     let is_page = is_page_or_script(response);
     let headers = response.headers_mut();
     for (name, value) in ALWAYS {
@@ -35,7 +36,7 @@ pub(super) fn add(path: &str, response: &mut Response) {
 /// with credentials.
 pub(super) fn preflight(path: &str) -> Response {
     let mut verbs: Vec<_> =
-        access::rows(path).filter(|row| row.access == Access::Open).map(|row| row.verb.name()).collect();
+        routes::endpoints_at(path).filter(|row| row.access == Access::Open).map(|row| row.verb.name()).collect();
     if verbs.is_empty() {
         return Problem::new(Code::RequestMethod).into_response();
     }

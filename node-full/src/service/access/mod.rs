@@ -1,19 +1,18 @@
-//! Who may call what: one table, default deny, rendered to `docs/ACCESS.md`.
+//! Roles, purposes and permissions. `docs/ACCESS.md` lists them for each endpoint.
 //!
-//! A call is allowed if its row is open, or if the caller's token has one of the row's staff roles and
-//! one of its purposes, and the token's member has one of the row's member roles on the ledger. What
-//! stands in no row is refused.
+//! A request is allowed if its endpoint is public, or if the token has one of the endpoint's staff roles and purposes and
+//! the token's member has one of its member roles on the ledger. Requests for undeclared endpoints are refused.
 
-mod deed;
+mod compat;
 mod page;
-mod table;
+pub(crate) mod permission;
 
 pub use crate::api::caller::{Caller, Purpose, Staff};
-pub use deed::DEEDS;
+pub use compat::{DEEDS, TABLE, find, rows};
 pub use page::{render, role_name as page_role};
-pub use table::TABLE;
 
 use crate::{api::code::Code, ledger::genesis_file::Role};
+use permission::Permission;
 
 /// A method of HTTP that the node knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -104,14 +103,7 @@ impl Endpoint {
     /// Whether `caller`, of a member with `roles`, may call it; else the code of the refusal.
     pub fn check(&self, caller: &Caller, roles: &[Role]) -> Result<(), Code> {
         let Access::Staff(staff) = self.access else { return Ok(()) };
-        if !caller.staff.iter().any(|role| staff.contains(role)) {
-            return Err(Code::AccessStaffRole);
-        }
-        if !self.purposes.is_empty() && !caller.purpose.is_some_and(|purpose| self.purposes.contains(&purpose)) {
-            return Err(Code::AccessPurpose);
-        }
-        let fits = |role: &Role| self.members.is_empty() || self.members.contains(role);
-        if roles.iter().any(fits) { Ok(()) } else { Err(Code::AccessMemberRole) }
+        Permission { staff, members: self.members, purposes: self.purposes }.check(caller, roles)
     }
 
     /// Whether a call changes something, so that it takes an idempotency key.
@@ -122,16 +114,6 @@ impl Endpoint {
 
 /// Names under which a token is sometimes put into a query, where logs and histories keep it.
 pub const CARRIES_TOKEN_IN_QUERY: [&str; 2] = ["access_token", "token"];
-
-/// The row of a method and a path as it stands in the table.
-pub fn find(verb: Verb, path: &str) -> Option<&'static Endpoint> {
-    rows(path).find(|row| row.verb == verb)
-}
-
-/// The rows of a path.
-pub fn rows(path: &str) -> impl Iterator<Item = &'static Endpoint> {
-    TABLE.iter().filter(move |row| row.path == path)
-}
 
 #[cfg(test)]
 mod tests {

@@ -1,15 +1,15 @@
-//! The table as a page for people: `docs/ACCESS.md`.
+//! Renders `docs/ACCESS.md` from the endpoint declarations.
 
 use super::{Access, Endpoint, Purpose, Rate, Staff, TABLE};
 use crate::ledger::genesis_file::Role;
 use std::fmt::Write;
 
-/// The page. A test holds the committed one against it.
+/// Renders the page. A test compares the result with the committed file.
 pub fn render() -> String {
     let mut page = String::from(HEAD);
     let is_open = |row: &&Endpoint| !matches!(row.access, Access::Staff(_));
     for row in TABLE.iter().filter(is_open) {
-        let who = if row.access == Access::Loopback { "the same machine" } else { "everybody, from any origin" };
+        let who = if row.access == Access::Loopback { "this machine only" } else { "anyone, from any origin" };
         line(&mut page, &[&call(row), who, &limit(row), rate(row.rate), row.about]);
     }
     page.push_str(TOKEN_HEAD);
@@ -46,7 +46,7 @@ fn names<'a>(names: impl Iterator<Item = &'a str>, none: &str) -> String {
     if names.is_empty() { none.into() } else { names.join(", ") }
 }
 
-/// The name of a member role.
+/// Returns the name of a member role.
 pub const fn role_name(role: Role) -> &'static str {
     match role {
         Role::Regulator => "regulator",
@@ -72,46 +72,46 @@ const MIB: usize = 1 << 20;
 const HEAD: &str = "\
 # API permissions
 
-The node refuses every call that is not in these tables. They come from `node-full/src/service/access/table.rs`;
-`MEDPROOF_WRITE_PAGES=1 cargo test -p medproof-node access::page` writes this page again.
+The node refuses every request that is not listed here. This page is generated from the declarations in
+`node-full/src/http/routes/`. To update it, run `MEDPROOF_WRITE_PAGES=1 cargo test -p medproof-node access::page`.
 
-A token or API key must have one of the row's *staff* roles and one of its *purposes*. Its member must have one of the row's
-*member* roles on the ledger. The rules in [EVENTS.md](EVENTS.md) then decide what the member may do to a pack.
+A token or API key needs one of the endpoint's *staff roles* and one of its *purposes*. Its member needs one of the
+*member roles* on the ledger. The rules in [EVENTS.md](EVENTS.md) then decide what the member may do to a pack.
 
-| staff role | who |
+| staff role | who has it |
 |---|---|
-| `nurse` | gives medicines on a ward |
-| `pharmacist` | dispenses |
-| `goods-in` | receives, stores and sends |
-| `qa` | answers for quality: releases and recalls |
-| `records` | keeps patients' records |
-| `auditor` | reads logs and figures |
-| `admin` | runs the node |
-| `regulator` | works for the authority |
-| `patient` | a patient, for their own records |
-| `machine` | a program: warehouse system, pharmacy system, scanner |
+| `nurse` | staff who give medicines on a ward |
+| `pharmacist` | staff who dispense medicines |
+| `goods-in` | staff who receive, store and ship goods |
+| `qa` | quality assurance staff, who release and recall lots |
+| `records` | staff who maintain patients' records |
+| `auditor` | staff who review logs and statistics |
+| `admin` | the node's administrators |
+| `regulator` | staff of the regulatory authority |
+| `patient` | patients, for their own records |
+| `machine` | programs, such as a warehouse system, pharmacy system or scanner |
 
 | purpose | meaning |
 |---|---|
 | `TREAT` | treating a patient |
-| `ETREAT` | treating a patient in an emergency; somebody else has to look at it afterwards |
+| `ETREAT` | treating a patient in an emergency; someone else must review the access afterwards |
 | `HOPERAT` | running the hospital or pharmacy |
-| `PATRQT` | a patient asks for their own data |
+| `PATRQT` | a patient's request for their own data |
 
-*Rate* names the quota: how many calls a minute one caller may make. A caller is a token, or an address without one.
-[Running a node](operate.en.md#configuration) has the numbers (`api.limits`). Wrong passwords and refused calls have
-smaller quotas of their own.
+The *rate limit* column names the quota of requests per minute. Quotas apply per token, or per address for requests without
+a token. [Running a node](operate.en.md#configuration) lists the numbers (`api.limits`). Wrong passwords and refused requests
+have separate, smaller quotas.
 
 ## Without a token
 
-| call | who | longest body | rate | what |
+| endpoint | who may call it | body limit | rate limit | summary |
 |---|---|---|---|---|
 ";
 
 const TOKEN_HEAD: &str = "
 ## With a token
 
-| call | staff role | member role | purpose | longest body | rate | what |
+| endpoint | staff role | member role | purpose | body limit | rate limit | summary |
 |---|---|---|---|---|---|---|
 ";
 
@@ -128,6 +128,6 @@ mod tests {
             fs::write(path, render()).expect("written");
         }
         let page = fs::read_to_string(path).expect("docs/ACCESS.md");
-        assert!(page == render(), "docs/ACCESS.md is not that of the table: MEDPROOF_WRITE_PAGES=1 writes it");
+        assert!(page == render(), "docs/ACCESS.md is out of date: MEDPROOF_WRITE_PAGES=1 updates it");
     }
 }

@@ -13,7 +13,7 @@ mod undo;
 pub(crate) use undo::{default_kind, undo, undo_items};
 
 use super::{
-    access::{self, Caller, Verb},
+    access::{Caller, permission},
     actor::{self, Actor},
     call::Call,
     deed::Said,
@@ -71,7 +71,7 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
     let pack = scanned_pack(&index, code)?;
     let history = HistoryReader::new(&index).read(&pack)?;
     let roles = services.node.roles(caller.member)?;
-    let may_read = access::find(Verb::Get, READ_RECORD).is_some_and(|row| row.check(caller, &roles).is_ok());
+    let may_read = permission::READ_RECORDS.check(caller, &roles).is_ok();
     let by = By { caller, now: services.node.clock().now() };
     let mut dispensings = Vec::new();
     for dispensing in history.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
@@ -164,8 +164,5 @@ fn scanned_pack(index: &Index<'_>, code: &str) -> Result<PackId, Problem> {
         Subject::Unit(_) => Err(Problem::new(Code::RequestPacksOnly)),
     }
 }
-
-/// The endpoint whose permission decides who sees the ids of records.
-const READ_RECORD: &str = "/fhir/{kind}/{id}";
 
 const MAX_ATTEMPTS: usize = 5;

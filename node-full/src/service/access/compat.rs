@@ -1,9 +1,24 @@
-//! What can be done to packs and units by hand: each kind with the call that does it.
+//! Released views of the endpoint declarations. This is the only service module that depends on `http`.
 
+use super::{Endpoint, Verb};
+use crate::http::routes;
 use medproof_core::event::EventKind;
 use medproof_rules::body::number;
 
-/// The path of the call, and the kind of event that it makes.
+/// Every endpoint.
+pub const TABLE: &[Endpoint] = routes::ENDPOINTS;
+
+/// Returns the endpoint with this method and path pattern.
+pub fn find(verb: Verb, path: &str) -> Option<&'static Endpoint> {
+    routes::find(verb, path).map(|route| &route.endpoint)
+}
+
+/// Returns the endpoints with this path pattern, one for each method.
+pub fn rows(path: &str) -> impl Iterator<Item = &'static Endpoint> {
+    routes::endpoints_at(path)
+}
+
+/// The released pack actions: each path with the kind of event it records. New actions do not belong here.
 pub const DEEDS: [(&str, EventKind); 18] = [
     ("/v1/packs/ship", number::SHIP),
     ("/v1/packs/ship-cancel", number::SHIP_CANCEL),

@@ -1,0 +1,13 @@
+//! The endpoint for the audit log.
+
+use crate::{
+    http::{params::optional, route::Route, staff::audit},
+    service::access::Staff::{Admin, Auditor},
+};
+use axum::routing::on;
+
+pub(crate) const ROUTES: &[Route] = &[Route::get("/v1/audit", |method| on(method, audit::export))
+    .summary("Exports the member's audit log entries for offline verification")
+    .staff(&[Auditor, Admin])
+    .query(&[optional("from", "the number of the first entry")])
+    .produces(&["text/plain"])];

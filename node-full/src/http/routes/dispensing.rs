@@ -1,0 +1,38 @@
+//! Endpoints for dispensing to patients.
+
+use crate::{
+    api::dispensing::{Dispensing, Dispensings, NewDispensing, UndoDispensing},
+    http::{
+        params::{SITE, required},
+        route::Route,
+        staff::dispensing,
+    },
+    service::access::{
+        Staff::{Machine, Nurse, Pharmacist, Qa},
+        permission::{CARE_PROVIDERS, TREATMENT},
+    },
+};
+use axum::routing::on;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::post("/v1/dispensings", |method| on(method, dispensing::create))
+        .summary("Dispenses to a patient and writes the record")
+        .staff(&[Nurse, Pharmacist, Machine])
+        .members(CARE_PROVIDERS)
+        .purposes(TREATMENT)
+        .query(&[SITE])
+        .body::<NewDispensing>()
+        .returns::<Dispensing>(),
+    Route::get("/v1/dispensings", |method| on(method, dispensing::list))
+        .summary("Lists the member's dispensings from one pack")
+        .staff(&[Nurse, Pharmacist, Qa, Machine])
+        .query(&[required("code", "the scan of the pack"), SITE])
+        .returns::<Dispensings>(),
+    Route::post("/v1/dispensings/undo", |method| on(method, dispensing::undo))
+        .summary("Reverses all or part of a dispensing and updates the record")
+        .staff(&[Nurse, Pharmacist, Qa, Machine])
+        .members(CARE_PROVIDERS)
+        .query(&[SITE])
+        .body::<UndoDispensing>()
+        .returns::<Dispensing>(),
+];

@@ -1,0 +1,33 @@
+//! Endpoints for recalls and withdrawals.
+
+use crate::{
+    api::recall::{Impact, Measures, NewMeasure, TakenMeasure},
+    http::{
+        params::{optional, required},
+        route::Route,
+        staff::recall,
+    },
+    service::access::{
+        Staff::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
+        permission::ALL_STAFF,
+    },
+};
+use axum::routing::on;
+use medproof_rules::body::number;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::get("/v1/recalls", |method| on(method, recall::list))
+        .summary("Lists the recalls and withdrawals in force")
+        .staff(ALL_STAFF)
+        .returns::<Measures>(),
+    Route::post("/v1/recalls", |method| on(method, recall::measure))
+        .summary("Recalls, withdraws or holds a lot or product, or lifts such a measure")
+        .allow_event(number::LOT_RECALL)
+        .body::<NewMeasure>()
+        .returns::<TakenMeasure>(),
+    Route::get("/v1/recalls/impact", |method| on(method, recall::impact))
+        .summary("Returns how many packs of a lot each member holds")
+        .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
+        .query(&[required("product", "GTIN-14, or scheme:code"), optional("lot", "the lot")])
+        .returns::<Impact>(),
+];

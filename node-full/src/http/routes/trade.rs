@@ -1,0 +1,45 @@
+//! Endpoints for orders and deliveries.
+
+use crate::{
+    api::{
+        packs::PackItem,
+        trade::{Delivery, NewStep, TakenStep, Trades},
+    },
+    http::{
+        params::{LIMIT, Param, optional, required},
+        route::Route,
+        staff::{delivery, trade},
+    },
+    service::access::Staff::{Auditor, GoodsIn, Machine, Pharmacist},
+};
+use axum::routing::on;
+use medproof_rules::body::number;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::get("/v1/orders", |method| on(method, trade::list))
+        .summary("Lists orders with their steps")
+        .staff(&[Pharmacist, GoodsIn, Auditor, Machine])
+        .query(LIST_PARAMS)
+        .returns::<Trades>(),
+    Route::post("/v1/orders", |method| on(method, trade::step))
+        .summary("Records one step of a trade, from the order to a discrepancy report")
+        .allow_event(number::ORDER)
+        .query(LIST_PARAMS)
+        .body::<NewStep>()
+        .returns::<TakenStep>(),
+    Route::post("/v1/deliveries/check", |method| on(method, delivery::check))
+        .summary("Compares a delivery with its despatch advice: missing, surplus and mismatched packs")
+        .staff(&[Pharmacist, GoodsIn, Machine])
+        .read_only()
+        .query(&[required("advice", "the trade id of the despatch advice")])
+        .body::<Vec<PackItem>>()
+        .returns::<Delivery>(),
+];
+
+/// List filters. Released descriptions list them for `POST /v1/orders` too.
+const LIST_PARAMS: &[Param] = &[
+    optional("awaited", "`true` returns only incoming despatches that have not been received"),
+    optional("unsent", "`true` returns only incoming orders with no despatch yet"),
+    optional("before", "the `next` value of the previous page"),
+    LIMIT,
+];
