@@ -388,6 +388,7 @@ async fn a_token_in_the_address_is_refused_and_metrics_stay_at_home() {
     let token = alone.token(&[Staff::Admin], Purpose::Hoperat);
     let bare = token.trim_start_matches("Bearer ");
     assert_eq!(alone.call("GET", &format!("/v1/stats?access_token={bare}"), None, "").await.code(), "token.in-query");
+    assert_eq!(alone.call("GET", &format!("/v1/stats?access%5Ftoken={bare}"), None, "").await.code(), "token.in-query");
     assert_eq!(alone.call("GET", "/metrics", None, "").await.status, StatusCode::OK);
     for headers in [&[("x-forwarded-for", "192.0.2.1")][..], &[("forwarded", "for=192.0.2.1")][..]] {
         assert_eq!(alone.call_with("GET", "/metrics", headers, "").await.code(), "access.loopback");

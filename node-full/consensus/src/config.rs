@@ -176,7 +176,7 @@ impl NodeName {
 
 impl fmt::Display for NodeName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        f.write_str(&hex::encode(self.0))
     }
 }
 
@@ -185,15 +185,7 @@ impl FromStr for NodeName {
 
     fn from_str(text: &str) -> Result<Self, Error> {
         let wrong = || Error::Config(format!("`{text}` is no node name: 64 hex digits"));
-        let mut name = [0; 32];
-        if text.len() != 64 || !text.is_ascii() {
-            return Err(wrong());
-        }
-        for (place, byte) in name.iter_mut().enumerate() {
-            let digits = text.get(2 * place..2 * place + 2).ok_or_else(wrong)?;
-            *byte = u8::from_str_radix(digits, 16).map_err(|_| wrong())?;
-        }
-        Ok(Self(name))
+        hex::FromHex::from_hex(text).map(Self).map_err(|_| wrong())
     }
 }
 
@@ -213,7 +205,7 @@ impl FromStr for Peer {
 }
 
 fn protocol_names(chain_id: &Digest) -> ProtocolNames {
-    let chain: String = chain_id.0.iter().take(8).map(|byte| format!("{byte:02x}")).collect();
+    let chain = hex::encode(&chain_id.0[..8]);
     let name = |protocol: &str| format!("/medproof/{chain}/{protocol}");
     ProtocolNames {
         consensus: name("consensus"),

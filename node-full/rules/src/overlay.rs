@@ -38,9 +38,7 @@ impl core::fmt::Display for ReadError {
             Self::Leaf(path, _) => (path, "does not decode"),
             Self::Tree(path) => (path, "does not fit the leaves around it"),
         };
-        f.write_str("the leaf at ")?;
-        path.as_bytes().iter().try_for_each(|byte| write!(f, "{byte:02x}"))?;
-        write!(f, " {what}")
+        write!(f, "the leaf at {} {what}", hex::encode(path.as_bytes()))
     }
 }
 

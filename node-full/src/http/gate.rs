@@ -275,7 +275,7 @@ fn origin(request: &Request, is_behind_proxy: bool) -> Origin {
 
 fn has_query(request: &Request, name: &str) -> bool {
     let query = request.uri().query().unwrap_or_default();
-    query.split('&').any(|pair| pair.split('=').next() == Some(name))
+    form_urlencoded::parse(query.as_bytes()).any(|(key, _)| key == name)
 }
 
 /// Names a caller as the audit log does: `subject@member`.

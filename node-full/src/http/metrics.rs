@@ -1,28 +1,30 @@
-//! Figures of the interface, as Prometheus reads them (text format 0.0.4).
+//! Metrics in the Prometheus text format, version 0.0.4.
+//!
+//! `prometheus-client` writes OpenMetrics. This module omits its `# EOF` marker and adjusts the lines that scrapers of the
+//! text format would read differently.
 
 use crate::api::network::PeerHealth;
 use axum::http::Method;
-use std::{
-    collections::BTreeMap,
-    fmt::Write,
-    sync::{Mutex, PoisonError},
-    time::Duration,
+use prometheus_client::{
+    encoding::text::encode_registry,
+    metrics::{
+        counter::Counter,
+        family::Family,
+        gauge::{self, ConstGauge},
+        histogram::Histogram,
+    },
+    registry::Registry,
 };
+use std::{sync::atomic::AtomicU64, time::Duration};
 
-/// Counts of calls and their durations, by row of the access table.
-#[derive(Debug, Default)]
-pub struct Metrics(Mutex<BTreeMap<Call, Counts>>);
-
-/// Method and path of a row.
-type Call = (String, String);
-
-#[derive(Debug, Default)]
-struct Counts {
-    by_status: BTreeMap<u16, u64>,
-    /// Calls that took at most as long as the bound of the same place, and no shorter one.
-    buckets: [u64; BOUNDS_MS.len()],
-    total_micros: u64,
+/// Request counts and durations, by method and path pattern.
+#[derive(Debug)]
+pub struct Metrics {
+    requests: Family<Labels, Counter>,
+    durations: Family<Labels, Histogram>,
 }
+
+type Labels = Vec<(&'static str, String)>;
 
 /// A figure of the node that is read when somebody asks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,93 +38,105 @@ pub struct Gauge {
     pub value: u64,
 }
 
+impl Default for Metrics {
+    fn default() -> Self {
+        Self {
+            requests: Family::default(),
+            durations: Family::new_with_constructor(|| Histogram::new(BUCKETS_SECONDS)),
+        }
+    }
+}
+
 impl Metrics {
-    /// Counts one call of the row with this path.
+    /// Records one request to the endpoint with this path pattern.
     pub fn count(&self, method: &Method, path: &str, status: u16, took: Duration) {
-        let mut calls = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        // Whoever makes up methods makes up no figures.
+        // Group unknown methods as "other" to bound label cardinality.
         let method = if matches!(*method, Method::GET | Method::POST | Method::HEAD | Method::OPTIONS) {
             method.as_str()
         } else {
             "other"
         };
-        let counts = calls.entry((method.to_owned(), path.to_owned())).or_default();
-        *counts.by_status.entry(status).or_default() += 1;
-        counts.total_micros += u64::try_from(took.as_micros()).unwrap_or_default();
-        let bound = BOUNDS_MS.iter().position(|bound| took <= Duration::from_millis(*bound));
-        if let Some(bucket) = bound.and_then(|bound| counts.buckets.get_mut(bound)) {
-            *bucket += 1;
-        }
+        let mut labels = vec![label("method", method), label("path", path)];
+        self.durations.get_or_create(&labels).observe(took.as_secs_f64());
+        labels.push(("status", status.to_string()));
+        self.requests.get_or_create(&labels).inc();
     }
 
-    /// The figures as text.
+    /// Encodes `gauges` and the request metrics as text.
     pub fn render(&self, gauges: &[Gauge]) -> String {
-        let mut text = String::new();
-        // Writing into a string cannot fail.
-        for Gauge { name, about, value } in gauges {
-            let _ =
-                writeln!(text, "# HELP medproof_{name} {about}\n# TYPE medproof_{name} gauge\nmedproof_{name} {value}");
+        let mut registry = Registry::with_prefix("medproof");
+        for gauge in gauges {
+            // The registry adds a full stop to each help text.
+            registry.register(gauge.name, gauge.about.trim_end_matches('.'), ConstGauge::new(saturate(gauge.value)));
         }
-        let calls = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        text.push_str("# HELP medproof_http_requests_total Calls.\n# TYPE medproof_http_requests_total counter\n");
-        for ((method, path), counts) in calls.iter() {
-            for (status, count) in &counts.by_status {
-                let labels = format!("method=\"{method}\",path=\"{path}\",status=\"{status}\"");
-                let _ = writeln!(text, "medproof_http_requests_total{{{labels}}} {count}");
-            }
-        }
-        text.push_str("# HELP medproof_http_seconds How long calls took.\n# TYPE medproof_http_seconds histogram\n");
-        for ((method, path), counts) in calls.iter() {
-            durations(&mut text, &format!("method=\"{method}\",path=\"{path}\""), counts);
-        }
-        text
+        registry.register("http_requests", "Number of requests", self.requests.clone());
+        registry.register("http_seconds", "Request duration", self.durations.clone());
+        encode(&registry)
+            // In the text format, HELP and TYPE name a counter with its suffix.
+            .replace(" medproof_http_requests ", " medproof_http_requests_total ")
+            // Prometheus 2 compares bucket bounds as text, so `1.0` would start a new series.
+            .replace("le=\"1.0\"", "le=\"1\"")
+            .replace("le=\"5.0\"", "le=\"5\"")
     }
 }
 
-/// The figures of each node of the chain, as text.
+/// Encodes the metrics of each node in the network as text.
 pub(super) fn peers(nodes: &[PeerHealth]) -> String {
-    let mut text = String::new();
-    let label = |value: &str| value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
-    let mut gauge = |name: &str, about: &str, value: fn(&PeerHealth) -> Option<f64>| {
-        let _ = writeln!(text, "# HELP medproof_peer_{name} {about}\n# TYPE medproof_peer_{name} gauge");
+    let mut registry = Registry::with_prefix("medproof_peer");
+    let mut register = |name: &str, help: &str, value: fn(&PeerHealth) -> Option<u64>| {
+        let family = Family::<Labels, gauge::Gauge>::default();
         for (node, value) in nodes.iter().filter_map(|node| Some((node, value(node)?))) {
-            let version = node.version.as_deref().filter(|_| name == "info");
-            let version = version.map(|version| format!(",version=\"{}\"", label(version))).unwrap_or_default();
-            let _ = writeln!(
-                text,
-                "medproof_peer_{name}{{node=\"{}\",member=\"{}\"{version}}} {value}",
-                label(&node.id),
-                label(&node.name)
-            );
+            family.get_or_create(&peer_labels(node)).set(saturate(value));
         }
+        registry.register(name, help, family);
     };
-    gauge("up", "1 if the node reports.", |node| Some(node.height.is_some().into()));
-    gauge("votes", "1 if the validator counts towards the quorum.", |node| (node.power > 0).then(|| node.votes.into()));
-    gauge("height", "The node's newest block.", |node| node.height.map(|height| height as f64));
-    gauge("lag_blocks", "Blocks that the node lacks.", |node| node.lag.map(|lag| lag as f64));
-    gauge("clock_offset_seconds", "Its clock minus the validators' median.", |node| {
-        node.clock_ms.map(|ms| ms as f64 / 1e3)
+    register("up", "1 if the node reports", |node| Some(node.height.is_some().into()));
+    register("votes", "1 if the validator counts towards the quorum", |node| {
+        (node.power > 0).then(|| node.votes.into())
     });
-    gauge("info", "The version of its program.", |node| node.version.as_ref().map(|_| 1.0));
+    register("height", "The node's newest block", |node| node.height);
+    register("lag_blocks", "Number of blocks that the node is behind", |node| node.lag);
+
+    let offsets = Family::<Labels, gauge::Gauge<f64, AtomicU64>>::default();
+    let versions = Family::<Labels, gauge::Gauge>::default();
+    for node in nodes {
+        let mut labels = peer_labels(node);
+        if let Some(offset_ms) = node.clock_ms {
+            offsets.get_or_create(&labels).set(offset_ms as f64 / 1e3);
+        }
+        if let Some(version) = &node.version {
+            labels.push(label("version", version));
+            versions.get_or_create(&labels).set(1);
+        }
+    }
+    registry.register("clock_offset_seconds", "The node's clock minus the validators' median", offsets);
+    registry.register("info", "The node's software version", versions);
+    encode(&registry)
+}
+
+fn peer_labels(node: &PeerHealth) -> Labels {
+    vec![label("node", &node.id), label("member", &node.name)]
+}
+
+/// Builds a label and escapes its value, which `prometheus-client` does not do.
+fn label(name: &'static str, value: &str) -> (&'static str, String) {
+    (name, value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))
+}
+
+/// Converts to a gauge value. The encoder would wrap larger numbers, and fail on `u64::MAX`.
+fn saturate(value: u64) -> i64 {
+    i64::try_from(value).unwrap_or(i64::MAX)
+}
+
+fn encode(registry: &Registry) -> String {
+    let mut text = String::new();
+    // Writing to a string cannot fail.
+    let _ = encode_registry(&mut text, registry);
     text
 }
 
-fn durations(text: &mut String, labels: &str, counts: &Counts) {
-    let (total, mut below): (u64, u64) = (counts.by_status.values().sum(), 0);
-    for (bound, count) in BOUNDS_MS.iter().zip(counts.buckets) {
-        below += count;
-        let _ = writeln!(text, "medproof_http_seconds_bucket{{{labels},le=\"{}\"}} {below}", *bound as f64 / 1_000.0);
-    }
-    let seconds = counts.total_micros as f64 / 1e6;
-    let _ = writeln!(text, "medproof_http_seconds_bucket{{{labels},le=\"+Inf\"}} {total}");
-    let _ = writeln!(
-        text,
-        "medproof_http_seconds_sum{{{labels}}} {seconds}\nmedproof_http_seconds_count{{{labels}}} {total}"
-    );
-}
-
-/// Up to which durations calls are counted together.
-const BOUNDS_MS: [u64; 10] = [1, 2, 5, 10, 20, 50, 100, 300, 1_000, 5_000];
+/// Upper bounds of the request duration histogram.
+const BUCKETS_SECONDS: [f64; 10] = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.3, 1.0, 5.0];
 
 #[cfg(test)]
 mod tests {
@@ -135,12 +149,17 @@ mod tests {
         metrics.count(&Method::GET, "/v1/proofs", 200, Duration::from_secs(60));
         metrics.count(&Method::GET, "/v1/proofs", 429, Duration::from_micros(10));
         let text = metrics.render(&[Gauge { name: "height", about: "The newest height.", value: 7 }]);
+        assert!(!text.contains("# EOF"), "peer metrics follow this text");
         for line in [
+            "# HELP medproof_height The newest height.",
             "medproof_height 7",
+            "# TYPE medproof_http_requests_total counter",
+            "medproof_http_seconds_bucket{le=\"1\",method=\"GET\",path=\"/v1/proofs\"} 2",
+            "medproof_http_seconds_bucket{le=\"5\",method=\"GET\",path=\"/v1/proofs\"} 2",
             "medproof_http_requests_total{method=\"GET\",path=\"/v1/proofs\",status=\"200\"} 2",
-            "medproof_http_seconds_bucket{method=\"GET\",path=\"/v1/proofs\",le=\"0.001\"} 1",
-            "medproof_http_seconds_bucket{method=\"GET\",path=\"/v1/proofs\",le=\"0.005\"} 2",
-            "medproof_http_seconds_bucket{method=\"GET\",path=\"/v1/proofs\",le=\"+Inf\"} 3",
+            "medproof_http_seconds_bucket{le=\"0.001\",method=\"GET\",path=\"/v1/proofs\"} 1",
+            "medproof_http_seconds_bucket{le=\"0.005\",method=\"GET\",path=\"/v1/proofs\"} 2",
+            "medproof_http_seconds_bucket{le=\"+Inf\",method=\"GET\",path=\"/v1/proofs\"} 3",
             "medproof_http_seconds_count{method=\"GET\",path=\"/v1/proofs\"} 3",
         ] {
             assert!(text.lines().any(|found| found == line), "{line}\n{text}");

@@ -125,7 +125,7 @@ pub fn secret_or_new(folder: &Folder, name: &str) -> Result<[u8; 32]> {
 
 /// Lower-case hexadecimal digits.
 pub fn to_hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(bytes)
 }
 
 /// Bytes from exactly as many pairs of hexadecimal digits.
@@ -135,11 +135,7 @@ pub fn from_hex<const N: usize>(text: &str) -> Option<[u8; N]> {
 
 /// Bytes from pairs of hexadecimal digits.
 pub fn bytes_from_hex(text: &str) -> Option<Vec<u8>> {
-    if !text.len().is_multiple_of(2) || !text.bytes().all(|digit| digit.is_ascii_hexdigit()) {
-        return None;
-    }
-    let pairs = (0..text.len()).step_by(2).map(|place| text.get(place..place + 2));
-    pairs.map(|pair| u8::from_str_radix(pair?, 16).ok()).collect()
+    hex::decode(text).ok()
 }
 
 fn parse_member_file(name: &str) -> Option<(MemberId, KeyNumber)> {

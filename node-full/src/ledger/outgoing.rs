@@ -4,12 +4,7 @@ use crate::{
     api::fault::{Fault, Result},
     ledger::folder,
 };
-use std::{
-    net::IpAddr,
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{net::IpAddr, path::Path, sync::Arc, time::Duration};
 use ureq::{
     Agent, Body, Proxy, RequestExt, SendBody,
     http::{Request, Response, Uri},
@@ -45,15 +40,24 @@ fn route(request: Request<SendBody<'_>>, next: MiddlewareNext<'_>) -> std::resul
     next.handle(direct.build())
 }
 
+/// Loads the CA certificates in the PEM file `authorities`, or the system's if there is none.
 pub(super) fn certificates(authorities: Option<&Path>) -> Result<Vec<Certificate<'static>>> {
-    let known = || MACHINES.iter().map(PathBuf::from).find(|path| path.exists());
-    let Some(path) = authorities.map(Path::to_owned).or_else(known) else { return Ok(Vec::new()) };
-    let file = folder::read(&path)?;
+    let Some(path) = authorities else { return Ok(system_certificates()) };
+    let file = folder::read(path)?;
     let certificates = parse_pem(&file).filter_map(|item| match item {
         Ok(PemItem::Certificate(certificate)) => Some(certificate),
         _ => None,
     });
     Ok(certificates.collect())
+}
+
+/// Loads the system's CA certificates. `SSL_CERT_FILE` and `SSL_CERT_DIR` replace them if set.
+fn system_certificates() -> Vec<Certificate<'static>> {
+    let loaded = rustls_native_certs::load_native_certs();
+    for error in &loaded.errors {
+        tracing::warn!(%error, "could not load some CA certificates");
+    }
+    loaded.certs.iter().map(|der| Certificate::from_der(der).to_owned()).collect()
 }
 
 /// The password or secret key in a file that only its owner may read.
@@ -97,10 +101,6 @@ fn ip_address(host: &str) -> Option<IpAddr> {
     host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(host).parse().ok()
 }
 
-/// Where machines keep the authorities that they trust: Debian and Alpine, Red Hat, SUSE.
-const MACHINES: [&str; 3] =
-    ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
-
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
@@ -133,6 +133,32 @@ mod tests {
         let (address, requests) = server(403);
         let proxy = Proxy::new(&format!("http://{address}")).expect("a proxy");
         (agent_with_proxy(None, TIMEOUT, Some(proxy)).expect("a client"), requests)
+    }
+
+    #[test]
+    fn a_configured_ca_file_overrides_ssl_cert_file_which_overrides_the_system() {
+        const CONFIGURED: &str = "MEDPROOF_TEST_CONFIGURED_CA";
+        if let Some(configured) = std::env::var_os(CONFIGURED) {
+            let load = |path: Option<&Path>| -> Vec<Vec<u8>> {
+                certificates(path).expect("certificates").iter().map(|found| found.der().to_vec()).collect()
+            };
+            let from_env = std::env::var_os("SSL_CERT_FILE").expect("a path");
+            let (default, configured) = (load(None), load(Some(configured.as_ref())));
+            assert_eq!(default, load(Some(from_env.as_ref())));
+            assert_eq!((default.len(), configured.len()), (1, 1));
+            assert_ne!(default, configured);
+            return;
+        }
+        // Run this test again in a child process, because other tests share this one's environment.
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut child = std::process::Command::new(std::env::current_exe().expect("the test program"));
+        for variable in ["SSL_CERT_FILE", CONFIGURED] {
+            let ca = rcgen::generate_simple_self_signed(["ca.example".to_owned()]).expect("a certificate");
+            std::fs::write(folder.path().join(variable), ca.cert.pem()).expect("written");
+            child.env(variable, folder.path().join(variable));
+        }
+        let output = child.env_remove("SSL_CERT_DIR").arg("a_configured_ca_file_overrides").output().expect("output");
+        assert!(String::from_utf8_lossy(&output.stdout).contains("ok. 1 passed"), "{output:?}");
     }
 
     #[test]

@@ -12,7 +12,6 @@ use crate::{
     disk::{FileDisk, sync_folder_of},
     error::{Mark, StoreError, StoreVersion},
     migrate::migrate,
-    record::Hex,
     sealed::StoreKey,
     store::{Options, STORE_VERSION, Store},
     view::View,
@@ -135,12 +134,12 @@ impl Manifest {
             format: FORMAT.into(),
             version: self.version.0,
             height: self.newest.map(|mark| mark.height.0),
-            header_hash: self.newest.map(|mark| Hex(&mark.hash.0).to_string()),
-            chain_id: self.chain_id.map(|id| Hex(&id.0).to_string()),
+            header_hash: self.newest.map(|mark| hex::encode(mark.hash.0)),
+            chain_id: self.chain_id.map(|id| hex::encode(id.0)),
             entries: self.entries,
             leaves: self.leaves,
             file_bytes: self.file_bytes,
-            file_sha256: Hex(&self.file_hash.0).to_string(),
+            file_sha256: hex::encode(self.file_hash.0),
         };
         serde_json::to_string_pretty(&json).unwrap_or_default()
     }
@@ -219,16 +218,8 @@ fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), StoreError> {
     Ok(sync_folder_of(path)?)
 }
 
-fn digest(hex: &str) -> Option<Digest> {
-    let mut bytes = [0; 32];
-    let (pairs, []) = hex.as_bytes().as_chunks::<2>() else { return None };
-    if pairs.len() != bytes.len() {
-        return None;
-    }
-    for (byte, pair) in bytes.iter_mut().zip(pairs) {
-        *byte = u8::from_str_radix(str::from_utf8(pair).ok()?, 16).ok()?;
-    }
-    Some(Digest(bytes))
+fn digest(text: &str) -> Option<Digest> {
+    hex::FromHex::from_hex(text).ok().map(Digest)
 }
 
 /// The files of a backup, in the order in which they are written.

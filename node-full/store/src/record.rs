@@ -86,14 +86,14 @@ impl Record {
             Self::Header(height) | Self::Certificate(height) | Self::HandOver(height) | Self::Undecided(height) => {
                 vec![("height", height.0.to_string())]
             }
-            Self::Set(hash) => vec![("key", Hex(&hash.0).to_string())],
+            Self::Set(hash) => vec![("key", hex::encode(hash.0))],
             Self::Event(index) | Self::Entry(index) | Self::Start(index) => vec![("index", index.0.to_string())],
             Self::Tile { level, index } => vec![("level", level.to_string()), ("index", index.to_string())],
-            Self::Leaf(path) => vec![("key", Hex(path.as_bytes()).to_string())],
+            Self::Leaf(path) => vec![("key", hex::encode(path.as_bytes()))],
             Self::Node { path, depth_bits } => {
-                vec![("key", Hex(path.as_bytes()).to_string()), ("level", depth_bits.to_string())]
+                vec![("key", hex::encode(path.as_bytes())), ("level", depth_bits.to_string())]
             }
-            Self::Row { table, key } => vec![("name", table.clone()), ("key", Hex(key).to_string())],
+            Self::Row { table, key } => vec![("name", table.clone()), ("key", hex::encode(key))],
         }
     }
 }
@@ -106,28 +106,19 @@ impl fmt::Display for Record {
             Self::Meta => f.write_str("the store's record of itself"),
             Self::Header(height) => write!(f, "the header of block {}", height.0),
             Self::Certificate(height) => write!(f, "the certificate of block {}", height.0),
-            Self::Set(hash) => write!(f, "the validator set {}", Hex(&hash.0)),
+            Self::Set(hash) => write!(f, "the validator set {}", hex::encode(hash.0)),
             Self::HandOver(height) => write!(f, "the change of set after block {}", height.0),
             Self::Event(index) => write!(f, "event {}", index.0),
             Self::Entry(index) => write!(f, "log entry {}", index.0),
             Self::Start(index) => write!(f, "the block of log entry {}", index.0),
             Self::Tile { level, index } => write!(f, "log tile {index} of level {level}"),
-            Self::Leaf(path) => write!(f, "the state leaf {}", Hex(path.as_bytes())),
+            Self::Leaf(path) => write!(f, "the state leaf {}", hex::encode(path.as_bytes())),
             Self::Node { path, depth_bits } => {
-                write!(f, "the state node of depth {depth_bits} above {}", Hex(path.as_bytes()))
+                write!(f, "the state node of depth {depth_bits} above {}", hex::encode(path.as_bytes()))
             }
             Self::Newest => f.write_str("the file of the newest header seen"),
             Self::Undecided(height) => write!(f, "a proposal for block {}", height.0),
-            Self::Row { table, key } => write!(f, "the row {} of table `{table}`", Hex(key)),
+            Self::Row { table, key } => write!(f, "the row {} of table `{table}`", hex::encode(key)),
         }
-    }
-}
-
-/// Bytes as hexadecimal digits.
-pub(crate) struct Hex<'a>(pub(crate) &'a [u8]);
-
-impl fmt::Display for Hex<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
     }
 }

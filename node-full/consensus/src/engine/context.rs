@@ -178,18 +178,14 @@ impl fmt::Display for BlockHeight {
 
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        hex(&self.0.0, f)
+        f.write_str(&hex::encode(self.0.0))
     }
 }
 
 impl fmt::Display for HeaderHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        hex(&self.0.0, f)
+        f.write_str(&hex::encode(self.0.0))
     }
-}
-
-fn hex(bytes: &[u8], f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    bytes.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
 }
 
 impl engine::Height for BlockHeight {
