@@ -80,6 +80,26 @@ fn no_floor_of_the_node_uses_one_above_it() {
 }
 
 #[test]
+fn http_code_neither_reads_the_store_nor_builds_actions() {
+    let files = sources(Path::new("../node-full/src/http"));
+    assert!(files.len() > 40, "{}", files.len());
+    let mut found = Vec::new();
+    for file in files {
+        found.extend(ledger_access(&product(&file)).into_iter().map(|name| format!("{}: {name}", file.display())));
+    }
+    assert!(found.is_empty(), "move this into a service:\n{}", found.join("\n"));
+}
+
+#[test]
+fn ledger_access_is_detected_and_similar_names_are_not() {
+    assert_eq!(ledger_access("let view = app.node\n    .view();"), [".view()"]);
+    assert_eq!(ledger_access("use medproof_store::View as Snapshot;"), ["medproof_store", "View"]);
+    assert_eq!(ledger_access("Index::new(&snapshot)"), ["Index"]);
+    assert_eq!(ledger_access("send(Act::LotRelease(lot))"), ["Act"]);
+    assert!(ledger_access("HeaderView, LeafIndex(0), IndexField::EventId, Acted::Waiting, view(&plan)").is_empty());
+}
+
+#[test]
 fn what_a_source_names_is_found_however_it_is_written() {
     let source = "use super::{self as chain, super::{http::{gate::{Gate, self}, body as b}, *}};
         pub(in crate::ledger) fn f() { crate::service::token::issue::<u8>(super::pool::f()) }";
@@ -109,6 +129,13 @@ const FLOORS: [(&str, &[&str]); 6] = [
 
 /// Floors whose modules need each other one way only as well.
 const WITH_MODULES: [&str; 3] = ["api", "ledger", "service"];
+
+/// Returns the names in `source` that give access to the store, the index or ledger actions.
+fn ledger_access(source: &str) -> Vec<&str> {
+    let words = source.split(|c: char| !c.is_alphanumeric() && c != '_');
+    let types = words.filter(|word| ["medproof_store", "View", "Index", "Act"].contains(word));
+    types.chain([".view()", ".store()"].into_iter().filter(|call| source.contains(call))).collect()
+}
 
 /// The modules of a crate, each with those that it names.
 fn needs(root: &Path) -> BTreeMap<String, BTreeSet<String>> {

@@ -1,11 +1,14 @@
 //! Reading what a call asks: its query, its body, the names in them.
 
-pub(super) use crate::api::names::{day, lot, parameter, product, product_text};
+pub(super) use crate::api::names::{day, lot, parameter, product};
 
 use super::{gate::Origin, limits::Key, replay, routes};
 use crate::{
     api::{self, code::Code, invalid, messages::Language, problem::Problem, text},
-    service::access::{Caller, Verb},
+    service::{
+        access::{Caller, Verb},
+        call::Call,
+    },
 };
 use axum::{
     extract::{FromRequestParts, MatchedPath, Query},
@@ -106,6 +109,11 @@ fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
     Ok(())
 }
 
+/// Returns the caller, role and idempotency id of a request that sends an event.
+pub(super) fn call(asked: &Asked) -> Result<Call<'_>, Problem> {
+    Ok(Call { caller: asked.caller()?, role: asked.text("as"), id: asked.call })
+}
+
 /// A JSON body.
 pub(super) fn json<T: DeserializeOwned>(asked: &Asked, bytes: &[u8]) -> Result<T, Problem> {
     require_json(asked)?;
@@ -166,7 +174,7 @@ fn media_type(asked: &Asked) -> &str {
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::ledger::clock::written_day;
+    use crate::{api::names::product_text, ledger::clock::written_day};
 
     #[test]
     fn days_and_products_are_written_as_they_are_read() {

@@ -20,7 +20,7 @@ use crate::{
     ledger::{clock::Clock, genesis_file::Role},
     service::{
         access::{self, Access, Caller, Endpoint, Verb},
-        audit::{Audit, Decision, Entry},
+        audit::{Audit, Decision, Entry, actor},
         token::{self, Verifier},
     },
 };
@@ -276,11 +276,6 @@ fn origin(request: &Request, is_behind_proxy: bool) -> Origin {
 fn has_query(request: &Request, name: &str) -> bool {
     let query = request.uri().query().unwrap_or_default();
     form_urlencoded::parse(query.as_bytes()).any(|(key, _)| key == name)
-}
-
-/// Names a caller as the audit log does: `subject@member`.
-pub(super) fn actor(caller: &Caller) -> String {
-    format!("{}@{}", caller.subject, caller.member.0)
 }
 
 fn action(row: &Endpoint) -> String {

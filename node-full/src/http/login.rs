@@ -4,24 +4,18 @@ use super::{
     answer,
     app_state::{AppState, Shared},
     ask::{self, Asked},
-    gate::{self, Origin},
+    gate::Origin,
     limits::Key,
     replay::Passing,
 };
 use crate::{
     api::{
-        account::{AccountUpdate, Accounts, Login, LoginWays, NewAccount, NewPassword, OpenIdBegin, Renewal, Session},
+        account::{AccountUpdate, Accounts, Login, LoginWays, NewAccount, NewPassword, OpenIdBegin, Renewal},
         code::Code,
         fault::Fault,
         problem::Problem,
     },
-    ledger::clock::Clock,
-    service::{
-        access::Caller,
-        accounts::{Administrator, session_id},
-        audit::{Decision, Entry},
-        token::{Scope, issuer},
-    },
+    service::{accounts::Administrator, login},
 };
 use axum::{
     Extension,
@@ -43,15 +37,9 @@ pub(super) async fn enter(
     bytes: Bytes,
 ) -> Answer {
     let login: Login = ask::json(&asked, &bytes)?;
-    let entered = match &login {
-        Login::OpenId { code, state } => block_in_place(|| app.accounts.enter_as(app.openid.identify(code, state)?)),
-        _ => app.accounts.enter(&login, from(origin)).await,
-    };
+    let entered = login::authenticate(&app, &login, from(origin)).await;
     let entered = entered.map_err(|fault| refused(&app, &login, origin, fault))?;
-    // Tokens follow the wall clock, whatever time a demonstration chain has.
-    let renewal = app.accounts.begin(&entered, Clock::wall().now().0)?;
-    block_in_place(|| app.audit.record(logged_in(&app, &entered.caller), Vec::new()))?;
-    session(&app, &entered.caller, renewal, entered.is_initial)
+    Ok(answer::json(&login::start_session(&app, &entered)?))
 }
 
 /// Whether the house has a login service of its own.
@@ -77,8 +65,7 @@ pub(super) async fn renew(State(app): State<Shared>, asked: Asked, bytes: Bytes)
         app.accounts.end(&renewal);
         return Ok(StatusCode::NO_CONTENT.into_response());
     }
-    let caller = app.accounts.renew(&renewal, Clock::wall().now().0)?;
-    session(&app, &caller, renewal, false)
+    Ok(answer::json(&login::renew_session(&app, renewal)?))
 }
 
 /// Changes a password.
@@ -130,14 +117,6 @@ pub(super) fn told_once(status: StatusCode, made: &impl Serialize) -> Response {
     response
 }
 
-fn session(app: &AppState, caller: &Caller, renewal: String, is_initial: bool) -> Answer {
-    let now = Clock::wall().now();
-    let scope = Scope { session: Some(session_id(&renewal)), is_operator: false };
-    let token = block_in_place(|| issuer(&app.node)?.issue_scoped(caller, scope, now, HOURS))?;
-    let until_ms = now.0 + u64::from(HOURS) * 3_600_000;
-    Ok(answer::json(&Session { token, until_ms, renewal, name: caller.subject.clone(), is_initial }))
-}
-
 /// Returns the caller's address as a number. A token in the request must not buy another quota of guesses.
 fn from(origin: Origin) -> u64 {
     match Key::of(None, origin.address) {
@@ -146,12 +125,6 @@ fn from(origin: Origin) -> u64 {
 }
 
 fn refused(app: &AppState, login: &Login, origin: Origin, fault: Fault) -> Problem {
-    let actor = match login {
-        // Some type the password where the name belongs: only names that there are get into the log.
-        Login::Password { name, .. } if app.accounts.member_of(name).is_some() => name.as_str(),
-        _ => "",
-    };
-    app.audit.refused(actor, ACTION, fault.code().as_str());
     // A badge has too many bits to be guessed, so a correct one works even when wrong ones have used up the quota.
     if matches!(login, Login::Badge { .. })
         && let Err(limit) = app.gate.limits.check_refused(&Key::of(None, origin.address))
@@ -167,21 +140,3 @@ fn with_retry_after(fault: Fault) -> Problem {
     let problem = Problem::from(fault);
     if let Some(seconds) = seconds { problem.retry_after_s(seconds) } else { problem }
 }
-
-fn logged_in(app: &AppState, caller: &Caller) -> Entry {
-    Entry {
-        time_ms: app.node.clock().now().0,
-        actor: gate::actor(caller),
-        action: ACTION.into(),
-        decision: Decision::Done,
-        code: String::new(),
-        count: 1,
-        request: String::new(),
-    }
-}
-
-/// The action of a login in the audit log.
-pub(super) const ACTION: &str = "POST /v1/login";
-
-/// How long a token lasts that nobody renews: as long as a session without work.
-const HOURS: u8 = 1;

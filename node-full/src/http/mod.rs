@@ -6,6 +6,7 @@
 //! server.rs     language    body, repetition
 //! ```
 
+mod action_params;
 pub mod android_app;
 mod answer;
 mod api_keys;

@@ -2,8 +2,8 @@
 
 use super::{access::Caller, role, services::Services};
 use crate::{
-    api::{code::Code, fault::Fault, problem::Problem},
-    ledger::{genesis_file::Role, index::Index, pool::Receipt},
+    api::{code::Code, fault::Fault, problem::Problem, recorded::Recorded, text},
+    ledger::{genesis_file::Role, index::Index, keyring::to_hex, pool::Receipt},
 };
 use medproof_core::{
     encoding::Message,
@@ -11,7 +11,7 @@ use medproof_core::{
     hash::Digest,
     log::LeafIndex,
 };
-use medproof_rules::body::{Body, Capacity};
+use medproof_rules::body::{Act, Body, Capacity};
 use std::time::Duration;
 
 /// Who has their member do something.
@@ -33,6 +33,12 @@ impl Call<'_> {
         capacity: Option<Capacity>,
     ) -> Result<Role, Problem> {
         Ok(role::named_or_allowed(&services.node, self.caller, self.role, kind, capacity)?)
+    }
+
+    /// Validates the text in an action, then signs and sends it.
+    pub(crate) async fn submit(&self, services: &Services, act: Act) -> Result<Recorded, Problem> {
+        text::check_act(&act)?;
+        Ok(recorded(&self.send(services, Body::new(self.id, act), None).await?))
     }
 
     /// Signs and sends a body.
@@ -87,6 +93,11 @@ pub(crate) fn placed(services: &Services, index: LeafIndex) -> Result<(Event, Re
     let event = Event::from_bytes(&placed.event).map_err(|_| Problem::new(Code::NodeIndex))?;
     let receipt = Receipt { id: event.head().id(), height: placed.height, time: header.time(), index };
     Ok((event, receipt))
+}
+
+/// Converts a receipt to its JSON form.
+pub(crate) fn recorded(receipt: &Receipt) -> Recorded {
+    Recorded { event: to_hex(&receipt.id.0), height: receipt.height.0, index: receipt.index.0, time_ms: receipt.time.0 }
 }
 
 /// How long a call waits for the ledger.

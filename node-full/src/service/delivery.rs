@@ -4,14 +4,19 @@
 //! holder; a closed case counts with everything in it. So the answer needs no document of the sender, and is the same
 //! for both parties. It is asked before the cases are unpacked.
 
-use super::scanned::{disagreement, item_view, read};
+use super::{
+    scanned::{disagreement, item_view, read},
+    trade,
+};
 use crate::{
     api::{
         code::Code,
+        messages::Language,
         names::{parameter, state_name},
         problem::Problem,
+        trade::Delivery,
     },
-    ledger::{clock, index::Index, items::Subject},
+    ledger::{clock, index::Index, items::Subject, node::Node},
 };
 use medproof_core::{
     identity::{MemberId, PackId},
@@ -64,13 +69,45 @@ struct Count {
     seen: BTreeSet<PackId>,
 }
 
-/// Compares `scans` with what `member` was sent under a despatch advice.
-pub(crate) fn check(
-    index: &Index<'_>,
+/// Compares `scans` with a despatch advice, and explains each difference in `language`.
+pub(crate) fn report(
+    node: &Node,
     member: MemberId,
-    advice: TradeId,
+    advice: Option<&str>,
     scans: &[String],
-) -> Result<Comparison, Problem> {
+    language: Language,
+) -> Result<Delivery, Problem> {
+    if scans.len() > MAX_SCANS {
+        return Err(Problem::new(Code::ProofKeys).with("most", MAX_SCANS));
+    }
+    let id = advice.and_then(trade::id).ok_or_else(|| parameter("advice"))?;
+    let found = check(&Index::new(&node.view()), member, id, scans)?;
+    let explain =
+        |findings: Vec<Finding>| findings.into_iter().map(|finding| finding_view(finding, language)).collect();
+    Ok(Delivery {
+        advice: advice.map(str::to_owned),
+        from: found.from.iter().map(|member| member.0).collect(),
+        advised: found.advised,
+        arrived: found.arrived,
+        agreed: found.agreed,
+        missing: found.missing,
+        over: explain(found.over),
+        misaligned: explain(found.misaligned),
+    })
+}
+
+/// Converts an unexpected or mismatched scan to JSON.
+fn finding_view(Finding { place, problem, item }: Finding, language: Language) -> Value {
+    let mut view = problem.to_item(language);
+    if let Value::Object(view) = &mut view {
+        view.insert("item".to_owned(), place.into());
+        view.extend(item);
+    }
+    view
+}
+
+/// Compares `scans` with what `member` was sent under a despatch advice.
+fn check(index: &Index<'_>, member: MemberId, advice: TradeId, scans: &[String]) -> Result<Comparison, Problem> {
     let sent = Sent::find(index, advice, member)?;
     let mut count = Count::default();
     for (place, scan) in scans.iter().enumerate() {
@@ -205,3 +242,6 @@ fn id_view(pack: &PackId) -> Map<String, Value> {
 fn members(view: Value) -> Map<String, Value> {
     if let Value::Object(members) = view { members } else { Map::new() }
 }
+
+/// Maximum number of scans in one request.
+const MAX_SCANS: usize = 10_000;

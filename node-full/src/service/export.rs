@@ -1,18 +1,22 @@
 //! Lists that go out: medicines, lots and stock, with headings that an import knows again.
 
+use super::import;
 use crate::{
     api::{
         fault::Result,
         messages::{self, Language},
     },
-    ledger::index::{Index, Standing},
+    ledger::{
+        index::{Index, Standing},
+        node::Node,
+    },
 };
 use medproof_core::{
     identity::{MemberId, ProductCode},
     info::ProductInfo,
     leaf::{Leaf, State, StateCode},
 };
-use medproof_lists::{Value, product_text};
+use medproof_lists::{Format, Value, product_text};
 use std::collections::BTreeMap;
 
 /// A list that can be asked for.
@@ -59,6 +63,12 @@ impl Export {
             Self::Stock => stock(index, &products, member, language)?,
         };
         Ok(Table { headings: self.headings(language).to_vec(), rows })
+    }
+
+    /// Writes the list as a file in `format`.
+    pub(crate) fn file(self, node: &Node, member: MemberId, language: Language, format: Format) -> Result<Vec<u8>> {
+        let table = self.table(&Index::new(&node.view()), member, language)?;
+        medproof_lists::write(format, &table.headings, &table.rows).map_err(|cause| import::fault(&cause))
     }
 
     const fn headings(self, language: Language) -> &'static [&'static str] {

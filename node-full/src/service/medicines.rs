@@ -1,22 +1,124 @@
 //! Finding medicines by what people know of them, and what a change of one means.
 
 use super::{
+    call::Call,
     initials::{initials, sounds},
+    services::Services,
     spelling::spellings,
 };
 use crate::{
-    api::{fault::Result, medicine::NewMedicine, names, problem::Problem},
-    ledger::index::Index,
+    api::{
+        code::Code,
+        fault::Fault,
+        medicine::{
+            Medicine, MedicineInfo, MedicineLot, Medicines, NewMedicine, NewProductAlias, Product, RegisteredMedicine,
+        },
+        names::{self, parameter, state_name},
+        problem::Problem,
+        recorded::Recorded,
+    },
+    ledger::{clock, index::Index, node::Node},
 };
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
+    leaf,
 };
-use medproof_rules::body::{Act, ProductChange};
+use medproof_rules::body::{Act, ProductAlias, ProductChange, ProductRegister};
+
+/// Parameters of a medicine search.
+pub(crate) struct MedicineQuery<'a> {
+    /// Words that must all match. An empty text matches every product.
+    pub(crate) text: &'a str,
+    /// Number of matches to skip.
+    pub(crate) offset: usize,
+    /// Page size, capped at [`MAX_RESULTS`].
+    pub(crate) limit: Option<usize>,
+    /// Restricts the search to products that have this lot.
+    pub(crate) lot: Option<Lot>,
+}
+
+/// Returns one page of matching products, with their lots.
+pub(crate) fn search(node: &Node, query: &MedicineQuery<'_>) -> Result<Medicines, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let words: Vec<String> = query.text.to_lowercase().split_whitespace().map(String::from).collect();
+    let (matches, similar) = find(&index, &words, query.lot.as_ref())?;
+    let page = matches.iter().skip(query.offset).take(query.limit.unwrap_or(MAX_RESULTS).min(MAX_RESULTS));
+    let medicines = page.map(|product| entry(&index, product)).collect::<Result<_, _>>()?;
+    Ok(Medicines { medicines, total: matches.len(), similar })
+}
+
+/// Looks up comma-separated product codes, without their lots. Skips invalid codes, which partners' documents may contain.
+pub(crate) fn by_codes(node: &Node, codes: &str) -> Result<Medicines, Problem> {
+    let codes: Vec<&str> = codes.split(',').filter(|code| !code.is_empty()).collect();
+    if codes.len() > MAX_RESULTS {
+        return Err(parameter("codes"));
+    }
+    let view = node.view();
+    let index = Index::new(&view);
+    let mut medicines = Vec::new();
+    for code in codes.into_iter().filter_map(|code| names::product(code).ok()) {
+        if let Some((product, leaf)) = index.product(&code)? {
+            medicines.push(Medicine { product: describe(&index, &product, &leaf)?, lots: Vec::new() });
+        }
+    }
+    Ok(Medicines { total: medicines.len(), medicines, similar: false })
+}
+
+/// Registers a product.
+pub(crate) async fn register(
+    services: &Services,
+    call: &Call<'_>,
+    medicine: NewMedicine,
+) -> Result<RegisteredMedicine, Problem> {
+    let product = names::product(&medicine.product)?;
+    if medicine.issuer.is_some() {
+        return Err(parameter("issuer"));
+    }
+    let random_serials = medicine.random_serials.unwrap_or_default();
+    let info = medicine.into_info(None);
+    let registered = MedicineInfo::from(&info);
+    let recorded =
+        call.submit(services, Act::ProductRegister(ProductRegister { product, info, random_serials })).await?;
+    Ok(RegisteredMedicine { recorded, info: registered })
+}
+
+/// Changes a product, and its issuer if the request names one.
+pub(crate) async fn change(services: &Services, call: &Call<'_>, medicine: NewMedicine) -> Result<Recorded, Problem> {
+    let act = changed(&Index::new(&services.node.view()), medicine)?;
+    call.submit(services, act).await
+}
+
+/// Registers another code for a product.
+pub(crate) async fn add_alias(
+    services: &Services,
+    call: &Call<'_>,
+    request: NewProductAlias,
+) -> Result<Recorded, Problem> {
+    let alias = ProductAlias { alias: names::product(&request.alias)?, canonical: names::product(&request.product)? };
+    call.submit(services, Act::ProductAlias(alias)).await
+}
+
+/// Builds the JSON form of a product from its leaf, aliases and information.
+pub(crate) fn describe(index: &Index<'_>, product: &ProductCode, leaf: &leaf::Product) -> Result<Product, Problem> {
+    Ok(Product::new(product, leaf, &index.aliases(product)?, index.product_info(product)?.as_ref()))
+}
+
+/// Describes a product with its lots.
+fn entry(index: &Index<'_>, product: &ProductCode) -> Result<Medicine, Problem> {
+    let Some((_, leaf)) = index.product(product)? else { return Err(Problem::new(Code::NodeIndex)) };
+    let lots = index.lots(product)?.into_iter().map(|lot| MedicineLot {
+        lot: lot.lot.as_str().to_owned(),
+        expiry: clock::written_day(lot.expiry),
+        state: state_name(lot.state).to_owned(),
+    });
+    Ok(Medicine { product: describe(index, product, &leaf)?, lots: lots.collect() })
+}
 
 /// Products whose names, pinyin, strength, codes, holder or ATC code have all `words`, in lower case; those of `lot` alone, if
 /// one is named. Where there are none, those that are written nearly so, and that this is all.
-pub(crate) fn find(index: &Index<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool)> {
+fn find(index: &Index<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), Fault> {
     let found = with_words(index, words, lot, |text, word| text.contains(word))?;
     if !found.is_empty() || words.iter().all(|word| slips(word) == 0) {
         return Ok((found, false));
@@ -31,7 +133,7 @@ fn with_words(
     words: &[String],
     lot: Option<&Lot>,
     has: fn(&str, &str) -> bool,
-) -> Result<Vec<ProductCode>> {
+) -> Result<Vec<ProductCode>, Fault> {
     let mut found = Vec::new();
     for (product, info) in index.products()? {
         let has_lot = match lot {
@@ -64,7 +166,7 @@ fn has_words(
     info: &ProductInfo,
     words: &[String],
     has: fn(&str, &str) -> bool,
-) -> Result<bool> {
+) -> Result<bool, Fault> {
     if words.is_empty() {
         return Ok(true);
     }
@@ -78,7 +180,7 @@ fn has_words(
 
 /// The change of a product to what somebody says of it. Of what may be left out at registration, what is not said stays:
 /// random serials and storage limits that were forgotten would be gone for good.
-pub(crate) fn changed(index: &Index<'_>, medicine: NewMedicine) -> std::result::Result<Act, Problem> {
+fn changed(index: &Index<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
     let product = names::product(&medicine.product)?;
     // An alias, or a product that is not there, is for the rules to refuse.
     let stands = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
@@ -90,6 +192,9 @@ pub(crate) fn changed(index: &Index<'_>, medicine: NewMedicine) -> std::result::
         product,
     }))
 }
+
+/// Maximum number of products in one response.
+const MAX_RESULTS: usize = 200;
 
 #[cfg(test)]
 mod tests {

@@ -52,6 +52,15 @@ pub(crate) fn find(rows: &dyn Rows, member: MemberId, name: &str) -> Result<Opti
     rows.get(TABLE, &key(member, name))?.as_deref().map(read).transpose()
 }
 
+/// Saves a query. Saving the same query again changes nothing; a different query with the same name is rejected.
+pub(crate) fn create(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> Result {
+    match find(rows, member, &query.name)? {
+        Some(existing) if existing != *query => Err(Fault::new(Code::RequestQueryTaken)),
+        Some(_) => Ok(()),
+        None => keep(rows, member, query),
+    }
+}
+
 /// Keeps one.
 pub(crate) fn keep(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> Result {
     if all(rows, member)?.len() >= MOST {

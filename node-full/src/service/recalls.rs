@@ -1,22 +1,86 @@
 //! Measures against lots and products, and why something is recalled, where the chain has a place for it.
 
+use super::{access::Caller, call::Call, role, services::Services, stock};
 use crate::{
     api::{
         fault,
-        names::{self, parameter},
+        medicine::Names,
+        names::{self, parameter, product_text, state_name},
         problem::Problem,
-        recall::{Measure, NewMeasure},
+        recall::{Impact, Measure, MeasuredLot, MeasuredProduct, Measures, NewMeasure, TakenMeasure},
     },
-    ledger::node::Node,
+    ledger::{clock, index::Index, node::Node},
 };
-use medproof_core::identity::{Lot, ProductCode};
-use medproof_rules::body::{
-    Act, Depth, HoldReason, LotHold, LotMeasure, LotRecallReason, ProductLift, ProductMeasure, ProductRecallReason,
-    RecallReason, Severity,
+use medproof_core::{
+    identity::{Lot, ProductCode},
+    leaf::State,
+};
+use medproof_rules::{
+    Rule,
+    body::{
+        Act, Depth, HoldReason, LotHold, LotMeasure, LotRecallReason, ProductLift, ProductMeasure, ProductRecallReason,
+        RecallReason, Severity,
+    },
 };
 
+/// Records a recall or another measure on the ledger.
+pub(crate) async fn apply(services: &Services, call: &Call<'_>, request: &NewMeasure) -> Result<TakenMeasure, Problem> {
+    let (act, cause_recorded) = act(&services.node, request)?;
+    Ok(TakenMeasure { recorded: call.submit(services, act).await?, cause_recorded })
+}
+
+/// Lists the products and lots that are recalled, withdrawn, quarantined or locked.
+pub(crate) fn in_force(node: &Node) -> Result<Measures, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let (mut products, mut lots) = (Vec::new(), Vec::new());
+    for (product, info) in index.products()? {
+        let names = Names::from(&info);
+        if let Some((_, leaf)) = index.product(&product)?
+            && is_measure(leaf.state.known())
+        {
+            products.push(MeasuredProduct {
+                product: product_text(&product),
+                names: names.clone(),
+                state: state_name(leaf.state).to_owned(),
+            });
+        }
+        for lot in index.lots(&product)?.into_iter().filter(|lot| is_measure(lot.state.known())) {
+            lots.push(MeasuredLot {
+                product: product_text(&product),
+                names: names.clone(),
+                lot: lot.lot.as_str().to_owned(),
+                expiry: clock::written_day(lot.expiry),
+                state: state_name(lot.state).to_owned(),
+            });
+        }
+    }
+    Ok(Measures { products, lots })
+}
+
+/// Lists who holds packs of a product or lot. The regulator and the issuer see all stock, others only their own.
+pub(crate) fn impact(
+    node: &Node,
+    caller: &Caller,
+    product: &ProductCode,
+    lot: Option<&Lot>,
+) -> Result<Impact, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let (product, leaf) = index.product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+    let sees_all = role::is_office(node, caller)? || leaf.issuer == caller.member;
+    let stock = index.stock(Some(&product), lot)?;
+    let seen = stock.iter().filter(|row| sees_all || row.member == caller.member);
+    let stock = seen.map(stock::row).collect();
+    Ok(Impact { product: product_text(&product), sees_all, stock })
+}
+
+const fn is_measure(state: Option<State>) -> bool {
+    matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
+}
+
 /// What `asks` for; and of a cause that it states, whether the ledger gets it.
-pub(crate) fn act(node: &Node, asks: &NewMeasure) -> Result<(Act, Option<bool>), Problem> {
+fn act(node: &Node, asks: &NewMeasure) -> Result<(Act, Option<bool>), Problem> {
     let (act, cause) = (asks.act()?, asks.cause()?);
     let (act, is_recorded) = with_cause(node, act, cause)?;
     Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))

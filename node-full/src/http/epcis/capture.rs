@@ -26,7 +26,7 @@ use serde_json::{
     Value,
     value::{RawValue, to_raw_value},
 };
-use std::{borrow::Cow, collections::BTreeMap, sync::Arc};
+use std::{borrow::Cow, collections::BTreeMap};
 
 /// Takes a document: 202 with the job's address, or what is wrong with it and nothing kept.
 pub(in crate::http) async fn capture(
@@ -37,15 +37,8 @@ pub(in crate::http) async fn capture(
     let proceed = proceeds(&asked)?;
     let bytes = read(&asked, &bytes)?;
     let document = Captures::check(&bytes, proceed).map_err(|faults| refused(&faults))?;
-    let caller = asked.caller()?;
-    let taken = if proceed { None } else { app.captures.taken(caller.member, &document)?.into_iter().next() };
-    if let Some(event) = taken {
-        return Err(Problem::new(Code::RequestEventId).extra("pointer", event.pointer.clone()));
-    }
-    let order = app.captures.begin(caller, proceed, &bytes)?;
-    let place = format!("/epcis/capture/{}", order.job);
-    let captures = Arc::clone(&app.captures);
-    tokio::spawn(async move { captures.run_to_end(order).await });
+    let job = app.captures.spawn_job(asked.caller()?, proceed, &document, &bytes)?;
+    let place = format!("/epcis/capture/{job}");
     Ok(announced(located(StatusCode::ACCEPTED.into_response(), &place)))
 }
 

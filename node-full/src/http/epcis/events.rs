@@ -3,38 +3,31 @@
 use super::{
     super::{
         answer::{self, JSON},
-        app_state::{AppState, Shared, absent},
+        app_state::{AppState, Shared},
         ask::{Asked, parameter},
     },
     announced,
 };
 use crate::{
     api::{code::Code, problem::Problem},
-    ledger::{clock, keyring::to_hex},
-    service::capture::{Anchored, Kept, broken, kept, places},
+    ledger::clock,
+    service::{
+        capture::{Kept, broken},
+        epcis_query,
+    },
 };
 use axum::{
     extract::{Path, Query as Parameters, State},
     http::{HeaderValue, header},
     response::Response,
 };
-use medproof_core::identity::MemberId;
 use medproof_epcis::{
     answer::{EpcFormat, StoredEvent, query_document},
     context::Context,
-    query::{IndexField, OrderBy, Query, QueryError},
-    time::Moment,
+    query::{Query, QueryError},
 };
-use std::sync::Arc;
 
 pub(super) type Pairs = Parameters<Vec<(String, String)>>;
-
-/// An event with its context and its place in the order of the answer.
-struct Found {
-    token: String,
-    kept: Kept,
-    context: Arc<Context>,
-}
 
 /// The caller's events that fit the parameters.
 pub(in crate::http) async fn find(
@@ -63,7 +56,8 @@ pub(in crate::http) async fn one(
     asked: Asked,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
-    let events = named(&app, &asked, &id)?.into_iter().map(|kept| Ok((kept.context()?, kept)));
+    let events = epcis_query::named(&app, asked.caller()?.member, &id)?;
+    let events = events.into_iter().map(|kept| Ok((kept.context()?, kept)));
     let events = events.collect::<Result<Vec<_>, Problem>>()?;
     document(&app, &asked, SIMPLE, events.iter().map(|(context, kept)| (kept, &**context)))
 }
@@ -74,28 +68,8 @@ pub(in crate::http) async fn proof(
     asked: Asked,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
-    let kept = named(&app, &asked, &id)?;
-    let first = kept.first().ok_or_else(absent)?;
-    let shown = Anchored::draw(&app.node.view(), &app.node.anchors().in_use(), first)?
-        .ok_or_else(|| Problem::new(Code::ProofNoBlock))?;
-    Ok(announced(answer::json(&serde_json::json!(shown))))
-}
-
-/// The caller's events of an identifier, in the order in which they came.
-fn named(app: &AppState, asked: &Asked, id: &str) -> Result<Vec<Kept>, Problem> {
-    let member = asked.caller()?.member;
-    let mut found = Vec::new();
-    for (_, key) in places(&*app.events, member, Some((IndexField::EventId, id)), 0, MOST_DECLARED)? {
-        if found.iter().map(|kept: &Kept| kept.bytes.len()).sum::<usize>() > MAX_NAMED_BYTES {
-            return Err(Problem::new(Code::RequestTooLarge));
-        }
-        found.extend(kept(&*app.events, member, &key)?);
-    }
-    if found.is_empty() {
-        return Err(absent().into());
-    }
-    found.sort_by_key(|kept| kept.record_ms);
-    Ok(found)
+    let proof = epcis_query::proof(&app, asked.caller()?.member, &id)?;
+    Ok(announced(answer::json(&serde_json::json!(proof))))
 }
 
 /// The events that fit a query, as an answer to the query `name` that was asked with `pairs`.
@@ -105,8 +79,7 @@ pub(super) fn answer(
     query: Query,
     (name, pairs): (&str, &[(String, String)]),
 ) -> Result<Response, Problem> {
-    let most = query.per_page.min(Query::MAX_PER_PAGE);
-    let (found, is_more) = matching(app, asked.caller()?.member, &query, most)?;
+    let (found, is_more) = epcis_query::matching(app, asked.caller()?.member, &query)?;
     let mut response = document(app, asked, name, found.iter().map(|event| (&event.kept, &*event.context)))?;
     if let (true, Some(last)) = (is_more, found.last()) {
         let link = next_page(&asked.path, pairs, &last.token);
@@ -133,77 +106,6 @@ fn document<'a>(
     let now = clock::written(app.node.clock().now());
     let text = query_document(&events, name, &now, format).map_err(|_| Problem::from(broken()))?;
     Ok(announced(answer::bytes(text.into_bytes(), JSON)))
-}
-
-/// Returns the page of events after the page token, in the order of the query, and whether more follow.
-fn matching(app: &AppState, member: MemberId, query: &Query, most: usize) -> Result<(Vec<Found>, bool), Problem> {
-    let mut candidates = candidates(app, member, query)?;
-    if query.is_descending {
-        candidates.reverse();
-    }
-    let is_behind = |token: &str, kept_token: &str| {
-        if query.is_descending { kept_token < token } else { kept_token > token }
-    };
-    let (mut found, mut seen) = (Vec::new(), 0_usize);
-    let (mut len_bytes, mut is_more) = (0, false);
-    let total = query.event_count_limit.unwrap_or(usize::MAX);
-    for (time, key) in candidates {
-        let token = format!("{time:016x}{}", to_hex(&key));
-        let Some(kept) = kept(&*app.events, member, &key)? else { continue };
-        let context = kept.context()?;
-        if !kept.fits(&context, query)? {
-            continue;
-        }
-        seen += 1;
-        if query.max_event_count.is_some_and(|max| seen > max) {
-            return Err(Problem::new(Code::RequestTooLarge));
-        }
-        let is_on_page = query.next_page_token.as_deref().is_none_or(|from| is_behind(from, &token));
-        if is_on_page && seen <= total {
-            is_more = found.len() >= most || len_bytes > MAX_PAGE_BYTES;
-            if !is_more {
-                len_bytes += kept.bytes.len() + kept.context.len();
-                found.push(Found { token, kept, context });
-            }
-        }
-        if seen >= total || (is_more && query.max_event_count.is_none()) {
-            break;
-        }
-    }
-    Ok((found, is_more))
-}
-
-/// Time and key of the events among which the answer is, ascending by the time that orders it.
-fn candidates(app: &AppState, member: MemberId, query: &Query) -> Result<Vec<(u64, Vec<u8>)>, Problem> {
-    // Who asks for what is new looks through that alone, however much there is from before. Rows lie by event time.
-    let from = match query.order_by {
-        OrderBy::EventTime => query.time_range().0,
-        _ => None,
-    };
-    let from_ms = from.map_or(0, Moment::unix_millis);
-    let mut all = Vec::new();
-    match query.lookup() {
-        None => all = places(&*app.events, member, None, from_ms, MOST_SCANNED + 1)?,
-        Some(lookup) => {
-            for key in &lookup.keys {
-                all.extend(places(&*app.events, member, Some((lookup.field, key)), from_ms, MOST_SCANNED + 1)?);
-                if all.len() > MOST_SCANNED {
-                    break;
-                }
-            }
-        }
-    }
-    if all.len() > MOST_SCANNED {
-        return Err(Problem::new(Code::RequestTooLarge));
-    }
-    if query.order_by == OrderBy::RecordTime {
-        for (time, key) in &mut all {
-            *time = kept(&*app.events, member, key)?.map_or(*time, |kept| kept.record_ms);
-        }
-    }
-    all.sort();
-    all.dedup();
-    Ok(all)
 }
 
 /// A query from its parameters.
@@ -235,15 +137,3 @@ pub(super) const EPC_FORMAT: &str = "gs1-epc-format";
 
 /// What the standard calls a query without a name.
 const SIMPLE: &str = "SimpleEventQuery";
-
-/// An event and what declares it wrong.
-const MOST_DECLARED: usize = 100;
-
-/// Size after which a page ends early, with a link to the next.
-const MAX_PAGE_BYTES: usize = 16 << 20;
-
-/// Maximum size of the events under one identifier, which are not paged.
-const MAX_NAMED_BYTES: usize = 64 << 20;
-
-/// Events that one question looks through.
-const MOST_SCANNED: usize = 100_000;

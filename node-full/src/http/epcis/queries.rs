@@ -11,7 +11,7 @@ use super::{
     events, watch,
 };
 use crate::{
-    api::{code::Code, problem::Problem},
+    api::problem::Problem,
     service::named_queries::{self, NamedQuery},
 };
 use axum::{
@@ -38,11 +38,7 @@ pub(in crate::http) async fn keep(State(app): State<Shared>, asked: Asked, bytes
         return Err(parameter("name"));
     }
     events::query(&named.pairs().ok_or_else(|| parameter("query"))?)?;
-    match named_queries::find(&*app.rows, member, &named.name)? {
-        Some(known) if known != named => return Err(Problem::new(Code::RequestQueryTaken)),
-        Some(_) => {}
-        None => named_queries::keep(&*app.rows, member, &named)?,
-    }
+    named_queries::create(&*app.rows, member, &named)?;
     let place = format!("/epcis/queries/{}", encoded(&named.name));
     Ok(announced(located(StatusCode::CREATED.into_response(), &place)))
 }
@@ -70,10 +66,7 @@ pub(in crate::http) async fn forget(
 ) -> Result<Response, Problem> {
     let member = asked.caller()?.member;
     named(&app, &asked, &name)?;
-    named_queries::forget(&*app.rows, member, &name)?;
-    for subscription in app.subscriptions.all(member)?.iter().filter(|subscription| subscription.query == name) {
-        app.subscriptions.end(member, &subscription.id)?;
-    }
+    app.subscriptions.delete_query(member, &name)?;
     Ok(announced(StatusCode::NO_CONTENT.into_response()))
 }
 

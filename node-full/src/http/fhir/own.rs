@@ -2,17 +2,14 @@
 
 use super::Answer;
 use crate::{
-    api::patient::{Invitation, PatientToken, ShownInvitation},
+    api::patient::{Invitation, ShownInvitation},
     http::{
         answer,
         app_state::Shared,
         ask::{self, Asked},
     },
     ledger::clock::Clock,
-    service::{
-        records::By,
-        token::{MAX_HOURS, issuer},
-    },
+    service::{patient_login, records::By},
 };
 use axum::{
     body::Bytes,
@@ -32,12 +29,5 @@ pub(in crate::http) async fn invite(State(app): State<Shared>, Path(id): Path<St
 /// The token of whoever shows such a code.
 pub(in crate::http) async fn token(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
     let shown: ShownInvitation = ask::json(&asked, &bytes)?;
-    let now = Clock::wall().now();
-    let caller = app.records.accept(&shown.code, now)?;
-    let token = block_in_place(|| issuer(&app.node)?.issue(&caller, now, HOURS))?;
-    let until_ms = now.0 + u64::from(HOURS) * 3_600_000;
-    Ok(answer::json(&PatientToken { token, until_ms, patient: caller.subject }))
+    Ok(answer::json(&patient_login::redeem(&app, &shown.code)?))
 }
-
-/// For how long a patient is let in: the day at the hospital, and the evening at home.
-const HOURS: u8 = MAX_HOURS as u8;

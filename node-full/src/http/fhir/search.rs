@@ -7,8 +7,10 @@ use crate::{
         app_state::{AppState, Shared},
         ask::{self, Asked},
     },
-    ledger::index::Index,
-    service::records::{Found, LINKED, Search, codes},
+    service::{
+        record_search,
+        records::{LINKED, Search},
+    },
 };
 use axum::{
     body::Bytes,
@@ -91,9 +93,7 @@ fn perform<T>(
 ) -> Result<T, Problem> {
     let search = Search::read(Some(find_kind(kind)?), &ask::pairs(&written.text)?, manner.is_strict())?;
     let by = by(app, asked)?;
-    let view = app.node.view();
-    let codes = search.code().map_or_else(|| Ok(Vec::new()), |code| codes(&Index::new(&view), code))?;
-    let found: Found = block_in_place(|| search.perform(&app.records, by, &codes))?;
+    let found = block_in_place(|| record_search::run(app, &search, by))?;
     let links = written.links(app, manner, search.next(&found), |name| search.is_used(name, &found))?;
     told(&view::bundle(&found, links))
 }

@@ -1,6 +1,6 @@
 //! GS1 Digital Link at the node's own address: the page for a phone's camera, a link set, or the proof.
 
-use super::{page, proof};
+use super::{page, proof::guess_quota};
 use crate::{
     api::problem::Problem,
     http::{
@@ -8,6 +8,7 @@ use crate::{
         app_state::Shared,
         ask::Asked,
     },
+    service::public::proofs,
 };
 use axum::{
     extract::{Request, State},
@@ -36,7 +37,8 @@ pub(in crate::http) async fn link(
         Form::Html => return Ok(page::patient(&app, &asked.headers)),
         Form::Links => link_set(&asked.path),
         _ => {
-            let proof = proof::prove(&app, &asked, &[&uri], asked.optional("have")?.map(Height))?;
+            let have = asked.optional("have")?.map(Height);
+            let proof = proofs::prove(&app.node, &[&uri], have, guess_quota(&app, &asked))?;
             answer::message(&proof, PROOF)
         }
     };

@@ -1,13 +1,13 @@
 //! Recall notices: for whoever has a recalled pack in hand.
 
 use crate::{
-    api::{code::Code, problem::Problem},
+    api::problem::Problem,
     http::{
         answer::{self, NOTICE},
         app_state::Shared,
         ask::{self, Asked, parameter},
     },
-    ledger::notices,
+    service::public::proofs,
 };
 use axum::{extract::State, response::Response};
 use medproof_core::header::Height;
@@ -17,6 +17,5 @@ pub(in crate::http) async fn notice(State(app): State<Shared>, asked: Asked) -> 
     let product = ask::product(asked.text("product").ok_or_else(|| parameter("product"))?)?;
     let lot = asked.text("lot").map(ask::lot).transpose()?;
     let have = asked.optional("have")?.map(Height);
-    let notice = notices::notice(&app.node.view(), product, lot, have)?;
-    Ok(answer::message(&notice.ok_or_else(|| Problem::new(Code::RequestNotFound))?, NOTICE))
+    Ok(answer::message(&proofs::notice(&app.node, product, lot, have)?, NOTICE))
 }

@@ -8,6 +8,7 @@ use crate::{
         ask::Asked,
         pages::Pages,
     },
+    service::public::demo,
 };
 use axum::{
     extract::State,
@@ -40,16 +41,7 @@ fn anchor(app: &AppState, asked: &Asked) -> Option<Response> {
 
 /// What a demonstration chain holds, without its tokens.
 pub(in crate::http) async fn demo(State(app): State<Shared>) -> Result<Response, Problem> {
-    let absent = || Problem::new(Code::RequestPath);
-    if !app.node.genesis().demo {
-        return Err(absent());
-    }
-    let text = std::fs::read(app.node.folder().path().join("demo.json")).map_err(|_| absent())?;
-    let mut demo: serde_json::Value = serde_json::from_slice(&text).map_err(|_| absent())?;
-    if let Some(members) = demo.as_object_mut() {
-        members.remove("tokens");
-    }
-    Ok(answer::json(&demo))
+    Ok(answer::json(&demo::contents(&app.node)?))
 }
 
 /// The patient page, or, where the node has no pages, a plain one that says so.

@@ -3,7 +3,6 @@
 use crate::{
     api::{
         code::Code,
-        fault::Fault,
         problem::Problem,
         proof::{BucketView, ProofRequest, ProofView},
     },
@@ -12,7 +11,7 @@ use crate::{
         app_state::{AppState, Shared},
         ask::{self, Asked, parameter},
     },
-    ledger::{index::Index, proofs},
+    service::public::proofs::{self, BucketSource, GuessQuota},
 };
 use axum::{
     body::Bytes,
@@ -23,11 +22,10 @@ use medproof_core::{
     bucket::{MAX_BITS, MIN_BITS},
     encoding::Message,
     header::Height,
-    proof::{Key, Proof, QrProof},
+    proof::{Proof, QrProof},
     state::{self, Prefix},
     text,
 };
-use medproof_rules::Rule;
 
 /// The proof about one scan, `code`, or about the commitment to a patient's record, `record`.
 pub(in crate::http) async fn one(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
@@ -35,21 +33,21 @@ pub(in crate::http) async fn one(State(app): State<Shared>, asked: Asked) -> Res
     let have = asked.optional("have")?.map(Height);
     if let Some(record) = asked.text("record") {
         let record = crate::ledger::keyring::from_hex(record).ok_or_else(|| parameter("record"))?;
-        return serve(&proofs::prove(&app.node.view(), &[vec![Key::Record(record)]], have)?, form);
+        return serve(&proofs::prove_record(&app.node, record, have)?, form);
     }
     let code = asked.text("code").ok_or_else(|| parameter("code"))?;
-    serve(&prove(&app, &asked, &[code], have)?, form)
+    serve(&proofs::prove(&app.node, &[code], have, guess_quota(&app, &asked))?, form)
 }
 
 /// One proof about many scans.
 pub(in crate::http) async fn many(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let form = choose(&asked.headers, FORMS)?;
     let many: ProofRequest = ask::json(&asked, &bytes)?;
-    proofs::check_scan_count(many.codes.len())?;
     // Thousands of leaves take a while: other calls go on meanwhile.
     let work = tokio::task::spawn_blocking(move || {
         let codes: Vec<&str> = many.codes.iter().map(String::as_str).collect();
-        serve(&prove(&app, &asked, &codes, many.have.map(Height))?, form)
+        let proof = proofs::prove(&app.node, &codes, many.have.map(Height), guess_quota(&app, &asked))?;
+        serve(&proof, form)
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
 }
@@ -65,12 +63,8 @@ pub(in crate::http) async fn bucket(
     let bits =
         bits.parse().ok().filter(|bits| (MIN_BITS..=MAX_BITS).contains(bits)).ok_or_else(|| parameter("bits"))?;
     let prefix = prefix(bits, &hex).ok_or_else(|| parameter("prefix"))?;
-    let view = app.node.view();
-    let (product, leaf) = Index::new(&view).product(&product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
-    if !leaf.random_serials {
-        return Err(Problem::new(Code::ProofBucket));
-    }
-    let bucket = proofs::bucket(&view, &product, prefix, asked.optional("have")?.map(Height))?;
+    let source = BucketSource::find(&app.node, &product)?;
+    let bucket = source.bucket(prefix, asked.optional("have")?.map(Height))?;
     if form == Form::Bytes {
         return Ok(answer::message(&bucket, BUCKET));
     }
@@ -78,40 +72,12 @@ pub(in crate::http) async fn bucket(
     Ok(answer::json(&BucketView { height: bucket.header.height().0, bits, leaves }))
 }
 
-/// The proof about scans; exact keys of products whose serials can be guessed have a quota of their own.
-pub(in crate::http) fn prove(
-    app: &AppState,
-    asked: &Asked,
-    codes: &[&str],
-    have: Option<Height>,
-) -> Result<Proof, Problem> {
-    let questions: Result<Vec<_>, Fault> = codes.iter().map(|code| proofs::questions(code)).collect();
-    let (questions, view) = (questions?, app.node.view());
-    count_guessable(app, asked, &Index::new(&view), questions.iter().flatten())?;
-    Ok(proofs::prove(&view, &questions, have)?)
-}
-
-/// Counts the packs and units among `keys` whose numbers can be guessed against the caller's quota.
-pub(in crate::http) fn count_guessable<'k>(
-    app: &AppState,
-    asked: &Asked,
-    index: &Index<'_>,
-    keys: impl Iterator<Item = &'k Key>,
-) -> Result<(), Problem> {
+/// Returns the rate limit on guessable keys. Authenticated callers are exempt.
+pub(super) fn guess_quota<'a>(app: &'a AppState, asked: &'a Asked) -> GuessQuota<'a> {
     if asked.caller.is_some() {
-        return Ok(());
+        return None;
     }
-    let mut guessable = 0;
-    for key in keys {
-        guessable += usize::from(match key {
-            // A product that is not here gives nothing away, and is counted like one that does.
-            Key::Pack(pack) => !index.product(&pack.product)?.is_some_and(|(_, leaf)| leaf.random_serials),
-            // Cases and pallets are numbered in a row.
-            Key::Unit(_) => true,
-            _ => false,
-        });
-    }
-    app.gate.limits.check_exact(&asked.key, guessable)
+    Some(Box::new(|count| app.gate.limits.check_exact(&asked.key, count)))
 }
 
 fn serve(proof: &Proof, form: Form) -> Result<Response, Problem> {

@@ -3,8 +3,9 @@
 //! Tiles hold log entries and their hashes: what happened, which day, by which role.
 
 use crate::{
-    api::{code::Code, fault::Fault, problem::Problem},
+    api::{code::Code, problem::Problem},
     http::{answer, app_state::Shared},
+    service::public::tiles,
 };
 use axum::{
     extract::{Path, State},
@@ -21,12 +22,10 @@ pub(in crate::http) async fn tile(State(app): State<Shared>, Path(path): Path<St
     let absent = || Problem::new(Code::RequestNotFound);
     let (level, rest) = path.split_once('/').ok_or_else(absent)?;
     let (index, width) = place(rest).ok_or_else(absent)?;
-    let view = app.node.view();
-    let found = match level {
-        "entries" => view.entry_bundle(index, width),
-        level => view.tile(level.parse().map_err(|_| absent())?, index, width),
+    let bytes = match level {
+        "entries" => tiles::entries(&app.node, index, width)?,
+        level => tiles::hashes(&app.node, level.parse().map_err(|_| absent())?, index, width)?,
     };
-    let bytes = found.map_err(Fault::from)?.ok_or_else(absent)?;
     // What is in a tile never changes.
     Ok(answer::kept_for(A_YEAR_S, answer::bytes(bytes, "application/octet-stream")))
 }

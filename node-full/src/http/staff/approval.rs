@@ -1,39 +1,19 @@
 //! What the validators approve: the set in force, requests for their approval, and handing in what they approved.
 
-use super::{
-    super::{
-        answer,
-        app_state::{AppState, Shared},
-        ask::{self, Asked, parameter},
-    },
-    call, recorded,
-};
 use crate::{
-    api::{
-        chain::{InForce, NewParameters, NewValidators, ParametersView, SigningSet},
-        code::Code,
-        problem::Problem,
+    api::problem::Problem,
+    http::{
+        answer,
+        app_state::Shared,
+        ask::{self, Asked},
     },
-    ledger::{chain, genesis_file::Role, keyring::from_hex},
-    service::{approval::validators_view, approving},
+    service::{approving, call::recorded, governance},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_core::{
-    keys::PublicKey,
-    leaf::Parameters,
-    validators::{Validator, ValidatorSet},
-};
-use medproof_rules::{
-    Rule,
-    body::{Act, Body, ParametersSet, RulesVersion, ValidatorsChange},
-};
 
 /// The validators that sign the next block.
 pub(in crate::http) async fn validators(State(app): State<Shared>) -> Result<Response, Problem> {
-    let view = app.node.view();
-    let set = chain::signing_set(&view)?;
-    let validators = validators_view(set.validators());
-    Ok(answer::json(&SigningSet { height: chain::tip(&view)?.height().0, validators }))
+    Ok(answer::json(&governance::validators(&app.node)?))
 }
 
 /// A request to approve that other validators sign from the block after on.
@@ -42,31 +22,13 @@ pub(in crate::http) async fn change_validators(
     asked: Asked,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let new: NewValidators = ask::json(&asked, &bytes)?;
-    let validators = new.validators.into_iter().map(|validator| {
-        let key = from_hex(&validator.key).map(PublicKey).ok_or_else(|| parameter("key"))?;
-        Ok(Validator { key, power: validator.power })
-    });
-    let mut validators: Vec<Validator> = validators.collect::<Result<_, Problem>>()?;
-    validators.sort_by_key(|validator| validator.key);
-    let set = ValidatorSet::new(validators).map_err(|_| parameter("validators"))?;
-    if set == chain::signing_set(&app.node.view())? {
-        return Err(Problem::new(Rule::GovernanceSame));
-    }
-    if set.validators().iter().any(|validator| validator.key.check_registrable().is_err()) {
-        return Err(Problem::new(Rule::KeyRefused));
-    }
-    let act = Act::Validators(ValidatorsChange { set, approval: None, signatures: Vec::new() });
-    let body = Body::new(asked.call, act);
-    let role = call(&asked)?.role(&app, body.kind(), None)?;
-    request(&app, &asked, body, role)
+    let request = ask::json(&asked, &bytes)?;
+    Ok(answer::json(&governance::propose_validators(&app, &ask::call(&asked)?, request)?))
 }
 
 /// The parameters in force, and the version of the rules.
 pub(in crate::http) async fn parameters(State(app): State<Shared>) -> Result<Response, Problem> {
-    let (view, ledger) = (app.node.view(), app.node.ledger());
-    let parameters = ParametersView::from(&ledger.parameters(&view)?);
-    Ok(answer::json(&InForce { parameters, rules_version: ledger.rules_version(&view)? }))
+    Ok(answer::json(&governance::parameters(&app.node)?))
 }
 
 /// A request to approve other parameters; those that are not named stay.
@@ -75,33 +37,8 @@ pub(in crate::http) async fn change_parameters(
     asked: Asked,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let new: NewParameters = ask::json(&asked, &bytes)?;
-    if let Some(version) = new.rules_version {
-        if (new.heartbeat_ms, new.undo_days, new.trusting_period_ms) != (None, None, None) {
-            return Err(parameter("rules_version"));
-        }
-        let act = Act::RulesVersion(RulesVersion { version, approval: None });
-        let role = call(&asked)?.role(&app, act.kind(), None)?;
-        return request(&app, &asked, Body::new(asked.call, act), role);
-    }
-    let stands = app.node.ledger().parameters(&app.node.view())?;
-    let parameters = Parameters {
-        heartbeat_ms: new.heartbeat_ms.unwrap_or(stands.heartbeat_ms),
-        undo_days: new.undo_days.unwrap_or(stands.undo_days),
-        trusting_period_ms: new.trusting_period_ms.unwrap_or(stands.trusting_period_ms),
-    };
-    if parameters == stands {
-        return Err(Problem::new(Rule::GovernanceSame));
-    }
-    let body = Body::new(asked.call, Act::Parameters(ParametersSet { parameters, approval: None }));
-    Body::decode(body.kind(), &body.to_bytes()).map_err(|_| Problem::new(Code::ApprovalParameters))?;
-    let role = call(&asked)?.role(&app, body.kind(), None)?;
-    request(&app, &asked, body, role)
-}
-
-/// The request to approve that the caller's member does what `body` says.
-pub(super) fn request(app: &AppState, asked: &Asked, body: Body, role: Role) -> Result<Response, Problem> {
-    Ok(answer::json(&approving::request(app, asked.caller()?.member, role, body)?))
+    let request = ask::json(&asked, &bytes)?;
+    Ok(answer::json(&governance::propose_parameters(&app, &ask::call(&asked)?, request)?))
 }
 
 /// Signs and sends what the validators approved. Sent again it answers as the first time.

@@ -1,17 +1,14 @@
 //! Dispensing to a patient, listing a pack's dispensings, and reversing one.
 
-use super::{
-    super::{
-        answer,
-        app_state::Shared,
-        ask::{self, Asked, parameter},
-        replay::Passing,
-    },
-    call,
-    packs::Query,
-};
 use crate::{
     api::problem::Problem,
+    http::{
+        action_params::Query,
+        answer,
+        app_state::Shared,
+        ask::{self, Asked, call, parameter},
+        replay::Passing,
+    },
     service::{deed::Said, dispensing},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};

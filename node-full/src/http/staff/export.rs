@@ -5,11 +5,7 @@ use super::super::{
     app_state::Shared,
     ask::{Asked, parameter},
 };
-use crate::{
-    api::problem::Problem,
-    ledger::index::Index,
-    service::{export::Export, import},
-};
+use crate::{api::problem::Problem, service::export::Export};
 use axum::{
     extract::{Path, State},
     http::{HeaderValue, header},
@@ -27,12 +23,8 @@ pub(in crate::http) async fn export(
     let export = Export::ALL.into_iter().find(|export| export.name() == name).ok_or_else(|| parameter("list"))?;
     let ending = asked.text("format").unwrap_or("xlsx");
     let format = Format::of_name(ending).ok_or_else(|| parameter("format"))?;
-    let (view, member) = (app.node.view(), asked.caller()?.member);
-    let bytes = block_in_place(|| {
-        let table = export.table(&Index::new(&view), member, asked.language)?;
-        let written = medproof_lists::write(format, &table.headings, &table.rows);
-        written.map_err(|cause| Problem::from(import::fault(&cause)))
-    })?;
+    let member = asked.caller()?.member;
+    let bytes = block_in_place(|| export.file(&app.node, member, asked.language, format))?;
     let media_type = if format == Format::Csv { CSV } else { XLSX };
     let mut response = answer::bytes(bytes, media_type);
     if let Ok(name) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{}\"", ending.to_lowercase())) {

@@ -1,17 +1,16 @@
 //! What a member keeps of its own house: wards, reorder levels, what it gave out.
 
-use super::super::{
-    answer,
-    app_state::{AppState, Shared},
-    ask::{self, Asked, parameter},
-};
 use crate::{
     api::{
-        house::{Given, NewReorderLevel, NewWard, ReorderLevels, Wards},
+        house::{NewWard, Wards},
         problem::Problem,
     },
-    ledger::{clock::day_of, index::Index},
-    service::{access::Caller, stock},
+    http::{
+        answer,
+        app_state::Shared,
+        ask::{self, Asked},
+    },
+    service::inventory,
 };
 use axum::{body::Bytes, extract::State, response::Response};
 
@@ -31,28 +30,16 @@ pub(in crate::http) async fn name_ward(State(app): State<Shared>, asked: Asked, 
 
 /// The reorder levels.
 pub(in crate::http) async fn levels(State(app): State<Shared>, asked: Asked) -> Answer {
-    told(&app, asked.caller()?)
+    Ok(answer::json(&inventory::reorder_levels(&app, asked.caller()?.member)?))
 }
 
 /// Sets a reorder level; the levels that there are then.
 pub(in crate::http) async fn set_level(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
-    let new: NewReorderLevel = ask::json(&asked, &bytes)?;
-    let (view, caller) = (app.node.view(), asked.caller()?);
-    let found = Index::new(&view).product(&ask::product(&new.product)?)?;
-    let (product, _) = found.ok_or_else(|| parameter("product"))?;
-    app.house.set_level(caller.member, &product, new.level)?;
-    told(&app, caller)
+    let request = ask::json(&asked, &bytes)?;
+    Ok(answer::json(&inventory::set_reorder_level(&app, asked.caller()?.member, &request)?))
 }
 
 /// What was received and given out, month by month.
 pub(in crate::http) async fn given(State(app): State<Shared>, asked: Asked) -> Answer {
-    let view = app.node.view();
-    Ok(answer::json(&Given { months: app.house.months(&Index::new(&view), asked.caller()?.member)? }))
-}
-
-fn told(app: &AppState, caller: &Caller) -> Answer {
-    let view = app.node.view();
-    let stock = stock::own(&Index::new(&view), caller.member, None)?;
-    let levels = app.house.levels(caller.member, day_of(app.node.clock().now()), &stock)?;
-    Ok(answer::json(&ReorderLevels { levels }))
+    Ok(answer::json(&inventory::monthly_totals(&app, asked.caller()?.member)?))
 }

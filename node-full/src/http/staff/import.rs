@@ -1,24 +1,17 @@
 //! Registering a list of medicines, lots and packs: a preview, then the act.
 
-use super::{
-    super::{
+use crate::{
+    api::problem::Problem,
+    http::{
         answer,
         app_state::{AppState, Shared},
         ask::{self, Asked, parameter},
     },
-    call,
-};
-use crate::{
-    api::{
-        list::{Fates, ListPreview, ListRegistered, ListRow, Registered},
-        problem::Problem,
-    },
-    ledger::{clock::day_of, index::Index},
     service::import::{self, Part, Plan},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_lists::{Code as ListCode, DateOrder, List, Options, written_day};
-use serde_json::{Value, json};
+use medproof_lists::{DateOrder, List, Options};
+use serde_json::json;
 use tokio::{sync::Mutex, task::block_in_place};
 
 /// Held while a list is read. A small workbook can take hundreds of megabytes, which the gate does not count.
@@ -33,7 +26,7 @@ pub(in crate::http) async fn preview(
     let _reading = READING.lock().await;
     let plan = block_in_place(|| plan(&app, &asked, &bytes))?;
     let most = asked.optional("most")?.unwrap_or(MOST_ROWS).min(MOST_ROWS);
-    let mut answer = view(&plan, &asked, most);
+    let mut answer = import::preview(&plan, asked.language, most);
     if asked.text("parts") == Some("true") {
         answer.parts = Some(json!(import::parts(plan.list())));
     }
@@ -49,25 +42,15 @@ pub(in crate::http) async fn register(
     let reading = READING.lock().await;
     let plan = block_in_place(|| plan(&app, &asked, &bytes))?;
     drop((bytes, reading));
-    let preview = view(&plan, &asked, 0);
-    if plan.list().refused_rows > 0 && asked.text("proceed") != Some("true") {
-        let problem = Problem::new(ListCode::Refused).with("count", plan.list().refused_rows);
-        return Err(problem.extra("refused", preview.refused));
-    }
-    let import::Registered { counts: [products, lots, packs], height, refused } =
-        import::register(&app, &call(&asked)?, &plan).await?;
-    let refused: Vec<Value> =
-        refused.into_iter().map(|(row, problem)| problem.extra("row", row).to_item(asked.language)).collect();
-    let status = if refused.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
-    let done = Registered { products, lots, packs };
-    Ok(answer::with_status(status, &ListRegistered { preview, done, height: height.0, failed: refused }))
+    let proceed = asked.text("proceed") == Some("true");
+    let registered = import::apply(&app, &ask::call(&asked)?, &plan, proceed, asked.language).await?;
+    let status = if registered.failed.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
+    Ok(answer::with_status(status, &registered))
 }
 
 fn plan(app: &AppState, asked: &Asked, bytes: &[u8]) -> Result<Plan, Problem> {
     let list = list(asked, bytes)?;
-    let (view, member) = (app.node.view(), asked.caller()?.member);
-    let today = day_of(app.node.clock().now());
-    Ok(Plan::of(&Index::new(&view), member, today, list)?)
+    import::prepare(&app.node, asked.caller()?.member, list)
 }
 
 /// The list of the body: a file as people save it, or a part of one that was read before.
@@ -93,44 +76,6 @@ fn options(asked: &Asked) -> Result<Options, Problem> {
         dates: dates.transpose()?,
         sheet: asked.text("sheet").map(str::to_owned),
     })
-}
-
-fn view(plan: &Plan, asked: &Asked, most_rows: usize) -> ListPreview {
-    let [products, lots, packs] = plan.counts();
-    let [product_fates, lot_fates] = plan.fates();
-    let rows = if most_rows == 0 { Vec::new() } else { rows(plan, most_rows) };
-    let told = |faults: &[medproof_lists::Fault]| {
-        faults.iter().map(|fault| import::view(fault, asked.language)).collect::<Vec<_>>()
-    };
-    ListPreview {
-        products,
-        lots,
-        packs,
-        fates: Fates { products: product_fates.to_vec(), lots: lot_fates.to_vec() },
-        rows,
-        refused_rows: plan.list().refused_rows,
-        refused: told(&plan.list().faults),
-        notes: told(&plan.list().notes),
-        parts: None,
-    }
-}
-
-fn rows(plan: &Plan, most: usize) -> Vec<ListRow> {
-    let outcomes = plan.outcomes();
-    let row = |outcome: &import::Outcome<'_>| {
-        let info = plan.info(outcome.product);
-        ListRow {
-            row: outcome.row,
-            fate: outcome.fate,
-            product: ask::product_text(outcome.product),
-            name_zh: info.map(|info| info.name_zh.clone()),
-            name_en: info.map(|info| info.name_en.clone()),
-            lot: outcome.lot.map(|lot| lot.lot.as_str().to_owned()),
-            expiry: outcome.lot.and_then(|lot| lot.expiry).map(written_day),
-            serial: outcome.serial.map(str::to_owned),
-        }
-    };
-    outcomes.iter().take(most).map(row).collect()
 }
 
 /// The most rows of one preview.

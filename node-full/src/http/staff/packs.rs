@@ -1,23 +1,21 @@
 //! Calls that do something to packs and units: an array of scans in, one answer for each out.
 
-use super::{
-    super::{
-        answer,
-        app_state::Shared,
-        ask::{self, Asked, parameter},
-        replay::Passing,
-    },
-    call, recorded, trade,
-};
 use crate::{
     api::{
         packs::{ItemDone, PackItem, PacksDone},
         problem::Problem,
         recorded::Recorded,
     },
+    http::{
+        action_params::Query,
+        answer,
+        app_state::Shared,
+        ask::{self, Asked, call},
+        replay::Passing,
+    },
     ledger::{keyring::to_hex, node::Acted},
     service::{
-        deed::Said,
+        call::recorded,
         dispensing,
         packs::{self, Asks, Done},
     },
@@ -28,23 +26,10 @@ use axum::{
     http::StatusCode,
     response::{IntoResponse, Response},
 };
-use medproof_core::{event::EventKind, identity::MemberId};
-use medproof_rules::{
-    Rule,
-    body::{Country, Site, TradeId, number},
-};
+use medproof_core::event::EventKind;
+use medproof_rules::{Rule, body::number};
 use serde_json::{Map, Value, json};
 use tokio::task::block_in_place;
-
-/// What the query says of the deed.
-#[derive(Clone, Copy)]
-pub(super) struct Query<'a> {
-    asked: &'a Asked,
-    /// Where this node stands.
-    own_site: u64,
-    /// The kind that is undone if the query names none.
-    default_undone: EventKind,
-}
 
 /// Does `kind` to every item of the body, leaving out those that cannot be.
 pub(in crate::http) async fn act(
@@ -61,7 +46,7 @@ pub(in crate::http) async fn act(
         return Ok(answer(&asked, kind, packs::act(&app, asks, items).await?));
     }
     let default_undone = block_in_place(|| dispensing::default_kind(&app, asks.call.caller, &items));
-    let asks = Asks { said: Query { default_undone, ..said }, ..asks };
+    let asks = Asks { said: said.with_default_undone(default_undone), ..asks };
     let (kind, done) = dispensing::undo_items(&app, asks, items).await?;
     Ok(answer(&asked, kind, done))
 }
@@ -114,45 +99,5 @@ impl From<PackItem> for packs::Item {
             PackItem::Code(code) => Self { code, amount: None },
             PackItem::Portion { code, amount } => Self { code, amount },
         }
-    }
-}
-
-impl<'a> Query<'a> {
-    pub(super) fn new(app: &Shared, asked: &'a Asked) -> Self {
-        Self { asked, own_site: app.node.config().member.site, default_undone: number::DISPENSE }
-    }
-}
-
-impl Said for Query<'_> {
-    type Error = Problem;
-
-    fn site(&self) -> Result<Site, Problem> {
-        Ok(Site(self.asked.optional("site")?.unwrap_or(self.own_site)))
-    }
-
-    fn consignee(&self) -> Result<MemberId, Problem> {
-        self.asked.required("consignee").map(MemberId)
-    }
-
-    fn trade(&self) -> Result<Option<TradeId>, Problem> {
-        trade::named(self.asked)
-    }
-
-    fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Problem> {
-        let number = self.asked.optional("reason")?;
-        number.map(|number| from_number(number).ok_or_else(|| parameter("reason"))).transpose()
-    }
-
-    fn country(&self) -> Result<Country, Problem> {
-        let letters = self.asked.text("country").and_then(|text| text.as_bytes().try_into().ok());
-        letters.and_then(|letters| Country::new(letters).ok()).ok_or_else(|| parameter("country"))
-    }
-
-    fn undone(&self) -> Result<EventKind, Problem> {
-        Ok(EventKind(self.asked.optional("kind")?.unwrap_or(self.default_undone.0)))
-    }
-
-    fn allowance_minutes(&self) -> Result<u16, Problem> {
-        Ok(self.asked.optional("allowance_minutes")?.unwrap_or(0))
     }
 }

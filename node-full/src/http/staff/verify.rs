@@ -1,15 +1,12 @@
 //! Verdicts for programs that cannot verify themselves.
 
-use super::{
-    super::{
-        answer,
-        app_state::Shared,
-        ask::{self, Asked},
-    },
-    call,
-};
 use crate::{
     api::{code::Code, packs::PackItem, problem::Problem},
+    http::{
+        answer,
+        app_state::Shared,
+        ask::{self, Asked, call},
+    },
     service::verdicts::verdicts,
 };
 use axum::{body::Bytes, extract::State, response::Response};

@@ -13,6 +13,7 @@ mod export;
 pub use entry::{Decision, Entry};
 pub use export::{Verified, VerifyError, verify};
 
+use super::access::Caller;
 use crate::{
     api::{
         code::Code,
@@ -177,6 +178,14 @@ pub const MAX_EXPORT: usize = 100_000;
 
 /// The most different refusals between two flushes.
 const MAX_REFUSED: usize = 1_000;
+
+/// Formats a caller as `subject@member`, the form that audit entries use.
+pub(crate) fn actor(caller: &Caller) -> String {
+    format!("{}@{}", caller.subject, caller.member.0)
+}
+
+/// The action of a login in the audit log.
+pub(crate) const LOGIN_ACTION: &str = "POST /v1/login";
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

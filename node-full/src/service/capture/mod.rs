@@ -38,6 +38,7 @@ use crate::{
     api::{
         code::Code,
         fault::{Fault, Result},
+        problem::Problem,
     },
     ledger::{
         clock,
@@ -100,6 +101,24 @@ impl Captures {
             storage::order_row(&request, bytes)?,
         ])?;
         Ok(request)
+    }
+
+    /// Starts a background job for a document and returns its id. Without `proceed`, rejects event ids that are already in use.
+    pub(crate) fn spawn_job(
+        self: &Arc<Self>,
+        caller: &Caller,
+        proceed: bool,
+        document: &Document<'_>,
+        bytes: &[u8],
+    ) -> std::result::Result<String, Problem> {
+        let taken = if proceed { None } else { self.taken(caller.member, document)?.into_iter().next() };
+        if let Some(event) = taken {
+            return Err(Problem::new(Code::RequestEventId).extra("pointer", event.pointer.clone()));
+        }
+        let request = self.begin(caller, proceed, bytes)?;
+        let (job, captures) = (request.job.clone(), Arc::clone(self));
+        tokio::spawn(async move { captures.run_to_end(request).await });
+        Ok(job)
     }
 
     /// Takes up the jobs that were cut off when the node was stopped.

@@ -11,11 +11,12 @@ mod part;
 mod plan;
 mod register;
 mod step;
+mod workflow;
 
 pub use part::{Part, parts};
 pub use plan::{Count, Fate, Outcome, Plan};
-pub(crate) use register::{Registered, register};
 pub use step::Step;
+pub(crate) use workflow::{apply, prepare, preview};
 
 use crate::api::{
     fault::Fault,

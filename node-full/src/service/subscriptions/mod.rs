@@ -167,6 +167,15 @@ impl Subscriptions {
         self.rows.put(vec![Change { table: TABLE, key: key(member, id), value: None }])
     }
 
+    /// Deletes a named query and ends its subscriptions.
+    pub(crate) fn delete_query(&self, member: MemberId, name: &str) -> Result {
+        named_queries::forget(&*self.rows, member, name)?;
+        for subscription in self.all(member)?.iter().filter(|subscription| subscription.query == name) {
+            self.end(member, &subscription.id)?;
+        }
+        Ok(())
+    }
+
     /// Brings receivers what is new, for as long as the node runs.
     pub async fn keep(self: Arc<Self>) {
         let mut tick = tokio::time::interval(TICK);
