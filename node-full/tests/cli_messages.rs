@@ -185,6 +185,12 @@ fn file_errors_name_the_path() {
     prints(&place, "import empty.csv", 1, "File: empty.csv");
     prints(&place, "verify --anchor empty.csv --proof data/genesis.toml --scan A", 1, "File: empty.csv");
     fs::write(place.file("request.json"), "7").unwrap();
+    prints(
+        &place,
+        "verify --anchor data/anchor.mpanchor --proof request.json --event",
+        1,
+        "request.json: Expected an object",
+    );
     prints(&place, "approval show request.json", 1, "request.json: Expected an object");
 }
 

@@ -5,6 +5,7 @@ use super::{
     node_client::{NodeClient, typed},
     output::{Answer, Failure, INPUT_FILE, Output, Result, Told},
     patient,
+    serials::read_json,
 };
 use clap::{Args, ValueEnum};
 use medproof_core::{
@@ -169,7 +170,7 @@ impl Verify {
         if let Some(record) = &self.record {
             return patient::verify(&context.output, &anchor, record, &read_proof(&self.proof)?);
         }
-        let Some(code) = &self.scan else { return anchored(&anchor, &self.proof) };
+        let Some(code) = &self.scan else { return anchored(context, &anchor, &self.proof) };
         let mode = if self.carried { "carried" } else { "online" };
         judge(&context.output, &anchor, code, &read_proof(&self.proof)?, (self.purpose, mode))
     }
@@ -213,10 +214,9 @@ fn anchoring(node: &NodeClient, id: &str) -> Result<Vec<u8>> {
 }
 
 /// Whether an EPCIS event is anchored, by a file that shows it.
-fn anchored(anchor: &[u8], file: &Path) -> Result<Answer> {
+fn anchored(context: &Context, anchor: &[u8], file: &Path) -> Result<Answer> {
     let anchor = Anchor::from_bytes(anchor).map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()))?;
-    let anchored: Anchored =
-        serde_json::from_slice(&folder::read(file)?).map_err(|cause| Fault::contents(file, cause))?;
+    let anchored: Anchored = read_json(context, file)?;
     let shown = anchored.verify(anchor, Clock::wall().now())?;
     let told = Told::new("cli.anchored").with("height", shown.height.0);
     let view = json!({
