@@ -2,7 +2,7 @@
 
 use medproof_core::scan::ScanError;
 use medproof_epcis::fault::Rule;
-use medproof_node::api::code::Code;
+use medproof_node::api::{code::Code, problem::Problem};
 
 /// Status and code, one pair a line.
 const STATUSES: &str = include_str!("statuses.txt");
@@ -11,7 +11,7 @@ const STATUSES: &str = include_str!("statuses.txt");
 fn every_code_keeps_its_status() {
     let mut changed = Vec::new();
     for (status, code) in STATUSES.lines().filter_map(|line| line.split_once(' ')) {
-        let found = find(code).map(Code::status);
+        let found = find(code).map(|code| Problem::new(code).status());
         if found.is_none_or(|found| found.as_str() != status) {
             changed.push(format!("{code}: {found:?}, was {status}"));
         }

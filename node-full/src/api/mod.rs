@@ -13,6 +13,7 @@ pub mod fault;
 pub mod goods;
 pub mod health;
 pub mod house;
+pub(crate) mod identifiers;
 pub(crate) mod invalid;
 pub mod json;
 pub mod list;

@@ -4,7 +4,7 @@
 //! the answer leaves the node. Under `/epcis` the type is that of EPCIS 2.0 and the code stands beside it.
 
 use crate::api::{
-    code::Code,
+    code::{Code, ErrorKind},
     fault::Fault,
     messages::{self, Language},
     phrases::{CAUSE_PHRASE, phrase},
@@ -126,7 +126,7 @@ impl Problem {
     /// The status that belongs to the code.
     pub const fn status(&self) -> StatusCode {
         match self.code {
-            Said::Known(code) => code.status(),
+            Said::Known(code) => http_status(code.kind()),
             Said::Kept(_, status) => status,
         }
     }
@@ -239,6 +239,29 @@ impl IntoResponse for Problem {
         let mut response = self.status().into_response();
         response.extensions_mut().insert(self);
         response
+    }
+}
+
+/// Returns the HTTP status for a category of errors.
+const fn http_status(kind: ErrorKind) -> StatusCode {
+    match kind {
+        ErrorKind::InvalidInput => StatusCode::BAD_REQUEST,
+        ErrorKind::Unauthenticated => StatusCode::UNAUTHORIZED,
+        ErrorKind::PermissionDenied => StatusCode::FORBIDDEN,
+        ErrorKind::NotFound => StatusCode::NOT_FOUND,
+        ErrorKind::UnsupportedOperation => StatusCode::METHOD_NOT_ALLOWED,
+        ErrorKind::UnsupportedOutput => StatusCode::NOT_ACCEPTABLE,
+        ErrorKind::InputTimeout => StatusCode::REQUEST_TIMEOUT,
+        ErrorKind::Conflict => StatusCode::CONFLICT,
+        ErrorKind::Gone => StatusCode::GONE,
+        ErrorKind::PreconditionFailed => StatusCode::PRECONDITION_FAILED,
+        ErrorKind::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
+        ErrorKind::UnsupportedInput => StatusCode::UNSUPPORTED_MEDIA_TYPE,
+        ErrorKind::Unprocessable => StatusCode::UNPROCESSABLE_ENTITY,
+        ErrorKind::RateLimited => StatusCode::TOO_MANY_REQUESTS,
+        ErrorKind::Internal => StatusCode::INTERNAL_SERVER_ERROR,
+        ErrorKind::Upstream => StatusCode::BAD_GATEWAY,
+        ErrorKind::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
     }
 }
 

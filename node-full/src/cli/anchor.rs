@@ -43,7 +43,8 @@ impl Anchors {
 
 fn ask(node: &NodeClient, query: &[(&str, &str)]) -> Result<Anchor> {
     let bytes = node.get_bytes("/v1/anchor", query, "application/vnd.medproof.anchor")?;
-    Ok(Anchor::from_bytes(&bytes).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()))?)
+    Ok(Anchor::from_bytes(&bytes)
+        .map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()).with_source(cause))?)
 }
 
 fn told(code: &str, anchor: &Anchor) -> Told {

@@ -186,7 +186,8 @@ fn require_vote(folder: &Folder, key: &str) -> fault::Result {
 
 fn chain_id(folder: &Folder) -> fault::Result<Digest> {
     let path = folder.genesis();
-    let genesis = Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()))?;
+    let genesis = Genesis::from_bytes(&folder::read(&path)?)
+        .map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))?;
     Ok(genesis.chain_id())
 }
 

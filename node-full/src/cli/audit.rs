@@ -65,7 +65,7 @@ fn lines_behind_first(page: &[u8]) -> Vec<&[u8]> {
 }
 
 fn check(file: &std::path::Path) -> Result<Answer> {
-    let text = String::from_utf8(folder::read(file)?).map_err(|cause| Fault::contents(file, cause))?;
+    let text = String::from_utf8(folder::read(file)?).map_err(|cause| Fault::invalid_file(file, cause))?;
     let verified = verify(&text).map_err(|error| fault(&error))?;
     let (count, head) = (verified.entries.len(), to_hex(&verified.head.0));
     let told = match verified.withheld {

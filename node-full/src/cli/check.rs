@@ -215,7 +215,8 @@ fn anchoring(node: &NodeClient, id: &str) -> Result<Vec<u8>> {
 
 /// Whether an EPCIS event is anchored, by a file that shows it.
 fn anchored(context: &Context, anchor: &[u8], file: &Path) -> Result<Answer> {
-    let anchor = Anchor::from_bytes(anchor).map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()))?;
+    let anchor = Anchor::from_bytes(anchor)
+        .map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))?;
     let anchored: Anchored = read_json(context, file)?;
     let shown = anchored.verify(anchor, Clock::wall().now())?;
     let told = Told::new("cli.anchored").with("height", shown.height.0);

@@ -147,7 +147,7 @@ fn ask(folder: &Folder, request: &Request, mut progress: impl FnMut(u64)) -> Res
     send(&mut stream, request).map_err(|cause| lost(&cause))?;
     for line in BufReader::new(stream).lines() {
         let line = line.map_err(|cause| lost(&cause))?;
-        match serde_json::from_str(&line).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause))? {
+        match serde_json::from_str(&line).map_err(|cause| Fault::new(Code::CliAnswer).caused_by(cause))? {
             Reply::Rows(rows) => progress(rows),
             Reply::Manifest(manifest) => return Ok(manifest),
             Reply::Fault(code, values) => {

@@ -125,7 +125,7 @@ fn with_port(listen: SocketAddr) -> fault::Result<SocketAddr> {
     }
     TcpListener::bind(listen)
         .and_then(|free| free.local_addr())
-        .map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", listen).with("cause", cause))
+        .map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", listen).caused_by(cause))
 }
 
 /// Writes `demo.json`: who may call, and what to scan.
@@ -151,7 +151,7 @@ fn write(node: &Node, year: &Year) -> fault::Result<()> {
 fn locate(node: &Node, urls: &[String]) -> fault::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
     let demo: std::result::Result<Map<String, Value>, _> = serde_json::from_slice(&folder::read(&path)?);
-    let mut demo = demo.map_err(|cause| Fault::contents(&path, cause))?;
+    let mut demo = demo.map_err(|cause| Fault::invalid_file(&path, cause))?;
     let anchor = node.anchors().in_use();
     demo.insert("anchor".into(), json!(STANDARD.encode(anchor.to_bytes())));
     demo.insert("fingerprint".into(), json!(anchor.fingerprint()));
@@ -161,7 +161,7 @@ fn locate(node: &Node, urls: &[String]) -> fault::Result<()> {
 
 fn save(node: &Node, demo: &Value) -> fault::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
-    let text = serde_json::to_vec_pretty(demo).map_err(|cause| Fault::contents(&path, cause))?;
+    let text = serde_json::to_vec_pretty(demo).map_err(|cause| Fault::invalid_file(&path, cause))?;
     folder::write_private(&path, &text)
 }
 

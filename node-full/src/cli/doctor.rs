@@ -133,7 +133,7 @@ pub(super) fn signing(data: &Folder) -> fault::Result {
 
 fn is_free(address: SocketAddr) -> fault::Result {
     let bound = TcpListener::bind(address);
-    bound.map(|_| ()).map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", address).with("cause", cause))
+    bound.map(|_| ()).map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", address).caused_by(cause))
 }
 
 /// What should be free besides room for a copy of the ledger.

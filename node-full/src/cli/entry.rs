@@ -45,7 +45,7 @@ impl Entry {
         let member =
             MemberEntry { name_zh: self.names.name_zh, name_en: self.names.name_en, gln: self.names.gln, ..member };
         let tables = Tables { validator: [FirstValidator { key: validator, power: 1 }], member: [member] };
-        let text = toml::to_string(&tables).map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause))?;
+        let text = toml::to_string(&tables).map_err(|cause| Fault::new(Code::NodeGenesis).caused_by(cause))?;
         let view = json!({ "validator": tables.validator, "member": tables.member });
         Ok(Answer::lines(text.lines().map(str::to_owned).collect(), view))
     }

@@ -38,7 +38,8 @@ impl Init {
             None => init(data, &self.name, jiff::Timestamp::now())?,
         }
         let path = data.anchor();
-        let anchor = Anchor::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()))?;
+        let anchor = Anchor::from_bytes(&folder::read(&path)?)
+            .map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))?;
         let (chain_id, fingerprint) = (to_hex(&anchor.chain_id().0), anchor.fingerprint());
         let told = Told::new("cli.init").with("path", data.path().display()).with("fingerprint", &fingerprint);
         let view = json!({ "data": data.path(), "anchor": path, "chain_id": chain_id, "fingerprint": fingerprint });

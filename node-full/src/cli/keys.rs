@@ -141,7 +141,8 @@ fn list(context: &Context) -> Result<Answer> {
 fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<Answer> {
     let member = member.map_or_else(|| own_member(&context.folder), |number| Ok(MemberId(number)))?;
     let path = context.folder.genesis();
-    let genesis = Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()))?;
+    let genesis = Genesis::from_bytes(&folder::read(&path)?)
+        .map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))?;
     let key = MemberKey::new(member, number, &keyring::random()?);
     let signature = to_hex(&key.register(&genesis.chain_id()).0);
     keyring::write_secret(&member_file(&context.folder.keys(), member, number), &key.secret())?;

@@ -24,7 +24,7 @@ use std::{
 pub(super) fn open(folder: &Folder, api: &mut Api, addresses: &[IpAddr]) -> Result<String> {
     let names = addresses.iter().map(ToString::to_string).chain(["localhost".to_owned()]).collect::<Vec<_>>();
     let made = rcgen::generate_simple_self_signed(names);
-    let made = made.map_err(|cause| Fault::new(Code::CliLanCertificate).with("cause", cause))?;
+    let made = made.map_err(|cause| Fault::new(Code::CliLanCertificate).caused_by(cause))?;
     let (certificate, key) = (folder.path().join("lan.pem"), folder.keys().join("lan.pem"));
     folder::write_public(&certificate, made.cert.pem().as_bytes())?;
     folder::write_private(&key, made.key_pair.serialize_pem().as_bytes())?;
@@ -35,7 +35,7 @@ pub(super) fn open(folder: &Folder, api: &mut Api, addresses: &[IpAddr]) -> Resu
 
 /// This machine's addresses in its local networks.
 pub(super) fn addresses() -> Result<Vec<IpAddr>> {
-    let found = if_addrs::get_if_addrs().map_err(|cause| Fault::new(Code::CliLanNone).with("cause", cause))?;
+    let found = if_addrs::get_if_addrs().map_err(|cause| Fault::new(Code::CliLanNone).caused_by(cause))?;
     let local = found.iter().map(if_addrs::Interface::ip).filter(is_local);
     let mut addresses: Vec<IpAddr> = local.collect();
     addresses.sort_unstable();
@@ -58,7 +58,7 @@ pub(super) fn invitation(url: &str, fingerprint: impl Display, certificate: &str
 
 /// The text of a QR code with `url`, for a terminal with dark background.
 pub(super) fn qr(url: &str) -> Result<String> {
-    let code = QrCode::new(url).map_err(|cause| Fault::new(Code::CliLanCertificate).with("cause", cause))?;
+    let code = QrCode::new(url).map_err(|cause| Fault::new(Code::CliLanCertificate).caused_by(cause))?;
     Ok(code.render::<Dense1x2>().dark_color(Dense1x2::Light).light_color(Dense1x2::Dark).build())
 }
 

@@ -151,7 +151,7 @@ impl NodeClient {
     }
 
     fn read(&self, response: std::result::Result<Response<Body>, ureq::Error>) -> Result<Vec<u8>> {
-        let unreached = |cause| Fault::new(Code::CliUnreachable).with("address", &self.api).with("cause", cause);
+        let unreached = |cause| Fault::new(Code::CliUnreachable).with("address", &self.api).caused_by(cause);
         let mut response = response.map_err(unreached)?;
         let bytes = response.body_mut().with_config().limit(MAX_ANSWER_BYTES).read_to_vec().map_err(unreached)?;
         if response.status().is_success() { Ok(bytes) } else { Err(Failure::Refused(read_json(&bytes)?)) }
@@ -160,7 +160,7 @@ impl NodeClient {
 
 /// An answer as the type that the node gave it. As JSON it is told whole: a newer node may say more.
 pub(crate) fn typed<T: DeserializeOwned>(answer: &Value) -> Result<T> {
-    T::deserialize(answer).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause).into())
+    T::deserialize(answer).map_err(|cause| Fault::new(Code::CliAnswer).caused_by(cause).into())
 }
 
 /// Whether the same call would get no other answer later.
@@ -170,11 +170,11 @@ fn is_final(response: &Response<Body>) -> bool {
 }
 
 fn read_json(bytes: &[u8]) -> Result<Value> {
-    serde_json::from_slice(bytes).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause).into())
+    serde_json::from_slice(bytes).map_err(|cause| Fault::new(Code::CliAnswer).caused_by(cause).into())
 }
 
 fn written(body: &impl Serialize) -> Result<Vec<u8>> {
-    serde_json::to_vec(body).map_err(|cause| Fault::new(Code::CliArguments).with("cause", cause).into())
+    serde_json::to_vec(body).map_err(|cause| Fault::new(Code::CliArguments).caused_by(cause).into())
 }
 
 /// How long a call may take: ten thousand packs are one call.

@@ -152,7 +152,7 @@ impl Patient {
                 // Windows programs put a byte-order mark in front.
                 let document = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&bytes);
                 let resource: Value =
-                    serde_json::from_slice(document).map_err(|cause| Fault::contents(&file, cause))?;
+                    serde_json::from_slice(document).map_err(|cause| Fault::invalid_file(&file, cause))?;
                 entered(output, &node, text(&resource, "/resourceType"), &bytes)
             }
             Self::Disclose(disclose) => disclose.perform(context, &node),
@@ -220,8 +220,8 @@ impl Disclose {
         let path = format!("/fhir/{}/$disclose", self.record);
         let bytes =
             node.get_bytes(&path, &[("fields", &self.fields.join(","))], "application/vnd.medproof.disclosure")?;
-        let disclosure =
-            Disclosure::from_bytes(&bytes).map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()))?;
+        let disclosure = Disclosure::from_bytes(&bytes)
+            .map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()).with_source(cause))?;
         let record = to_hex(disclosure.record_id());
         let proof = check::proof(node, &anchors::stored(&context.folder)?, ("record", &record))?;
         folder::write_private(&self.out, &bytes)?;
@@ -235,7 +235,8 @@ impl Disclose {
 /// Whether disclosed fields belong to a record that the ledger has a commitment to.
 pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]) -> Result<Answer> {
     let bytes = folder::read(record)?;
-    let disclosure = Disclosure::from_bytes(&bytes).map_err(|cause| Fault::contents(record, cause.code()))?;
+    let disclosure =
+        Disclosure::from_bytes(&bytes).map_err(|cause| Fault::contents(record, cause.code()).with_source(cause))?;
     let refused = |code| move |cause: Problem| Fault::new(code).with("cause", cause.code);
     let mut client = Client::new(anchor).map_err(refused(Code::CliAnchor))?;
     let is_committed =

@@ -112,7 +112,7 @@ fn answers(peer: &Peer, otherwise: Code) -> Result {
         }
         Err(last)
     };
-    connect().map_err(|cause| Fault::new(otherwise).with("address", peer.place()).with("cause", cause))
+    connect().map_err(|cause| Fault::new(otherwise).with("address", peer.place()).caused_by(cause))
 }
 
 const PATIENCE: Duration = Duration::from_secs(3);

@@ -75,7 +75,7 @@ impl Run {
 
 /// Runs `work` with as many threads as the machine has cores.
 pub(super) fn block_on(work: impl Future<Output = Result<Answer>>) -> Result<Answer> {
-    let runtime = tokio::runtime::Runtime::new().map_err(|cause| Fault::new(Code::CliRuntime).with("cause", cause))?;
+    let runtime = tokio::runtime::Runtime::new().map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))?;
     runtime.block_on(work)
 }
 
@@ -99,7 +99,7 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
     ];
     let control = Control::listen(Arc::clone(&node));
     // Before others learn of the process: who stops it at once must not kill it.
-    let told = StopSignals::listen().map_err(|cause| Fault::new(Code::CliRuntime).with("cause", cause))?;
+    let told = StopSignals::listen().map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))?;
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
     let ended = tokio::select! {
         ended = consensus.ended() => Err(ended_early(ended)),

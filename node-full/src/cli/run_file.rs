@@ -40,7 +40,7 @@ impl RunFile {
         if !path.exists() {
             return Ok(None);
         }
-        serde_json::from_slice(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause))
+        serde_json::from_slice(&folder::read(&path)?).map_err(|cause| Fault::invalid_file(&path, cause))
     }
 
     /// Whether the process is there and is this program: its number may have gone to another one since, or to this very
@@ -69,7 +69,7 @@ impl RunFile {
     /// Writes it.
     pub(crate) fn write(&self, folder: &Folder) -> Result {
         let path = folder.run_file();
-        let text = serde_json::to_vec(self).map_err(|cause| Fault::contents(&path, cause))?;
+        let text = serde_json::to_vec(self).map_err(|cause| Fault::invalid_file(&path, cause))?;
         folder::write_public(&path, &text)
     }
 

@@ -38,7 +38,7 @@ impl Goods {
     pub(super) fn new() -> Result<Self> {
         let (gtin, mut dice) = (region::gtin(1), Dice::new("scenario"));
         let this_year = jiff::Timestamp::now().strftime("%Y").to_string().parse::<u16>();
-        let year = this_year.map_err(|cause| Fault::new(Code::CliRuntime).with("cause", cause))? + YEARS;
+        let year = this_year.map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))? + YEARS;
         let mut pack = |lot| Pack::new(&gtin, &mut dice, lot, yymmdd(year));
         let packs = (0..PACKS).map(|_| pack(LOT)).collect::<Result<_>>()?;
         let foreign = pack(OTHER_LOT)?;

@@ -55,7 +55,7 @@ impl Scenario {
                 steps
             });
             let steps = tokio::select! {
-                told = told => told.map_err(|cause| Fault::new(Code::NodeStopped).with("cause", cause))?,
+                told = told => told.map_err(|cause| Fault::new(Code::NodeStopped).caused_by(cause))?,
                 fault = house.ended() => Err(fault.into()),
             };
             house.stop().await;

@@ -21,7 +21,7 @@ pub(super) fn found(dir: &Path, nodes: &[Process], validators: usize, has_first_
     let path = dir.join("genesis.toml");
     if !path.exists() {
         let mut table =
-            toml::Table::try_from(genesis(nodes, validators)?).map_err(|cause| Fault::contents(&path, cause))?;
+            toml::Table::try_from(genesis(nodes, validators)?).map_err(|cause| Fault::invalid_file(&path, cause))?;
         if has_first_rules {
             table.remove("rules_version");
         }

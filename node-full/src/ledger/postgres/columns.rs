@@ -3,7 +3,7 @@
 use crate::{
     api::{
         fault::Result,
-        names::{product_text, state_name},
+        identifiers::{product_text, state_name},
     },
     ledger::{
         index::{

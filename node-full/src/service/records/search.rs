@@ -5,7 +5,7 @@ use crate::{
     api::{
         code::Code,
         fault::{Fault, Result},
-        names,
+        identifiers,
     },
     ledger::index::Index,
 };
@@ -169,7 +169,7 @@ pub fn codes(index: &Index<'_>, searched: &str) -> Result<Vec<String>> {
     // FHIR writes `system|code`.
     let code = searched.rsplit('|').next().unwrap_or_default().trim();
     let mut codes = vec![code.rsplit(':').next().unwrap_or_default().to_owned()];
-    if let Ok(product) = names::product(code)
+    if let Some(product) = identifiers::parse_product(code)
         && let Some((product, _)) = index.product(&product)?
     {
         codes.extend(index.aliases(&product)?.iter().chain([&product]).map(|known| known.code().to_owned()));
