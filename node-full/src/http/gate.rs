@@ -269,7 +269,11 @@ fn origin(request: &Request, is_behind_proxy: bool) -> Origin {
     let forwarded = request.headers().get_all("x-forwarded-for").iter().next_back();
     let is_forwarded = forwarded.is_some() || request.headers().contains_key(header::FORWARDED);
     let named = forwarded.and_then(|value| value.to_str().ok()?.rsplit(',').next()?.trim().parse::<IpAddr>().ok());
-    let address = named.filter(|_| is_behind_proxy).or(peer).unwrap_or(IpAddr::from([0, 0, 0, 0]));
+    let address = named
+        .filter(|_| is_behind_proxy)
+        .map(|address| address.to_canonical())
+        .or(peer)
+        .unwrap_or(IpAddr::from([0, 0, 0, 0]));
     Origin { address, is_local: peer.is_some_and(|peer| peer.is_loopback()) && !is_forwarded }
 }
 
@@ -293,3 +297,17 @@ pub const MOST_RUNNING: usize = 512;
 
 /// Where the pages' files lie.
 pub(super) const PAGES: &str = "/{*page}";
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    /// Quotas group IPv6 addresses by their first 64 bits, which all IPv4-mapped addresses share.
+    #[test]
+    fn forwarded_ipv4_mapped_address_counts_as_ipv4() {
+        let request = Request::builder().header("x-forwarded-for", "::ffff:192.0.2.7");
+        let request = request.body(axum::body::Body::empty()).expect("a request");
+        assert_eq!(origin(&request, true).address, IpAddr::from([192, 0, 2, 7]));
+    }
+}

@@ -54,11 +54,10 @@ impl Places {
         // One machine may stand for many callers only where it is this one: a proxy.
         let most = if address.is_loopback() { MAX_CONNECTIONS } else { MAX_OF_ADDRESS };
         let in_all: usize = taken.values().sum();
-        let count = taken.entry(address).or_default();
-        if in_all >= MAX_CONNECTIONS || *count >= most {
+        if in_all >= MAX_CONNECTIONS || taken.get(&address).is_some_and(|count| *count >= most) {
             return Err(io::Error::other("too many connections"));
         }
-        *count += 1;
+        *taken.entry(address).or_default() += 1;
         Ok(Place { places: self.clone(), address })
     }
 }
@@ -155,3 +154,19 @@ const MAX_CONNECTIONS: usize = 4_096;
 
 /// The most connections from one caller.
 const MAX_OF_ADDRESS: usize = 128;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn refused_connections_leave_no_entry() {
+        let limiter = Places::new();
+        let loopback = IpAddr::from([127, 0, 0, 1]);
+        let open: Vec<_> = (0..MAX_CONNECTIONS).map(|_| limiter.take(loopback).expect("below the limit")).collect();
+        assert!(limiter.take(IpAddr::from([192, 0, 2, 1])).is_err());
+        drop(open);
+        assert!(limiter.0.lock().expect("not poisoned").is_empty());
+    }
+}
