@@ -106,3 +106,15 @@ const SHOPS: &[BarcodeFormat] = &[BarcodeFormat::EAN_13, BarcodeFormat::EAN_8, B
 const LARGE: usize = 5_400;
 /// The same for looks that take longer.
 const SMALL: usize = 2_400;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn very_thin_images_have_no_code() {
+        for (width, height) in [(5_000, 1), (1, 5_000), (1, 1)] {
+            assert!(codes_in_picture(vec![128; (width * height) as usize], width, height, u32::MAX).is_empty());
+        }
+    }
+}

@@ -21,7 +21,7 @@ impl Picture {
         if times == 1 {
             return self.clone();
         }
-        self.made(self.width / times, self.height / times, |x, y| {
+        self.made((self.width / times).max(1), (self.height / times).max(1), |x, y| {
             let rows = self.pixels.chunks_exact(self.width).skip(y * times).take(times);
             let sum: usize =
                 rows.flat_map(|row| row.iter().skip(x * times).take(times)).map(|grey| usize::from(*grey)).sum();
