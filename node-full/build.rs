@@ -1,5 +1,5 @@
-//! The pages become part of the program (`cargo xtask dist`): every file in the folder that `MEDPROOF_WEB` names, if it
-//! names one. Each is kept by gzip, and once where several pages have the same.
+//! Embeds the web pages in the binary (`cargo xtask dist`). If `MEDPROOF_WEB` is set, every file in that folder is
+//! gzipped and included. Identical files are stored once.
 
 use flate2::{Compression, write::GzEncoder};
 use std::{
@@ -33,7 +33,7 @@ fn main() -> io::Result<()> {
     fs::write(out.join("pages.rs"), format!("{{\n{statics}&[\n{list}]\n}}\n"))
 }
 
-/// Notes the files below `folder` but hidden ones, by name.
+/// Collects the non-hidden files under `folder`, sorted by name.
 fn add(files: &mut Vec<(String, PathBuf)>, folder: &Path, below: &str) -> io::Result<()> {
     println!("cargo::rerun-if-changed={}", folder.display());
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;

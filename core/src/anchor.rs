@@ -1,4 +1,4 @@
-//! The anchor: what a light client is shipped with, and the only thing that it trusts unproved.
+//! The trust anchor that ships with a light client. It is the only data the client trusts without proof.
 //!
 //! ```text
 //! anchor      = prelude(3) ‖ chain id 32 ‖ name (u8 length 1..=64, UTF-8) ‖ demo flag u8
@@ -6,8 +6,8 @@
 //! fingerprint = first 20 hexadecimal digits of SHA-256(anchor)
 //! ```
 //!
-//! The set is the one that the header names as next. The header's own certificate is not carried:
-//! who ships the anchor vouches for it.
+//! `set` is the header's next validator set. The header's certificate is not included, because the anchor is trusted as
+//! shipped.
 
 use crate::{
     encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, is_text, put_bytes8, put_number},
@@ -21,7 +21,7 @@ use alloc::{string::String, vec::Vec};
 /// The longest trusting period, in ms: two years of 365.5 days.
 pub const MAX_TRUSTING_PERIOD_MS: u64 = 731 * 86_400_000;
 
-/// What a light client is shipped with.
+/// The trust anchor that ships with a light client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Anchor {
     name: String,
@@ -32,7 +32,7 @@ pub struct Anchor {
 }
 
 impl Anchor {
-    /// An anchor at `header`, which must name `set` as the next.
+    /// Creates an anchor at `header`. `set` must be the header's next validator set.
     pub fn new(
         name: &str,
         demo: bool,
@@ -55,37 +55,37 @@ impl Anchor {
         Ok(Self { name: String::from(name), demo, header, set, trusting_period_ms })
     }
 
-    /// The chain.
+    /// Returns the chain ID.
     pub fn chain_id(&self) -> &Digest {
         self.header.chain_id()
     }
 
-    /// The chain's name, to be shown.
+    /// Returns the chain's display name.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Whether this is a demonstration chain, which every page has to say.
+    /// Returns true for a demo chain. Every page must show a notice in that case.
     pub const fn is_demo(&self) -> bool {
         self.demo
     }
 
-    /// The trusted header.
+    /// Returns the trusted header.
     pub const fn header(&self) -> &Header {
         &self.header
     }
 
-    /// The set that signs the blocks after the header.
+    /// Returns the validator set that signs the blocks after the header.
     pub const fn set(&self) -> &ValidatorSet {
         &self.set
     }
 
-    /// How long a trusted header may be relied on, in ms.
+    /// Returns how long a header stays trusted, in ms.
     pub const fn trusting_period_ms(&self) -> u64 {
         self.trusting_period_ms
     }
 
-    /// The first 20 hexadecimal digits of the anchor's SHA-256, for people to compare.
+    /// Returns the first 20 hex digits of the anchor's SHA-256, for manual comparison.
     pub fn fingerprint(&self) -> String {
         let digest = sha256(&self.to_bytes());
         let mut digits = [0; 20];
@@ -184,7 +184,7 @@ mod tests {
         let mut newer = fields.to_bytes();
         newer[5] = 1;
         assert_eq!(Header::from_bytes(&newer).and_then(make), Err(DecodeError::NewerVersion));
-        // Another chain id before the header than in it.
+        // The outer chain ID differs from the one in the header.
         let bytes = make(Header::from(&fields)).map(|anchor| anchor.to_bytes());
         let bytes = bytes.map(|mut bytes| {
             bytes.iter_mut().skip(7).take(1).for_each(|byte| *byte ^= 1);

@@ -1,14 +1,13 @@
-//! A bucket: all packs of a product under a prefix, so that the one asked about stays hidden.
+//! Buckets: all packs of a product under a path prefix. Requesting a bucket hides which pack was scanned.
 //!
 //! ```text
 //! bucket = prelude(7) ‖ product code ‖ bits u8 (32..=64) ‖ prefix ⌈bits/8⌉, padding bits zero
 //!        ‖ hand-overs: count u16 (≤ 1,000) ‖ … ‖ header ‖ certificate ‖ bucket proof
 //! ```
 //!
-//! The prefix begins with the first 32 bits of the product's pack paths. The proof shows every leaf
-//! under it, at most 1,024, and what each of them requires ([`crate::facts`]), besides the product.
-//! Only products whose serials carry enough random bits may be asked for this way: otherwise a
-//! bucket would give live serials away.
+//! The prefix starts with the first 32 bits of the product's pack paths. The proof contains the product, every leaf
+//! under the prefix (at most 1,024) and the leaves they depend on ([`crate::facts`]). Buckets are only allowed for
+//! products whose serials have enough random bits. Otherwise a bucket would leak valid serials.
 
 use crate::{
     certificate::Certificate,
@@ -26,13 +25,13 @@ pub const MIN_BITS: u8 = 32;
 /// The longest prefix.
 pub const MAX_BITS: u8 = 64;
 
-/// A bucket; well-formed, nothing in it believed yet.
+/// A decoded bucket that has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a bucket has these fields in format version 0")]
 pub struct Bucket {
-    /// The product, canonical.
+    /// The canonical product code.
     pub product: ProductCode,
-    /// What the paths of all packs in the bucket begin with.
+    /// The path prefix shared by all packs in the bucket.
     pub prefix: Prefix,
     /// Changes of the validator set before the header.
     pub hand_overs: Vec<HandOver>,
@@ -40,7 +39,7 @@ pub struct Bucket {
     pub header: Header,
     /// The quorum certificate over the header.
     pub certificate: Certificate,
-    /// Every leaf under the prefix, and what they require.
+    /// Proof of every leaf under the prefix and of the leaves they depend on.
     pub state: BucketProof,
 }
 

@@ -1,4 +1,4 @@
-//! A bundle: a proof with what people want to read beside the verdict.
+//! Bundles: a proof plus the names and timeline to display with the verdict.
 //!
 //! ```text
 //! bundle = prelude(12) ‖ proof: length u32 (≤ 16,777,216) ‖ proof or QR proof, a whole message
@@ -7,9 +7,9 @@
 //!        ‖ chains: count u8 ‖ count × (path 32 ‖ custody chain)
 //! ```
 //!
-//! The chains are that of the pack or unit and those of every unit that it was in; none where no timeline is
-//! given. Nothing in a bundle is believed: names count if they hash to what a proved leaf holds, chains if they
-//! lead to the running hash of a proved leaf ([`crate::client::Client::verify_bundle`]).
+//! The chains belong to the pack or unit and to every unit that has contained it. They are omitted when there is no
+//! timeline. A bundle is untrusted: names must match the hash in a proved leaf, and chains must match the running hash
+//! of a proved leaf ([`crate::client::Client::verify_bundle`]).
 
 use crate::{
     custody::Chain,
@@ -19,20 +19,20 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The longest proof in a bundle.
+/// Maximum size of the proof in a bundle.
 pub const MAX_PROOF_BYTES: usize = 1 << 24;
 
 const MAX_INFO_BYTES: usize = 4_096;
 
-/// A bundle; its parts are well-formed but for the proof, which is read when it is verified.
+/// A decoded bundle. The proof is not decoded until it is verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a bundle has these fields in format version 0")]
 pub struct Bundle {
     /// A proof in full or QR form.
     pub proof: Vec<u8>,
-    /// What the product is called.
+    /// The product's display information.
     pub product: Option<ProductInfo>,
-    /// Who released the lot.
+    /// The member that released the lot.
     pub issuer: Option<MemberInfo>,
     /// The custody chain of the pack or unit, and of each unit that it was in; at most 255.
     pub chains: Vec<(Path, Chain)>,

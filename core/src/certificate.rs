@@ -7,9 +7,9 @@
 //!             ‖ proof-of-lock round i32 (−1) ‖ header hash 32
 //! ```
 //!
-//! Bit *i* of the bitmap (most significant bit first) stands for validator *i* of the set. Padding
-//! bits are zero. One bad signature refuses the whole certificate. Nothing hashes a certificate:
-//! two nodes may hold different ones for one header.
+//! Bit *i* of the bitmap (most significant bit first) corresponds to validator *i* of the set. Padding bits are zero.
+//! One bad signature invalidates the whole certificate. Certificates are never hashed, so two nodes may hold different
+//! ones for the same header.
 
 use crate::{
     encoding::{DecodeError, Field, Reader, Wire, put, put_count16, put_number},
@@ -20,7 +20,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A quorum certificate; well-formed, its signatures not yet checked.
+/// A decoded quorum certificate whose signatures have not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Certificate {
     /// The height that was voted on.
@@ -40,27 +40,27 @@ pub struct Signers {
     signatures: Vec<Signature>,
 }
 
-/// Why a certificate does not certify a header. `expected` and `found` are named by the variant.
+/// The reason a certificate is not valid for a header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum CertificateError {
-    /// It is over another height.
+    /// The certificate is for a different height.
     Height {
         /// The header's height.
         expected: Height,
         /// The certificate's height.
         found: Height,
     },
-    /// It is over another header hash.
+    /// The certificate is for a different header hash.
     HeaderHash,
-    /// The bitmap is not of the set's length.
+    /// The bitmap length differs from the size of the set.
     SetLength {
         /// Validators in the set.
         expected: u16,
         /// Bits in the bitmap.
         found: u16,
     },
-    /// The signers' power is no quorum.
+    /// The signers' voting power is below the quorum.
     PowerShort {
         /// The set's total power; more than two thirds of it is needed.
         total: u64,
@@ -69,13 +69,13 @@ pub enum CertificateError {
     },
     /// A signature does not verify.
     Signature {
-        /// The validator's place in the set, from 0.
+        /// The validator's zero-based index in the set.
         validator: u16,
     },
 }
 
 impl CertificateError {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Height { .. } => "trust.certificate.height",
@@ -96,17 +96,17 @@ impl core::fmt::Display for CertificateError {
 impl core::error::Error for CertificateError {}
 
 impl Certificate {
-    /// A certificate from its parts.
+    /// Creates a certificate from its parts.
     pub const fn new(height: Height, round: u32, header_hash: Digest, signers: Signers) -> Self {
         Self { height, round, header_hash, signers }
     }
 
-    /// The consensus round in which the quorum formed.
+    /// Returns the consensus round in which the quorum formed.
     pub const fn round(&self) -> u32 {
         self.round
     }
 
-    /// The bitmap with its signatures.
+    /// Returns the signer bitmap and signatures.
     pub const fn signers(&self) -> &Signers {
         &self.signers
     }
@@ -127,7 +127,7 @@ impl Certificate {
 }
 
 impl Signers {
-    /// Signers of a set of `set_len` validators: ascending places with their signatures.
+    /// Creates the signer list for a set of `set_len` validators. `signatures` must be sorted by validator index.
     pub fn new(set_len: u16, signatures: &[(u16, Signature)]) -> Result<Self, DecodeError> {
         if !(1..=MAX_VALIDATORS).contains(&usize::from(set_len)) {
             return Err(DecodeError::Bounds);
@@ -146,13 +146,13 @@ impl Signers {
 
     /// Checks that a quorum of `set` signed `message`.
     ///
-    /// The cheap checks come first; power is summed before any signature is looked at.
+    /// Voting power is checked first, because that is cheaper than verifying signatures.
     pub fn verify(&self, set: &ValidatorSet, message: &[u8]) -> Result<(), CertificateError> {
         self.check_power(set)?;
         self.check_signatures(set, message)
     }
 
-    /// The signers' places in the set, ascending, with their signatures.
+    /// Iterates over the signers' indices and signatures in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = (u16, &Signature)> {
         let is_set =
             |place: &u16| self.bitmap.get(usize::from(place / 8)).is_some_and(|byte| byte & (0x80 >> (place % 8)) != 0);
@@ -184,25 +184,25 @@ impl Signers {
     }
 }
 
-/// The bytes that a validator signs when it precommits to a header.
+/// Returns the bytes a validator signs to precommit to a header.
 pub fn precommit_message(chain_id: &Digest, height: Height, round: u32, header_hash: &Digest) -> Vec<u8> {
     vote_message(VoteKind::Precommit, chain_id, height, round, -1, header_hash)
 }
 
-/// What a validator's signature is for.
+/// The type of consensus message a validator signs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 #[non_exhaustive]
 pub enum VoteKind {
     /// First vote on a proposal.
     Prevote = 1,
-    /// The vote of which a quorum makes a certificate.
+    /// Second vote. A quorum of precommits forms a certificate.
     Precommit = 2,
     /// A proposal.
     Proposal = 3,
 }
 
-/// The bytes that a validator signs, of one fixed length for every kind.
+/// Returns the bytes a validator signs. The length is the same for every kind.
 pub fn vote_message(
     kind: VoteKind,
     chain_id: &Digest,
@@ -328,7 +328,7 @@ mod tests {
             certificate.signers.signatures.iter_mut().skip(bad).take(1).for_each(|signature| signature.0[0] ^= 1);
             assert_eq!(certificate.verify(&header, &set), Err(CertificateError::Signature { validator: bad as u16 }));
         }
-        // The third signature under the fourth place.
+        // Attribute the third signature to the fourth validator.
         let mut moved = certify(&header, 4, &[0, 1, 2]);
         moved.signers.bitmap = vec![0b1101_0000];
         assert_eq!(moved.verify(&header, &set), Err(CertificateError::Signature { validator: 3 }));

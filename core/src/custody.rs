@@ -5,9 +5,9 @@
 //! joining, leaving  r' = tagged("medproof custody", r ‖ unit path ‖ unit events u32 ‖ unit r ‖ entry hash)
 //! ```
 //!
-//! A joining or leaving event is appended once to the unit's own chain; then each named child takes
-//! the second form, with the unit's values after the append. So the whole custody is provable
-//! against the pack's leaf: [`Chain::replay`] must end at the leaf's count and running hash.
+//! A join or leave event is first appended once to the unit's own chain. Each listed child then applies the second
+//! formula, using the unit's updated values. This makes the whole history provable against the pack's leaf:
+//! [`Chain::replay`] must end at the leaf's count and running hash.
 
 use crate::{
     encoding::{DecodeError, Reader, Wire, put_count16},
@@ -19,7 +19,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The head of a custody chain: what a leaf holds of it.
+/// The head of a custody chain, as stored in a leaf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a count and a hash")]
 pub struct Custody {
@@ -30,17 +30,17 @@ pub struct Custody {
 }
 
 impl Custody {
-    /// Before any event.
+    /// The head of an empty chain.
     pub const START: Self = Self { events: 0, hash: Digest::ZERO };
 
-    /// After an event of its own.
+    /// Returns the head after one of the item's own events.
     #[must_use]
     pub fn after(&self, entry: &LogEntry) -> Self {
         let entry = LogHash::leaf(&entry.to_wire());
         self.next(tagged(Tag::Custody, &[&self.hash.0, entry.as_bytes()]))
     }
 
-    /// After joining or leaving the unit at `path`, whose chain already has the event.
+    /// Returns the head after joining or leaving the unit at `path`. The unit's chain must already include the event.
     #[must_use]
     pub fn after_unit(&self, path: &Path, unit: &Self, entry: &LogEntry) -> Self {
         let entry = LogHash::leaf(&entry.to_wire());
@@ -57,14 +57,14 @@ impl Custody {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new step needs a new format version")]
 pub enum Step {
-    /// 0 ‖ entry 39: an event of its own.
+    /// 0 ‖ entry 39: one of the item's own events.
     Own(LogEntry),
     /// 1 ‖ unit path 32 ‖ unit events u32 ‖ unit hash 32 ‖ entry 39: joining or leaving a unit.
     Unit(Path, Custody, LogEntry),
 }
 
 impl Step {
-    /// The event's entry in the log.
+    /// Returns the event's log entry.
     pub const fn entry(&self) -> &LogEntry {
         match self {
             Self::Own(entry) | Self::Unit(_, _, entry) => entry,
@@ -85,12 +85,12 @@ impl Step {
 pub struct Chain(pub Vec<Step>);
 
 impl Chain {
-    /// The head that the steps lead to.
+    /// Replays the steps and returns the resulting head.
     pub fn replay(&self) -> Custody {
         self.0.iter().fold(Custody::START, |custody, step| step.after(&custody))
     }
 
-    /// The head before the first step, and the one behind each.
+    /// Returns the initial head, followed by the head after each step.
     pub(crate) fn heads(&self) -> Vec<Custody> {
         let mut head = Custody::START;
         let mut heads = Vec::with_capacity(self.0.len() + 1);
@@ -141,21 +141,21 @@ impl Wire for Chain {
     }
 }
 
-/// The salt that hides the holder of the leaf at `path`: tagged("medproof holder salt", event salt ‖ path).
+/// Derives the salt that hides the holder of the leaf at `path`: tagged("medproof holder salt", event salt ‖ path).
 ///
-/// An outsider to whom a holder is shown gets this salt, never the event's.
+/// To reveal a holder to an outsider, share this salt and never the event's salt.
 pub fn holder_salt(event_salt: &[u8; 32], path: &Path) -> Digest {
     tagged(Tag::HolderSalt, &[event_salt, path.as_bytes()])
 }
 
-/// The commitment to a holder: tagged("medproof holder", holder salt ‖ member u32).
+/// Computes a holder commitment: tagged("medproof holder", holder salt ‖ member u32).
 pub fn holder(holder_salt: &Digest, member: MemberId) -> Digest {
     tagged(Tag::Holder, &[&holder_salt.0, &member.0.to_be_bytes()])
 }
 
-/// The commitment to a place: tagged("medproof place", holder salt ‖ member u32 ‖ site u64).
+/// Computes a place commitment: tagged("medproof place", holder salt ‖ member u32 ‖ site u64).
 ///
-/// The path in the salt keeps two packs that were dispensed together from showing equal commitments.
+/// The salt depends on the path, so two packs dispensed together have different commitments.
 pub fn place(holder_salt: &Digest, member: MemberId, site: u64) -> Digest {
     tagged(Tag::Place, &[&holder_salt.0, &member.0.to_be_bytes(), &site.to_be_bytes()])
 }

@@ -1,4 +1,4 @@
-//! Single fields of a patient's record, disclosed one by one.
+//! Selective disclosure of the fields of a patient record.
 //!
 //! ```text
 //! field leaf  = RFC 6962 leaf hash of tagged("medproof record field", salt 32 ‖ name ‖ value)
@@ -8,8 +8,8 @@
 //!             ‖ salt 32 ‖ inclusion proof), indices strictly ascending
 //! ```
 //!
-//! The ledger holds the commitment only, under a random id. Each field has a salt of its own, so a
-//! field that is not disclosed cannot be guessed from its hash.
+//! The ledger stores only the commitment, under a random ID. Each field has its own salt, so undisclosed fields cannot
+//! be guessed from their hashes.
 
 use crate::{
     encoding::{DecodeError, Message, MessageType, Reader, Wire, is_text, put_bytes8, put_bytes16, put_count16},
@@ -18,29 +18,29 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// The most fields that a record may have.
+/// Maximum number of fields in a record.
 pub const MAX_FIELDS: usize = 1_000;
 
-/// The longest value of a field, in bytes.
+/// Maximum length of a field value, in bytes.
 pub const MAX_VALUE_BYTES: usize = 4_096;
 
 /// One disclosed field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a field has these parts in format version 0")]
 pub struct Field {
-    /// The field's place in the record, from 0.
+    /// The field's zero-based index in the record.
     pub index: u16,
-    /// The field's name, a FHIR element path for example.
+    /// The field's name, for example a FHIR element path.
     pub name: String,
-    /// The field's value as it stands in the record.
+    /// The field's raw value.
     pub value: Vec<u8>,
     /// The field's salt.
     pub salt: [u8; 32],
-    /// Inclusion of the field in the record.
+    /// Proof that the field is included in the record.
     pub proof: LogProof,
 }
 
-/// Fields of one record; well-formed, not yet compared with the ledger.
+/// Decoded fields of one record, not yet verified against the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Disclosure {
     record_id: [u8; 32],
@@ -62,7 +62,7 @@ impl core::fmt::Display for FieldsDiffer {
 impl core::error::Error for FieldsDiffer {}
 
 impl Disclosure {
-    /// Fields of a record of `field_count` fields, ascending by index.
+    /// Creates a disclosure for a record with `field_count` fields. `fields` must be sorted by index.
     pub fn new(record_id: [u8; 32], field_count: u16, fields: Vec<Field>) -> Result<Self, DecodeError> {
         let is_bounded = (1..=MAX_FIELDS).contains(&usize::from(field_count)) && !fields.is_empty();
         if !is_bounded || fields.iter().any(|field| field.index >= field_count) {
@@ -81,17 +81,17 @@ impl Disclosure {
         }
     }
 
-    /// The record's random id.
+    /// Returns the record's random ID.
     pub const fn record_id(&self) -> &[u8; 32] {
         &self.record_id
     }
 
-    /// The disclosed fields.
+    /// Returns the disclosed fields.
     pub fn fields(&self) -> &[Field] {
         &self.fields
     }
 
-    /// The commitment that all fields lead to.
+    /// Computes the record's commitment. Fails unless all fields yield the same root.
     pub fn commitment(&self) -> Result<Digest, FieldsDiffer> {
         let mut roots = self.fields.iter().map(|field| self.root_from(field));
         let first = roots.next().ok_or(FieldsDiffer)??;
@@ -108,7 +108,7 @@ impl Disclosure {
     }
 }
 
-/// The leaf hash of one field.
+/// Computes the leaf hash of one field.
 pub fn field_leaf(salt: &[u8; 32], name: &str, value: &[u8]) -> LogHash {
     let mut parts = Vec::new();
     put_bytes8(&mut parts, name.as_bytes());
@@ -116,7 +116,7 @@ pub fn field_leaf(salt: &[u8; 32], name: &str, value: &[u8]) -> LogHash {
     LogHash::leaf(&tagged(Tag::RecordField, &[salt, &parts]).0)
 }
 
-/// What the ledger holds of a record of `field_count` fields with `root`.
+/// Computes the ledger commitment for a record with `field_count` fields and the given `root`.
 pub fn commitment(record_id: &[u8; 32], field_count: u16, root: &LogHash) -> Digest {
     tagged(Tag::Record, &[record_id, &field_count.to_be_bytes(), root.as_bytes()])
 }
@@ -214,7 +214,7 @@ mod tests {
         assert_eq!(change(1, |field| field.name = "other".to_string()), Ok(Err(FieldsDiffer)));
         assert_eq!(change(1, |field| field.salt[0] ^= 1), Ok(Err(FieldsDiffer)));
         assert_eq!(change(2, |field| field.proof = LogProof::default()), Ok(Err(FieldsDiffer)));
-        // One field alone leads somewhere, but not to the commitment; nor does another id or size.
+        // A single changed field still yields a commitment, but a different one. So does a different ID.
         let mut alone = fields[0].clone();
         alone.value = b"other".to_vec();
         let elsewhere = Disclosure::new(ID, 3, vec![alone]).map(|disclosure| disclosure.commitment());

@@ -1,8 +1,7 @@
-//! The one rule book for bytes: big-endian fixed-width integers and length-prefixed vectors.
+//! The wire encoding: big-endian fixed-width integers and length-prefixed vectors.
 //!
-//! The presentation style is that of RFC 8446 section 3. There is one encoding per value; a
-//! decoder states its limits, allocates nothing that the input has not paid for, and refuses
-//! trailing bytes.
+//! The notation follows RFC 8446 section 3. Each value has exactly one encoding. Decoders enforce explicit limits,
+//! check lengths against the remaining input before allocating, and reject trailing bytes.
 //!
 //! ```text
 //! message = "MPRF" ‖ type u8 ‖ format version u8 ‖ suite u8 ‖ fields
@@ -17,7 +16,7 @@
 
 use alloc::{string::String, vec::Vec};
 
-/// The four bytes with which every message begins.
+/// The first four bytes of every message.
 pub const MAGIC: [u8; 4] = *b"MPRF";
 
 /// The format version that this crate reads and writes: 0, which may still change.
@@ -29,7 +28,7 @@ pub const SUITE: u8 = 1;
 /// Length of magic, type, version and suite together, in bytes.
 pub const PRELUDE_LEN_BYTES: usize = 7;
 
-/// What kind of message follows the magic.
+/// The message type, which follows the magic bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 #[non_exhaustive]
@@ -38,7 +37,7 @@ pub enum MessageType {
     Genesis = 1,
     /// A block header.
     Header = 2,
-    /// What a light client is shipped with.
+    /// A light client's trust anchor.
     Anchor = 3,
     /// Hand-overs, a newer header and a consistency proof.
     Update = 4,
@@ -48,25 +47,25 @@ pub enum MessageType {
     QrProof = 6,
     /// All leaves under a prefix.
     Bucket = 7,
-    /// Two certified headers of one height.
+    /// Two certified headers at the same height.
     Fork = 8,
-    /// Single fields of a patient's record.
+    /// Selected fields of a patient record.
     Disclosure = 9,
     /// A signed event.
     Event = 10,
-    /// Names and particulars of a product.
+    /// Names and details of a product.
     ProductInfo = 11,
     /// A proof with product information, the issuer's name and a timeline.
     Bundle = 12,
-    /// What a light client remembers between runs.
+    /// A light client's saved state.
     Memory = 13,
     /// Names, GLN and web domains of a member.
     MemberInfo = 14,
-    /// Who recalled a lot or product, when and why.
+    /// A recall or withdrawal notice.
     Notice = 15,
 }
 
-/// Why bytes are not a message.
+/// An error in decoding a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum DecodeError {
@@ -76,35 +75,35 @@ pub enum DecodeError {
     Trailing,
     /// The input does not begin with `MPRF`.
     Magic,
-    /// The message is of another type than was asked for.
+    /// The message type is not the expected one.
     Type,
     /// A length or count is outside its stated bound.
     Bounds,
-    /// Entries do not ascend strictly, or one stands twice.
+    /// Entries are out of order or duplicated.
     Order,
-    /// Text is not of its character set.
+    /// Text contains invalid characters.
     Text,
     /// Padding bits are not zero.
     Padding,
-    /// A field has a value that its definition excludes.
+    /// A field has an invalid value.
     Value,
-    /// A state proof spells out an empty sibling.
+    /// A state proof explicitly encodes an empty sibling.
     EmptySibling,
-    /// A state proof holds more complete subtrees than it may: one in a bucket, else none.
+    /// A state proof has too many complete subtrees. A bucket may have one, other proofs none.
     Subtree,
     /// The format version is newer than this client.
     NewerVersion,
-    /// The suite is one that this client does not know.
+    /// The suite is unknown to this client.
     NewerSuite,
 }
 
 impl DecodeError {
-    /// Whether a newer client might understand the bytes.
+    /// Returns true if a newer client might be able to decode the input.
     pub const fn is_newer(self) -> bool {
         matches!(self, Self::NewerVersion | Self::NewerSuite)
     }
 
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::Truncated => "trust.message.truncated",
@@ -137,10 +136,10 @@ pub trait Wire: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
 
-    /// Reads one value and leaves the reader behind it.
+    /// Reads one value and advances the reader past it.
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 
-    /// The encoding on its own.
+    /// Returns the encoding as a new vector.
     fn to_wire(&self) -> Vec<u8> {
         let mut out = Vec::new();
         self.put(&mut out);
@@ -156,12 +155,12 @@ pub trait Wire: Sized {
     }
 }
 
-/// A value that stands alone, with magic, type, version and suite before it.
+/// A top-level value, prefixed with magic, type, version and suite.
 pub trait Message: Wire {
     /// The message's type.
     const TYPE: MessageType;
 
-    /// The whole message.
+    /// Encodes the whole message.
     fn to_bytes(&self) -> Vec<u8> {
         let mut out = Vec::new();
         put_prelude(&mut out, Self::TYPE);
@@ -185,17 +184,17 @@ pub fn put_prelude(out: &mut Vec<u8>, message: MessageType) {
     out.extend_from_slice(&[message as u8, FORMAT_VERSION, SUITE]);
 }
 
-/// A value that is read as a field: what is wrong with it is kept in the reader, and asked for once.
+/// A value whose decode errors are stored in the reader and checked once at the end.
 ///
-/// In wasm a `Result` for each field of a leaf or message costs five times the code of the field.
+/// In wasm, returning a `Result` for every field generates five times as much code as reading the field.
 pub(crate) trait Field: Sized {
-    /// Reads one value. After a fault the value is a placeholder, which [`Reader::sound`] holds back.
+    /// Reads one value. After an error the value is a placeholder, which [`Reader::sound`] discards.
     fn read(reader: &mut Reader<'_>) -> Self;
 }
 
-/// Reads bytes from the front of a slice.
+/// A cursor for decoding a byte slice.
 ///
-/// The first fault stays: after it nothing is left to read.
+/// The first error is sticky: it discards the remaining input, and all later reads report it.
 #[derive(Clone, Debug)]
 pub struct Reader<'a> {
     rest: &'a [u8],
@@ -203,17 +202,17 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// A reader at the first byte of `bytes`.
+    /// Creates a reader at the start of `bytes`.
     pub const fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes, fault: None }
     }
 
-    /// The bytes not read yet.
+    /// Returns the unread bytes.
     pub const fn rest(&self) -> &'a [u8] {
         self.rest
     }
 
-    /// Refuses bytes that are left over.
+    /// Fails if a read has failed or if any bytes are left over.
     pub const fn finish(&self) -> Result<(), DecodeError> {
         match self.fault {
             Some(fault) => Err(fault),
@@ -222,76 +221,76 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The next `len_bytes` bytes.
+    /// Reads `len_bytes` bytes.
     pub fn take(&mut self, len_bytes: usize) -> Result<&'a [u8], DecodeError> {
         let bytes = self.next(len_bytes);
         self.sound(bytes)
     }
 
-    /// The next `N` bytes as an array.
+    /// Reads `N` bytes as an array.
     pub fn array<const N: usize>(&mut self) -> Result<[u8; N], DecodeError> {
         let mut array = [0; N];
         self.fill(&mut array);
         self.sound(array)
     }
 
-    /// One byte.
+    /// Reads one byte.
     pub fn u8(&mut self) -> Result<u8, DecodeError> {
         let value = self.number(1) as u8;
         self.sound(value)
     }
 
-    /// A 16-bit unsigned integer.
+    /// Reads a 16-bit unsigned integer.
     pub fn u16(&mut self) -> Result<u16, DecodeError> {
         let value = self.number(2) as u16;
         self.sound(value)
     }
 
-    /// A 16-bit signed integer, two's complement.
+    /// Reads a 16-bit two's complement integer.
     pub fn i16(&mut self) -> Result<i16, DecodeError> {
         let value = self.number(2) as i16;
         self.sound(value)
     }
 
-    /// A 32-bit unsigned integer.
+    /// Reads a 32-bit unsigned integer.
     pub fn u32(&mut self) -> Result<u32, DecodeError> {
         let value = self.number(4) as u32;
         self.sound(value)
     }
 
-    /// A 48-bit unsigned integer.
+    /// Reads a 48-bit unsigned integer.
     pub fn u48(&mut self) -> Result<u64, DecodeError> {
         let value = self.number(6);
         self.sound(value)
     }
 
-    /// A 64-bit unsigned integer.
+    /// Reads a 64-bit unsigned integer.
     pub fn u64(&mut self) -> Result<u64, DecodeError> {
         let value = self.number(8);
         self.sound(value)
     }
 
-    /// A flag: 0 or 1, nothing else.
+    /// Reads a flag, which must be 0 or 1.
     pub fn flag(&mut self) -> Result<bool, DecodeError> {
         let value = self.bit();
         self.sound(value)
     }
 
-    /// A vector of bytes behind a one-byte length within `bound_bytes`.
+    /// Reads bytes with a one-byte length prefix. The length must be within `bound_bytes`.
     pub fn bytes8(&mut self, bound_bytes: core::ops::RangeInclusive<usize>) -> Result<&'a [u8], DecodeError> {
         let bytes = self.vector(1, *bound_bytes.start(), *bound_bytes.end());
         self.sound(bytes)
     }
 
-    /// A vector of bytes behind a two-byte length within `bound_bytes`.
+    /// Reads bytes with a two-byte length prefix. The length must be within `bound_bytes`.
     pub fn bytes16(&mut self, bound_bytes: core::ops::RangeInclusive<usize>) -> Result<&'a [u8], DecodeError> {
         let bytes = self.vector(2, *bound_bytes.start(), *bound_bytes.end());
         self.sound(bytes)
     }
 
-    /// A count of entries within `bound`, each of which takes at least `entry_bytes` of input.
+    /// Reads an entry count within `bound`. Each entry takes at least `entry_bytes` of input.
     ///
-    /// A count that the rest of the input cannot pay for is refused before anything is allocated.
+    /// A count too large for the remaining input is rejected before anything is allocated.
     pub fn count16(
         &mut self,
         bound: core::ops::RangeInclusive<usize>,
@@ -301,9 +300,9 @@ impl<'a> Reader<'a> {
         self.sound(count)
     }
 
-    /// `count` values, one after another.
+    /// Reads `count` consecutive values.
     ///
-    /// Precondition: the input can pay for them, as [`Self::count16`] checks.
+    /// Precondition: `count` was checked against the remaining input, as [`Self::count16`] does.
     pub fn list<T: Wire>(&mut self, count: usize) -> Result<Vec<T>, DecodeError> {
         let mut values = Vec::with_capacity(count);
         for _ in 0..count {
@@ -312,19 +311,19 @@ impl<'a> Reader<'a> {
         Ok(values)
     }
 
-    /// UTF-8 text behind a one-byte length, without control characters.
+    /// Reads UTF-8 text with a one-byte length prefix. Control characters are rejected.
     pub fn text8(&mut self, bound_bytes: core::ops::RangeInclusive<usize>) -> Result<String, DecodeError> {
         let text = String::from(self.text(*bound_bytes.start(), *bound_bytes.end()));
         self.sound(text)
     }
 
-    /// Magic, type, version and suite of a message of type `expected`.
+    /// Reads and checks the magic, type, version and suite of a message of type `expected`.
     pub fn prelude(&mut self, expected: MessageType) -> Result<(), DecodeError> {
         self.begin(expected);
         self.sound(())
     }
 
-    /// What was read, unless there was a fault.
+    /// Returns `value`, or the stored error if a read has failed.
     pub(crate) fn sound<T>(&self, value: T) -> Result<T, DecodeError> {
         match self.fault {
             None => Ok(value),
@@ -332,27 +331,27 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// A field, unless there was a fault.
+    /// Reads a field and returns it, or the stored error.
     pub(crate) fn whole<T: Field>(&mut self) -> Result<T, DecodeError> {
         let value = T::read(self);
         self.sound(value)
     }
 
-    /// Notes a fault, if it is the first.
+    /// Records an error, unless one is already stored.
     #[inline(never)]
     pub(crate) fn fail(&mut self, fault: DecodeError) {
         self.rest = &[];
         self.fault = self.fault.or(Some(fault));
     }
 
-    /// Notes a fault unless `holds`.
+    /// Records an error if the condition is false.
     pub(crate) fn require(&mut self, holds: bool, fault: DecodeError) {
         if !holds {
             self.fail(fault);
         }
     }
 
-    /// The next `len_bytes` bytes; none after a fault.
+    /// Reads `len_bytes` bytes. Returns an empty slice after an error.
     #[inline(never)]
     pub(crate) fn next(&mut self, len_bytes: usize) -> &'a [u8] {
         let Some((head, rest)) = self.rest.split_at_checked(len_bytes) else {
@@ -363,7 +362,7 @@ impl<'a> Reader<'a> {
         head
     }
 
-    /// Fills `to`; leaves it alone after a fault.
+    /// Fills `to`. Leaves it unchanged after an error.
     #[inline(never)]
     pub(crate) fn fill(&mut self, to: &mut [u8]) {
         let from = self.next(to.len());
@@ -372,13 +371,13 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// An unsigned integer of `len_bytes` bytes; 0 after a fault.
+    /// Reads an unsigned integer of `len_bytes` bytes. Returns 0 after an error.
     #[inline(never)]
     pub(crate) fn number(&mut self, len_bytes: usize) -> u64 {
         self.next(len_bytes).iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
     }
 
-    /// A flag; false after a fault.
+    /// Reads a flag. Returns false after an error.
     #[inline(never)]
     pub(crate) fn bit(&mut self) -> bool {
         let value = self.number(1);
@@ -386,7 +385,7 @@ impl<'a> Reader<'a> {
         value == 1
     }
 
-    /// A count of `len_bytes` bytes from `min` to `max`, as [`Self::count16`]; 0 after a fault.
+    /// Reads a `len_bytes`-byte count in `min..=max`, like [`Self::count16`]. Returns 0 after an error.
     #[inline(never)]
     pub(crate) fn count(&mut self, len_bytes: usize, min: usize, max: usize, entry_bytes: usize) -> usize {
         let count = self.number(len_bytes) as usize;
@@ -395,20 +394,20 @@ impl<'a> Reader<'a> {
         if self.fault.is_none() { count } else { 0 }
     }
 
-    /// Bytes behind a length of `len_bytes` bytes, which is from `min` to `max`; none after a fault.
+    /// Reads bytes with a `len_bytes`-byte length prefix in `min..=max`. Returns an empty slice after an error.
     pub(crate) fn vector(&mut self, len_bytes: usize, min: usize, max: usize) -> &'a [u8] {
         let len = self.count(len_bytes, min, max, 1);
         self.next(len)
     }
 
-    /// As [`Self::text8`]; empty after a fault.
+    /// Like [`Self::text8`], but returns an empty string after an error.
     pub(crate) fn text(&mut self, min: usize, max: usize) -> &'a str {
         let text = core::str::from_utf8(self.vector(1, min, max)).ok().filter(|text| is_text(text));
         self.require(text.is_some(), DecodeError::Text);
         text.unwrap_or_default()
     }
 
-    /// `len_bits` bits in as few bytes as hold them, padded with zeros, and how many are set; none after a fault.
+    /// Reads a zero-padded bitmap of `len_bits` bits and counts the set bits. The bitmap is empty after an error.
     #[inline(never)]
     pub(crate) fn bitmap(&mut self, len_bits: usize) -> (&'a [u8], usize) {
         let bitmap = self.next(len_bits.div_ceil(8));
@@ -418,7 +417,7 @@ impl<'a> Reader<'a> {
         (bitmap, bitmap.iter().map(|byte| byte.count_ones() as usize).sum())
     }
 
-    /// `count` fields, fewer after a fault. Precondition as for [`Self::list`].
+    /// Reads `count` fields, stopping at the first error. Has the same precondition as [`Self::list`].
     pub(crate) fn fields<T: Field>(&mut self, count: usize) -> Vec<T> {
         let mut values = Vec::new();
         if self.fault.is_none() {
@@ -430,7 +429,7 @@ impl<'a> Reader<'a> {
         values
     }
 
-    /// As [`Self::prelude`].
+    /// Like [`Self::prelude`], but stores the error.
     #[inline(never)]
     pub(crate) fn begin(&mut self, expected: MessageType) {
         self.magic();
@@ -439,13 +438,13 @@ impl<'a> Reader<'a> {
         self.expect(SUITE, DecodeError::NewerSuite);
     }
 
-    /// The four bytes with which every message begins.
+    /// Reads and checks the magic bytes.
     pub(crate) fn magic(&mut self) {
         let is_magic = self.next(MAGIC.len()) == MAGIC;
         self.require(is_magic, DecodeError::Magic);
     }
 
-    /// One byte, which must be `expected`.
+    /// Reads one byte, which must equal `expected`.
     #[inline(never)]
     pub(crate) fn expect(&mut self, expected: u8, fault: DecodeError) {
         let found = self.number(1);
@@ -453,7 +452,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// The next 32 bytes; zeros after a fault.
+/// Reads 32 bytes. Returns zeros after an error.
 #[inline(never)]
 pub(crate) fn bytes32(reader: &mut Reader<'_>) -> [u8; 32] {
     let mut bytes = [0; 32];
@@ -461,15 +460,15 @@ pub(crate) fn bytes32(reader: &mut Reader<'_>) -> [u8; 32] {
     bytes
 }
 
-/// Whether `text` may stand in a message: no control characters (Unicode general category Cc).
+/// Returns true if `text` has no control characters (Unicode general category Cc).
 pub(crate) fn is_text(text: &str) -> bool {
     !text.chars().any(char::is_control)
 }
 
-/// Puts an encoding in its place among others that ascend, unless it is there.
+/// Inserts an encoding into a sorted list, unless it is already present.
 ///
-/// In wasm each sort of a slice, and each ordered set, brings ten times the code. What arrives in order costs
-/// nothing more; 10,000 in no order at all move some 600 MB.
+/// In wasm, each slice sort or ordered set would generate ten times as much code. Inserting in order is free; inserting
+/// 10,000 unordered entries moves about 600 MB.
 pub(crate) fn add_distinct(ascending: &mut Vec<Vec<u8>>, encoding: Vec<u8>) {
     let place = place_among(ascending, &encoding);
     if ascending.get(place) != Some(&encoding) {
@@ -477,21 +476,21 @@ pub(crate) fn add_distinct(ascending: &mut Vec<Vec<u8>>, encoding: Vec<u8>) {
     }
 }
 
-/// How many of the ascending encodings come before `encoding`.
+/// Returns the index at which `encoding` belongs in the sorted list.
 pub(crate) fn place_among(ascending: &[Vec<u8>], encoding: &[u8]) -> usize {
     ascending.partition_point(|before| before.as_slice() < encoding)
 }
 
-/// Appends a vector of at most 255 bytes behind its one-byte length.
+/// Appends at most 255 bytes with a one-byte length prefix.
 ///
-/// The caller's type bounds the length; a longer value is cut, and its decoder would refuse it.
+/// The caller's type must bound the length. A longer value is truncated, and its decoder would reject it.
 pub fn put_bytes8(out: &mut Vec<u8>, bytes: &[u8]) {
     let len_bytes = bytes.len().min(255);
     put_number(out, len_bytes as u64, 1);
     put(out, bytes.get(..len_bytes).unwrap_or(bytes));
 }
 
-/// Appends a vector of at most 65,535 bytes behind its two-byte length.
+/// Appends at most 65,535 bytes with a two-byte length prefix.
 pub fn put_bytes16(out: &mut Vec<u8>, bytes: &[u8]) {
     put_count16(out, bytes.len());
     put(out, bytes);

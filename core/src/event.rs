@@ -1,4 +1,4 @@
-//! What a member did, signed by one of its keys: head, envelope and log entry.
+//! Signed member events: head, envelope and log entry.
 //!
 //! ```text
 //! head      = chain id 32 ‖ member u32 ‖ key number u16 ‖ lane u16 ‖ counter u48 ‖ time u64
@@ -10,9 +10,8 @@
 //! entry     = kind u16 ‖ day u32 ‖ member role u8 ‖ tagged("medproof log entry", head ‖ signature)
 //! ```
 //!
-//! Only entries enter the event log, timelines and running hashes: anyone can check what happened,
-//! on which day, by which role. Kinds and bodies are the rules' business; a client shows a kind
-//! that it does not know as "other".
+//! Only log entries go into the event log, timelines and running hashes, so anyone can verify an event's kind, day and
+//! role. The rules define the kinds and bodies. A client displays an unknown kind as "other".
 
 use crate::{
     encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, put_u48},
@@ -23,7 +22,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The longest body, in bytes.
+/// Maximum body size, in bytes.
 pub const MAX_BODY_BYTES: usize = 1 << 20;
 
 /// A member role (an organisation's role on the ledger), by number.
@@ -44,37 +43,37 @@ pub struct EventKind(pub u16);
 pub struct EventHead {
     /// The chain that the event is meant for.
     pub chain_id: Digest,
-    /// Who acts.
+    /// The acting member.
     pub member: MemberId,
-    /// With which of its keys.
+    /// The member's signing key.
     pub key_number: KeyNumber,
-    /// One of the key's independent number series.
+    /// One of the key's independent counter sequences.
     pub lane: u16,
-    /// The number within the lane, from 1, below 2^48; each counts once.
+    /// The sequence number within the lane, from 1 and below 2^48. Each number can be used once.
     pub counter: u64,
-    /// The signer's clock, informative.
+    /// The signer's clock, for information only.
     pub time: UnixMillis,
     /// Valid only while header time ≤ this ≤ header time + 7 days.
     pub not_after: UnixMillis,
-    /// Drawn by the signer; holder salts derive from it.
+    /// A random value chosen by the signer. Holder salts are derived from it.
     pub salt: [u8; 32],
-    /// What happened.
+    /// The kind of event.
     pub kind: EventKind,
-    /// On which day, as it may be shown to anyone.
+    /// The day of the event, which is public.
     pub day: Day,
-    /// In which role the member acts.
+    /// The role in which the member acts.
     pub role: MemberRole,
     /// Hash of the body.
     pub body_hash: Digest,
 }
 
 impl EventHead {
-    /// The event id.
+    /// Returns the event ID.
     pub fn id(&self) -> Digest {
         tagged(Tag::EventId, &[&self.to_wire()])
     }
 
-    /// The bytes that the member's key signs.
+    /// Returns the bytes that the member's key signs.
     pub fn signed_message(&self) -> Vec<u8> {
         let mut message = Tag::EventSignature.prefix();
         self.put(&mut message);
@@ -124,7 +123,7 @@ impl Field for EventHead {
     }
 }
 
-/// An event as it travels; its body belongs to its head, its signature is not yet checked.
+/// A decoded event. The body matches the head, but the signature has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     head: EventHead,
@@ -133,7 +132,7 @@ pub struct Event {
 }
 
 impl Event {
-    /// Puts an event together; the body must hash to what the head says.
+    /// Creates an event. The body must match the hash in the head.
     pub fn new(head: EventHead, body: Vec<u8>, signature: Signature) -> Result<Self, DecodeError> {
         if !(1..1 << 48).contains(&head.counter) {
             return Err(DecodeError::Value);
@@ -147,22 +146,22 @@ impl Event {
         Ok(Self { head, body, signature })
     }
 
-    /// The signed part.
+    /// Returns the signed head.
     pub const fn head(&self) -> &EventHead {
         &self.head
     }
 
-    /// Serials and particulars, whose form the kind decides.
+    /// Returns the body, whose format depends on the event kind.
     pub fn body(&self) -> &[u8] {
         &self.body
     }
 
-    /// Whether `key` signed the head.
+    /// Returns true if `key` signed the head.
     pub fn is_signed_by(&self, key: &PublicKey) -> bool {
         key.verify(&self.head.signed_message(), &self.signature)
     }
 
-    /// The entry that the event log holds for this event.
+    /// Returns this event's log entry.
     pub fn log_entry(&self) -> LogEntry {
         let envelope = tagged(Tag::LogEntry, &[&self.head.to_wire(), &self.signature.0]);
         LogEntry { kind: self.head.kind, day: self.head.day, role: self.head.role, envelope }
@@ -189,22 +188,22 @@ impl Message for Event {
     const TYPE: MessageType = MessageType::Event;
 }
 
-/// The hash of a body, as the head carries it.
+/// Computes the body hash that is stored in the head.
 pub fn body_hash(body: &[u8]) -> Digest {
     tagged(Tag::EventBody, &[body])
 }
 
-/// What anyone may see of an event: 39 bytes in the event log.
+/// The public part of an event: 39 bytes in the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "an entry has these fields in format version 0")]
 pub struct LogEntry {
-    /// What happened.
+    /// The kind of event.
     pub kind: EventKind,
-    /// On which day.
+    /// The day of the event.
     pub day: Day,
-    /// By which role.
+    /// The role in which the member acted.
     pub role: MemberRole,
-    /// Hash over head and signature; it binds who, without telling.
+    /// Hash of the head and signature. It commits to the signer without revealing it.
     pub envelope: Digest,
 }
 
@@ -264,7 +263,7 @@ mod tests {
             assert_eq!(event.as_ref().map(|event| (event.head(), event.body())), Ok((&head, &body[..])));
             let bytes = event.as_ref().map(Message::to_bytes);
             assert_eq!(bytes.as_deref().map(Event::from_bytes), Ok(event.clone()));
-            // Signed over the id or the body, it is another signature.
+            // A signature over the ID instead of the head is not valid.
             let wrong = Event::new(head.clone(), body.clone(), sign(&key, &head.id().0));
             assert_eq!(wrong.map(|event| event.is_signed_by(&public_key(&key))), Ok(false));
         }

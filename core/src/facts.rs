@@ -1,18 +1,18 @@
-//! Which leaves a verdict needs, and what they say.
+//! Derivation of the leaves that a verdict needs, and of the facts they contain.
 //!
-//! The verifier derives every path; it never takes one from the proof. Starting from the keys of a
-//! scan it asks a [`Source`] for leaf after leaf, each following from the one before:
+//! The verifier derives every path itself and never takes one from the proof. Starting from a scan's keys, it fetches
+//! leaves from a [`Source`], each one determined by the previous one:
 //!
-//! 1. *product*: the product, or the alias and then the product that it names;
-//! 2. *pack*: the pack, or the alias and then the pack and product that it names; where the product
-//!    was an alias and nothing was found, the same serial under the canonical code as well;
-//! 3. *lot*: the one that the pack names (or, of a lot scan, the one under the canonical product);
-//! 4. *units*: from the pack's parent upward until a holder or a dissolved generation stands;
+//! 1. *product*: the product, or an alias and then its target product;
+//! 2. *pack*: the pack, or an alias and then its target pack and product. If the product code was an
+//!    alias and no pack was found, the same serial is also tried under the canonical code;
+//! 3. *lot*: the pack's lot or, for a lot scan, the lot under the canonical product;
+//! 4. *units*: the pack's ancestors, up to one that has a holder or is dissolved;
 //! 5. *issuer*: the member that released the lot, the key that signed the release, and the key that
-//!    registered the pack where that is another.
+//!    registered the pack if it is different.
 //!
-//! A leaf left out is [`ProofGap::Incomplete`]. A leaf that points to nothing, or to a leaf of the
-//! wrong type, cannot come from an honest chain and is refused as well.
+//! A missing leaf is reported as [`ProofGap::Incomplete`]. An honest chain never has a leaf that points to nothing or
+//! to a leaf of the wrong type, so these are rejected too.
 
 use crate::{
     encoding::DecodeError,
@@ -28,7 +28,7 @@ use alloc::vec::Vec;
 /// The value at a path, or `None` where the path is proved to be empty.
 pub type Found<'a> = Option<&'a [u8]>;
 
-/// The source does not say what is at a path.
+/// The error returned when a source does not cover a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a marker")]
 pub struct Gap;
@@ -41,9 +41,9 @@ impl core::fmt::Display for Gap {
 
 impl core::error::Error for Gap {}
 
-/// Where leaves come from: a state proof, the answers of a QR form, a tree.
+/// A source of leaves, such as a state proof, the answers in a QR proof, or a tree.
 pub trait Source<'a> {
-    /// What is at `path`.
+    /// Looks up the value at `path`.
     fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap>;
 }
 
@@ -57,32 +57,32 @@ impl<'a> Source<'a> for &'a StateProof {
     }
 }
 
-/// Why leaves do not answer a scan.
+/// The reason a proof's leaves do not answer a scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ProofGap {
     /// A required leaf is missing.
     Incomplete,
-    /// A leaf is there that nothing requires.
+    /// The proof contains a leaf that is not required.
     Superfluous,
-    /// A leaf names another that is proved not to exist.
+    /// A leaf refers to another leaf that is proved not to exist.
     Dangling,
-    /// A leaf of another type lies at the path.
+    /// The leaf at the path has the wrong type.
     LeafType,
     /// A leaf does not decode.
     Leaf(DecodeError),
     /// Units are nested deeper than four.
     TooDeep,
-    /// Answers follow a leaf that only a newer client reads, so that they cannot be told apart.
+    /// The proof continues after a leaf that this client cannot decode, so the rest cannot be parsed.
     Newer,
     /// The compact form does not decode.
     Malformed(DecodeError),
-    /// The state proof does not fold.
+    /// The state proof is invalid.
     State(StateError),
 }
 
 impl ProofGap {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Incomplete => "trust.proof.incomplete",
@@ -106,7 +106,7 @@ impl core::fmt::Display for ProofGap {
 
 impl core::error::Error for ProofGap {}
 
-/// Everything that the required leaves say about one scan.
+/// The facts about one scan, collected from the required leaves.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     /// Known products, canonical.
@@ -117,11 +117,11 @@ pub struct Facts {
     pub(crate) lots: Vec<leaf::Lot>,
     /// Units above the packs, or of an SSCC scan.
     pub(crate) units: Vec<(Parent, leaf::Unit)>,
-    /// Who released the lots.
+    /// The issuers of the lots.
     pub(crate) issuers: Vec<IssuerFact>,
-    /// Product codes of pack keys at which there is nothing.
+    /// Product codes from pack keys that are not on the ledger.
     pub(crate) absent: Vec<ProductCode>,
-    /// The codes of one pack name several products.
+    /// Whether the codes on one pack refer to different products.
     pub(crate) names_several: bool,
     /// A leaf or state code is newer than this client.
     pub(crate) newer: bool,
@@ -134,7 +134,7 @@ pub(crate) struct PackFact {
     pub(crate) leaf: PackLeaf,
 }
 
-/// A pack's leaf in one of its two forms; what a newer client would read is `Unread`.
+/// A pack's leaf, live or retired. `Unread` means that decoding it needs a newer client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PackLeaf {
     Live(leaf::Pack),
@@ -142,20 +142,20 @@ pub(crate) enum PackLeaf {
     Unread,
 }
 
-/// The issuer of a lot, and what is known of the keys that count.
+/// The issuer of a lot and the status of the relevant keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct IssuerFact {
     pub(crate) member: MemberId,
     pub(crate) role: MemberRole,
-    /// `None` if only a newer client reads the leaf.
+    /// `None` if decoding the leaf needs a newer client.
     pub(crate) leaf: Option<leaf::Member>,
-    /// Whether the lot was released, or the pack registered, with a key that others may have had.
+    /// Whether the lot was released, or the pack registered, with a compromised key.
     pub(crate) was_compromised: bool,
-    /// The release key, unless only a newer client reads its leaf.
+    /// The release key, or `None` if decoding its leaf needs a newer client.
     pub(crate) release_key: Option<leaf::Key>,
 }
 
-/// Derives every leaf that `keys`, the keys of one scan, require, and collects what they say.
+/// Fetches every leaf required by the `keys` of one scan and collects the facts.
 pub fn derive<'a>(paths: &Paths<'_>, keys: &[Key], source: &mut dyn Source<'a>) -> Result<Facts, ProofGap> {
     let mut derivation = Derivation::new(paths, source);
     for key in keys {
@@ -173,7 +173,7 @@ pub fn derive<'a>(paths: &Paths<'_>, keys: &[Key], source: &mut dyn Source<'a>) 
     Ok(derivation.facts)
 }
 
-/// Derives what the leaf at `path`, one of a bucket's packs or aliases, requires.
+/// Fetches the leaves required by the pack or alias at `path` in a bucket.
 pub fn derive_pack<'a>(
     paths: &Paths<'_>,
     path: &Path,
@@ -194,9 +194,9 @@ struct Derivation<'d, 'a> {
     paths: &'d Paths<'d>,
     source: &'d mut dyn Source<'a>,
     facts: Facts,
-    /// At the path asked last lies something that only a newer client reads.
+    /// Whether the last leaf looked up needs a newer client.
     unread: bool,
-    /// The product that the first pack key names.
+    /// The product of the first pack key.
     named: Option<ProductCode>,
 }
 
@@ -205,7 +205,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
         Self { paths, source, facts: Facts::default(), unread: false, named: None }
     }
 
-    /// The leaf at a path; `None` if there is nothing, or something that only a newer client reads.
+    /// Returns the leaf at `path`, or `None` if it is absent or needs a newer client.
     fn at(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
         self.unread = false;
         let Some(value) = self.source.find(path).map_err(|Gap| ProofGap::Incomplete)? else { return Ok(None) };
@@ -219,25 +219,25 @@ impl<'d, 'a> Derivation<'d, 'a> {
         }
     }
 
-    /// A leaf that another leaf names; `None` if only a newer client reads it.
+    /// Returns a leaf that another leaf refers to, or `None` if it needs a newer client.
     fn named(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
         let leaf = self.at(path)?;
         if leaf.is_none() && !self.unread { Err(ProofGap::Dangling) } else { Ok(leaf) }
     }
 
-    /// A leaf of one type that need not be there; `None` also if only a newer client reads it.
+    /// Returns an optional leaf of the given type, or `None` if it is absent or needs a newer client.
     fn asked(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
         let leaf = self.at(path)?;
         if leaf.as_ref().is_some_and(|leaf| leaf.leaf_type() != wanted) { Err(ProofGap::LeafType) } else { Ok(leaf) }
     }
 
-    /// As [`Self::asked`], a leaf that another leaf names.
+    /// Like [`Self::asked`], but fails if the leaf is absent.
     fn required(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
         let leaf = self.asked(path, wanted)?;
         if leaf.is_none() && !self.unread { Err(ProofGap::Dangling) } else { Ok(leaf) }
     }
 
-    /// The canonical code of a known product.
+    /// Returns the canonical code if the product is registered.
     fn product(&mut self, code: &ProductCode) -> Result<Option<ProductCode>, ProofGap> {
         match self.at(&self.paths.product(code))? {
             None => Ok(None),
@@ -277,7 +277,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
         Ok(())
     }
 
-    /// Notes which product a pack key names: that of its pack, or where there is none, that of the code.
+    /// Records the product a pack key resolves to: the pack's product or, if there is no pack, the code's.
     fn names(&mut self, product: &ProductCode) {
         match &self.named {
             Some(first) => self.facts.names_several |= first != product,
@@ -285,7 +285,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
         }
     }
 
-    /// Whether a pack or an alias of one lies under this identity.
+    /// Returns true if a pack or pack alias exists for this ID.
     fn pack(&mut self, pack: &PackId) -> Result<bool, ProofGap> {
         let path = self.paths.pack(pack);
         match self.at(&path)? {
@@ -407,7 +407,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
         })
     }
 
-    /// A leaf that is no part of a scan's answer: whoever asks for it reads it from the proof.
+    /// Requires a leaf without adding it to the facts. The caller reads it from the proof.
     fn alone(&mut self, path: Path, wanted: u8) -> Result<(), ProofGap> {
         self.asked(&path, wanted)?;
         Ok(())

@@ -1,10 +1,10 @@
-//! Evidence of a fork: two certified headers of one height with different hashes.
+//! Evidence of a fork: two different certified headers at the same height.
 //!
 //! ```text
 //! fork = prelude(8) ‖ set ‖ 2 × (header ‖ certificate), ascending by header hash
 //! ```
 //!
-//! Anyone who knows that the set was in force at that height can check it, without any node.
+//! Anyone who knows that the set was active at that height can verify the evidence without a node.
 
 use crate::{
     certificate::{Certificate, CertificateError},
@@ -15,7 +15,7 @@ use crate::{
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-/// Two certified headers of one height; well-formed, the signatures not yet checked.
+/// Two certified headers at the same height. The signatures have not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fork {
     set: ValidatorSet,
@@ -23,7 +23,7 @@ pub struct Fork {
 }
 
 impl Fork {
-    /// Evidence from two sides, in either order.
+    /// Creates fork evidence from two sides, given in either order.
     pub fn new(set: ValidatorSet, mut sides: [(Header, Certificate); 2]) -> Result<Self, DecodeError> {
         let [(a, _), (b, _)] = &sides;
         match a.hash().cmp(&b.hash()) {
@@ -37,23 +37,23 @@ impl Fork {
         if is_same_place && is_same_set { Ok(Self { set, sides }) } else { Err(DecodeError::Value) }
     }
 
-    /// The height of both headers.
+    /// Returns the height of both headers.
     pub fn height(&self) -> Height {
         let [(header, _), _] = &self.sides;
         header.height()
     }
 
-    /// The set that signed both.
+    /// Returns the set that signed both headers.
     pub const fn set(&self) -> &ValidatorSet {
         &self.set
     }
 
-    /// Both headers with their certificates.
+    /// Returns both headers with their certificates.
     pub const fn sides(&self) -> &[(Header, Certificate); 2] {
         &self.sides
     }
 
-    /// Checks that the set's quorum signed both headers: then more than a third of it signed twice.
+    /// Checks that a quorum signed each header, which proves that more than a third of the set signed twice.
     pub fn verify(&self) -> Result<(), CertificateError> {
         self.sides.iter().try_for_each(|(header, certificate)| certificate.verify(header, &self.set))
     }
@@ -93,7 +93,7 @@ mod tests {
         sample::{certify, fields, other, set, signing_set},
     };
 
-    /// Two headers of one height that differ in their parents.
+    /// Returns two headers at the same height with different parents.
     fn headers(set: &ValidatorSet) -> [HeaderFields; 2] {
         let a = fields(set);
         let b = HeaderFields { parent_hash: other(a.parent_hash), ..a.clone() };
@@ -120,7 +120,7 @@ mod tests {
         assert_eq!(fork.as_ref().map(Fork::height), Ok(a.height));
         assert_eq!(fork.as_ref().map(Fork::set), Ok(&set));
         assert_eq!(fork.as_ref().map(|fork| fork.sides().len()), Ok(2));
-        // The sides have one order, whichever is given first.
+        // The sides are stored in canonical order, regardless of the input order.
         assert_eq!(self::fork(set, [b, a], &[0, 1, 2]), fork);
         let bytes = fork.as_ref().map(Message::to_bytes);
         assert_eq!(bytes.as_deref().map(Fork::from_bytes), Ok(fork.clone()));

@@ -1,4 +1,4 @@
-//! The beginning of a chain: genesis, from which the chain id and the first header follow.
+//! The genesis message, which determines the chain ID and the first header.
 //!
 //! ```text
 //! genesis  = prelude(1) ‖ name (u8 length 1..=64) ‖ demo flag ‖ time u64 ‖ rules version u32
@@ -7,8 +7,7 @@
 //! chain id = tagged("medproof chain id", genesis)
 //! ```
 //!
-//! Genesis does not contain its own hash: a member's signature in it stands over 32 zero bytes in
-//! place of the chain id.
+//! Genesis cannot contain its own hash, so member signatures in it use 32 zero bytes in place of the chain ID.
 
 use crate::{
     anchor::MAX_TRUSTING_PERIOD_MS,
@@ -24,23 +23,23 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// A member from the beginning.
+/// A founding member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a member in genesis has these parts in format version 0")]
 pub struct FirstMember {
-    /// Its number.
+    /// The member's ID.
     pub member: MemberId,
-    /// Bit r − 1 stands for role r.
+    /// Role bitmap: bit r − 1 is set for role r.
     pub roles: u16,
     /// Hash of its member information.
     pub info_hash: Digest,
-    /// Its key number 1.
+    /// The member's first key (key number 1).
     pub key: PublicKey,
-    /// That key's signature over its registration.
+    /// The key's self-signature over its registration.
     pub signature: Signature,
 }
 
-/// The first members, validators and parameters; keys and their signatures are checked.
+/// The initial members, validators and parameters. Decoding validates the keys and their signatures.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "genesis has these fields in format version 0")]
 pub struct Genesis {
@@ -56,17 +55,17 @@ pub struct Genesis {
     pub parameters: Parameters,
     /// The first validator set.
     pub set: ValidatorSet,
-    /// The first members, ascending.
+    /// The founding members, sorted by ID.
     pub members: Vec<FirstMember>,
 }
 
 impl Genesis {
-    /// The chain id.
+    /// Computes the chain ID.
     pub fn chain_id(&self) -> Digest {
         tagged(Tag::ChainId, &[&self.to_bytes()])
     }
 
-    /// The leaves of the first state, in no particular order.
+    /// Returns the leaves of the initial state, in no particular order.
     pub fn leaves(&self) -> Vec<(Path, Leaf)> {
         let chain_id = self.chain_id();
         let paths = Paths::new(&chain_id);
@@ -85,7 +84,7 @@ impl Genesis {
         leaves
     }
 
-    /// The header at height 0, given the root of the first state.
+    /// Builds the header at height 0 from the root of the initial state.
     pub fn header(&self, state_root: NodeHash) -> HeaderFields {
         HeaderFields {
             chain_id: self.chain_id(),
@@ -175,7 +174,7 @@ mod tests {
     };
     use std::{string::ToString, vec};
 
-    /// With keys that nobody has.
+    /// Builds a genesis with dummy keys and signatures.
     fn unsigned() -> Genesis {
         let first = |number: u8| FirstMember {
             member: MemberId(number.into()),

@@ -4,8 +4,8 @@
 //! hand-over = header (u16 length ‖ bytes) ‖ certificate ‖ new set
 //! ```
 //!
-//! A set changes only by a header that the old set's quorum signed and that names the next set.
-//! A client that was away gets one hand-over per change and nothing between.
+//! The set changes only through a header that names the next set and is signed by a quorum of the old set. A client
+//! catching up needs one hand-over per change and none of the headers in between.
 
 use crate::{
     certificate::Certificate,
@@ -15,19 +15,19 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// One change of the validator set, as it arrived; not yet checked against a trusted set.
+/// A change of the validator set, not yet verified against a trusted set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a hand-over is these three things")]
 pub struct HandOver {
     /// The last header that the old set signs; it names the new set.
     pub header: Header,
-    /// The old set's quorum over that header.
+    /// The old set's certificate for that header.
     pub certificate: Certificate,
     /// The set that the header names.
     pub new_set: ValidatorSet,
 }
 
-/// The most hand-overs that one message may carry.
+/// Maximum number of hand-overs in one message.
 pub const MAX_HAND_OVERS: usize = 1_000;
 
 impl Wire for HandOver {
@@ -67,5 +67,5 @@ pub(crate) fn put_hand_overs(hand_overs: &[HandOver], out: &mut Vec<u8>) {
     }
 }
 
-/// Fixed header fields, a certificate without signatures, a set of one.
+/// Minimum size of a hand-over: the fixed header fields, a certificate without signatures, and one validator.
 const SMALLEST_LEN_BYTES: usize = 2 + 119 + 47 + 38;

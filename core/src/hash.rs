@@ -1,11 +1,11 @@
-//! SHA-256 with a domain tag, so that no hash of one kind can be passed off as another.
+//! Domain-separated SHA-256, so that one kind of hash cannot be passed off as another.
 //!
 //! ```text
 //! tagged(tag, m) = SHA-256(len(tag) u8 ‖ tag ‖ m)
 //! ```
 //!
-//! The length byte is at least 12, so no tagged input begins with the 0 or 1 of RFC 6962. The two
-//! trees separate leaf from node by their own rules and take no tag.
+//! The length byte is at least 12, so tagged input never starts with the 0 or 1 prefix of RFC 6962. The two Merkle
+//! trees have their own leaf and node separation and use no tag.
 
 use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put};
 use alloc::vec::Vec;
@@ -37,29 +37,29 @@ impl Field for Digest {
     }
 }
 
-/// What a hash or signature is over.
+/// The domain separation tag of a hash or signature.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Tag {
     /// genesis.bin → chain id.
     ChainId,
-    /// A key's registration by itself.
+    /// A key's self-signed registration.
     KeyRegistration,
     /// A header's raw bytes.
     Header,
     /// A validator set.
     Validators,
-    /// What a validator signs.
+    /// A validator's vote or proposal.
     Vote,
     /// An event head → event id.
     EventId,
-    /// What a member signs over an event head.
+    /// A member's signature over an event head.
     EventSignature,
     /// An event's body.
     EventBody,
     /// Head and signature → the last field of a log entry.
     LogEntry,
-    /// The 24 bits that gather what belongs together in the state tree.
+    /// The 24 path bits that group related leaves in the state tree.
     Owner,
     /// The last 28 bytes of a path.
     Path,
@@ -77,18 +77,18 @@ pub enum Tag {
     RecordField,
     /// Record id, number of fields and root → the commitment on the ledger.
     Record,
-    /// Salt and document → what a body holds of a document.
+    /// Salt and document → the document commitment in an event body.
     Document,
     /// Holder salt, member and site → place commitment.
     Place,
-    /// Member, what is asked, idempotency key → what a body carries of the call.
+    /// Member, request and idempotency key → the request digest in an event body.
     Idempotency,
-    /// What a quorum of validators signs to govern.
+    /// A governance decision signed by a quorum of validators.
     Governance,
 }
 
 impl Tag {
-    /// The tag's bytes, without the length byte before them.
+    /// Returns the tag's bytes, without the length prefix.
     pub const fn bytes(self) -> &'static [u8] {
         match self {
             Self::ChainId => b"medproof chain id",
@@ -116,7 +116,7 @@ impl Tag {
         }
     }
 
-    /// The tag with its length byte: the beginning of everything hashed or signed under it.
+    /// Returns the length-prefixed tag, which starts every input hashed or signed under it.
     pub fn prefix(self) -> Vec<u8> {
         let tag = self.bytes();
         let mut prefix = Vec::with_capacity(tag.len() + 1);
@@ -126,7 +126,7 @@ impl Tag {
     }
 }
 
-/// SHA-256 over the tag and `parts` one after another.
+/// Computes SHA-256 over the tag followed by `parts`.
 pub fn tagged(tag: Tag, parts: &[&[u8]]) -> Digest {
     let mut hasher = Sha256::new();
     hasher.update([tag.bytes().len() as u8]);
@@ -137,7 +137,7 @@ pub fn tagged(tag: Tag, parts: &[&[u8]]) -> Digest {
     Digest(hasher.finalize().into())
 }
 
-/// Plain SHA-256 over `bytes`.
+/// Computes untagged SHA-256 over `bytes`.
 pub fn sha256(bytes: &[u8]) -> Digest {
     Digest(Sha256::digest(bytes).into())
 }

@@ -1,4 +1,4 @@
-//! The block header: one line of 227 bytes that commits to all history and all current state.
+//! The block header: 227 bytes that commit to the full history and the current state.
 //!
 //! ```text
 //! header = prelude(2) ‖ chain id 32 ‖ height u64 ‖ time u64 ‖ set hash 32 ‖ next set hash 32
@@ -6,8 +6,8 @@
 //! header hash = tagged("medproof header", header)
 //! ```
 //!
-//! It commits to the state *after* its block. Everything up to the two set hashes keeps its place
-//! in all versions, so an old client can still check who signed a header that it cannot read.
+//! A header commits to the state *after* its block. All fields up to and including the two set hashes have the same
+//! offsets in every version, so an old client can still check who signed a newer header.
 
 use crate::{
     encoding::{
@@ -30,21 +30,21 @@ pub struct Height(pub u64);
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct UnixMillis(pub u64);
 
-/// What a header of this format version says.
+/// The fields of a header in this format version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a header of version 0 has these fields")]
 pub struct HeaderFields {
-    /// The chain.
+    /// The chain ID.
     pub chain_id: Digest,
     /// The block's height.
     pub height: Height,
-    /// The proposer's clock; rises from block to block.
+    /// The proposer's clock. It increases with every block.
     pub time: UnixMillis,
     /// Hash of the validator set that signs this block.
     pub set_hash: Digest,
     /// Hash of the validator set that signs the next block.
     pub next_set_hash: Digest,
-    /// Hash of the header before.
+    /// Hash of the previous header.
     pub parent_hash: Digest,
     /// Number of entries in the event log.
     pub log_size: TreeSize,
@@ -57,7 +57,7 @@ pub struct HeaderFields {
 }
 
 impl HeaderFields {
-    /// The header's bytes.
+    /// Encodes the header.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = Vec::with_capacity(HEADER_LEN_BYTES);
         crate::encoding::put_prelude(&mut out, MessageType::Header);
@@ -75,11 +75,11 @@ impl HeaderFields {
     }
 }
 
-/// A header as it arrived: its bytes, the fields that every version has, and the rest if understood.
+/// A decoded header: the raw bytes, the fields common to all versions, and the rest if the version is known.
 #[derive(Clone, Debug, Eq)]
 pub struct Header(Arc<Parts>);
 
-/// Behind a pointer: headers are moved a good deal, and each move of 200 bytes is code.
+/// The contents of a header. They live on the heap because each 200-byte move adds to the code size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Parts {
     raw: Vec<u8>,
@@ -97,7 +97,7 @@ struct FixedFields {
 }
 
 impl Header {
-    /// Reads a header; of an unknown version or suite only the fixed fields are understood.
+    /// Decodes a header. For an unknown version or suite, only the fixed fields are decoded.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, DecodeError> {
         if bytes.len() > HEADER_MAX_BYTES {
             return Err(DecodeError::Bounds);
@@ -107,52 +107,52 @@ impl Header {
         reader.sound(header)
     }
 
-    /// The bytes that the certificate stands over.
+    /// Returns the raw bytes that the certificate covers.
     pub fn raw(&self) -> &[u8] {
         &self.0.raw
     }
 
-    /// The header hash.
+    /// Returns the header hash.
     pub fn hash(&self) -> Digest {
         tagged(Tag::Header, &[&self.0.raw])
     }
 
-    /// The chain.
+    /// Returns the chain ID.
     pub fn chain_id(&self) -> &Digest {
         &self.0.fixed.chain_id
     }
 
-    /// The block's height.
+    /// Returns the block's height.
     pub fn height(&self) -> Height {
         self.0.fixed.height
     }
 
-    /// The block's time.
+    /// Returns the block's time.
     pub fn time(&self) -> UnixMillis {
         self.0.fixed.time
     }
 
-    /// Hash of the set that signs this block.
+    /// Returns the hash of the set that signs this block.
     pub fn set_hash(&self) -> &Digest {
         &self.0.fixed.set_hash
     }
 
-    /// Hash of the set that signs the next block.
+    /// Returns the hash of the set that signs the next block.
     pub fn next_set_hash(&self) -> &Digest {
         &self.0.fixed.next_set_hash
     }
 
-    /// Size and root of the event log; `None` in a header of a newer version.
+    /// Returns the size and root of the event log, or `None` for a newer header version.
     pub fn log(&self) -> Option<(TreeSize, LogHash)> {
         self.0.rest.map(|(size, root, _)| (size, root))
     }
 
-    /// Root of the state tree; `None` in a header of a newer version.
+    /// Returns the root of the state tree, or `None` for a newer header version.
     pub fn state_root(&self) -> Option<NodeHash> {
         self.0.rest.map(|(_, _, root)| root)
     }
 
-    /// All fields; `None` in a header of a newer version.
+    /// Returns all fields, or `None` for a newer header version.
     pub fn fields(&self) -> Option<HeaderFields> {
         let (log_size, log_root, state_root) = self.0.rest?;
         let mut tail = Reader::new(self.0.raw.get(PARENT_OFFSET..)?);
@@ -175,7 +175,7 @@ impl Header {
 }
 
 impl Header {
-    /// The header that `raw` is, read by `reader`.
+    /// Parses a header from `reader`, which must be reading `raw`.
     fn of(raw: &[u8], reader: &mut Reader<'_>) -> Self {
         reader.magic();
         reader.expect(MessageType::Header as u8, DecodeError::Type);
@@ -192,7 +192,7 @@ impl Header {
     }
 }
 
-/// Everything else follows from the raw bytes.
+/// Compares the raw bytes, which determine all other fields.
 impl PartialEq for Header {
     fn eq(&self, other: &Self) -> bool {
         self.0.raw == other.0.raw
@@ -250,7 +250,7 @@ const PARENT_OFFSET: usize = PRELUDE_LEN_BYTES + 32 + 8 + 8 + 32 + 32;
 /// Length of a header of this version, in bytes.
 pub const HEADER_LEN_BYTES: usize = PARENT_OFFSET + 32 + 8 + 32 + 32 + 4;
 
-/// The longest header that any version may have, in bytes.
+/// Maximum header size in any version, in bytes.
 pub const HEADER_MAX_BYTES: usize = 1024;
 
 #[cfg(test)]
@@ -283,7 +283,7 @@ mod tests {
         for place in [5, 6] {
             let mut bytes = fields.to_bytes();
             bytes[place] ^= 2;
-            // Whatever follows the set hashes: nothing, or more.
+            // Any amount of data may follow the set hashes.
             for len in [PARENT_OFFSET, PARENT_OFFSET + 1, HEADER_MAX_BYTES] {
                 bytes.resize(len, 0xaa);
                 let header = Header::from_bytes(&bytes);

@@ -1,4 +1,4 @@
-//! What a pack, a lot, a product, a logistic unit and a member are called on the ledger.
+//! Ledger identifiers for packs, lots, products, logistic units and members.
 //!
 //! A pack's identity is scheme ‖ code ‖ serial. Every way to write a pack (GS1 element string,
 //! Digital Link, EPC URN, IFA PPN, Chinese trace code) maps to one identity:
@@ -10,8 +10,8 @@
 //! | 3 Chinese drug code | 7 characters | the first 7 of a 20-character trace code |
 //! | 4 other national | ISO 3166 country ‖ code | AI 711–717 |
 //!
-//! A GTIN-14 of the form `04150` ‖ PZN-8 ‖ check digit *is* the PZN (an NTIN), so that both
-//! meet in scheme 2. Lot and serial are opaque and case-sensitive: `007` is not `7`.
+//! A GTIN-14 of the form `04150` ‖ PZN-8 ‖ check digit is an NTIN and is normalized to its PZN in scheme 2. Lot and
+//! serial numbers are opaque and case-sensitive: `007` is not `7`.
 
 use crate::encoding::{DecodeError, Field, Reader, Wire, put_bytes8, put_number};
 use alloc::{string::String, vec::Vec};
@@ -31,7 +31,7 @@ pub enum Scheme {
     National = 4,
 }
 
-/// Why text is not an identifier.
+/// An error in parsing an identifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum IdentityError {
@@ -39,7 +39,7 @@ pub enum IdentityError {
     Length,
     /// A character outside the scheme's set.
     Character,
-    /// The check digit does not fit.
+    /// The check digit is wrong.
     CheckDigit,
     /// The code has a canonical form in another scheme.
     NotCanonical,
@@ -80,25 +80,25 @@ impl Scheme {
 }
 
 impl ProductCode {
-    /// A code of `scheme`, which must be the canonical one.
+    /// Creates a product code. `scheme` must be the code's canonical scheme.
     pub fn new(scheme: Scheme, code: &str) -> Result<Self, IdentityError> {
         scheme.check(code)?;
         Ok(Self { scheme, code: String::from(code) })
     }
 
-    /// The product named by a GTIN-14: its PZN-8 where the GTIN is an NTIN.
+    /// Parses a GTIN-14. An NTIN is converted to its PZN-8.
     pub fn from_gtin14(gtin: &str) -> Result<Self, IdentityError> {
         check_gtin14(gtin)?;
         let (scheme, code) = pzn_of_ntin(gtin).map_or((Scheme::Gtin, gtin), |pzn| (Scheme::Pzn, pzn));
         Ok(Self { scheme, code: String::from(code) })
     }
 
-    /// The scheme.
+    /// Returns the numbering scheme.
     pub const fn scheme(&self) -> Scheme {
         self.scheme
     }
 
-    /// The code as text.
+    /// Returns the code as text.
     pub fn code(&self) -> &str {
         &self.code
     }
@@ -139,13 +139,13 @@ macro_rules! opaque_text {
         pub struct $name(String);
 
         impl $name {
-            /// Takes 1 to 20 characters of GS1 character set 82.
+            /// Parses 1 to 20 characters from GS1 character set 82.
             pub fn new(text: &str) -> Result<Self, IdentityError> {
                 check_opaque(text)?;
                 Ok(Self(String::from(text)))
             }
 
-            /// The characters as they stand on the pack.
+            /// Returns the text as printed on the pack.
             pub fn as_str(&self) -> &str {
                 &self.0
             }
@@ -211,14 +211,14 @@ impl Field for PackId {
 pub struct Sscc(u64);
 
 impl Sscc {
-    /// Takes 18 digits with a right check digit.
+    /// Parses 18 digits and validates the check digit.
     pub fn new(digits: &str) -> Result<Self, IdentityError> {
         check_text(digits, 18, 18, |c| c.is_ascii_digit())?;
         check_mod10(digits)?;
         Ok(Self(digits.bytes().fold(0, |number, digit| number * 10 + u64::from(digit - b'0'))))
     }
 
-    /// The 18 digits.
+    /// Returns the 18 digits.
     pub fn digits(self) -> String {
         let mut digits = [b'0'; 18];
         let mut rest = self.0;
@@ -249,7 +249,7 @@ impl Field for Sscc {
     }
 }
 
-/// The number of a member of the consortium, given at admission and never reused.
+/// A consortium member's ID, assigned at admission and never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct MemberId(pub u32);
@@ -260,7 +260,7 @@ pub struct MemberId(pub u32);
 pub struct Day(pub u32);
 
 impl Day {
-    /// The day of a date in the proleptic Gregorian calendar, where it exists and lies in 1970–2169.
+    /// Converts a proleptic Gregorian date. Returns `None` if it is invalid or outside 1970–2169.
     pub fn from_date(year: u32, month: u32, day: u32) -> Option<Self> {
         if !(1970..2170).contains(&year) || day < 1 || day > days_in_month(year, month)? {
             return None;
@@ -271,12 +271,12 @@ impl Day {
         Some(Self(before_year + before_month + day - 1))
     }
 
-    /// The last day of a month, which is what day `00` of a GS1 date means.
+    /// Returns the last day of a month, which is the meaning of day `00` in a GS1 date.
     pub fn last_of_month(year: u32, month: u32) -> Option<Self> {
         Self::from_date(year, month, days_in_month(year, month)?)
     }
 
-    /// The first millisecond after the day, in ms since 1970-01-01 UTC.
+    /// Returns the first millisecond after this day, in ms since 1970-01-01 UTC.
     pub const fn end_ms(self) -> u64 {
         (self.0 as u64 + 1) * 86_400_000
     }
@@ -297,7 +297,7 @@ pub fn check_mod10(digits: &str) -> Result<(), IdentityError> {
     if sum.is_multiple_of(10) { Ok(()) } else { Err(IdentityError::CheckDigit) }
 }
 
-/// Whether `byte` is in GS1 character set 82 (General Specifications figure 7.11-1).
+/// Returns true if `byte` is in GS1 character set 82 (General Specifications figure 7.11-1).
 pub const fn is_cset82(byte: u8) -> bool {
     matches!(byte, b'!' | b'"' | b'%'..=b'?' | b'A'..=b'Z' | b'_' | b'a'..=b'z')
 }
@@ -318,7 +318,7 @@ fn check_gtin14(code: &str) -> Result<(), IdentityError> {
     check_mod10(code)
 }
 
-/// IFA technical information PZN coding: weights 1 to 7, modulo 11, remainder 10 is never issued.
+/// Validates a PZN-8 (IFA technical information, PZN coding): weights 1 to 7, modulo 11. Remainder 10 is never issued.
 fn check_pzn8(code: &str) -> Result<(), IdentityError> {
     check_text(code, 8, 8, |c| c.is_ascii_digit())?;
     let value = |digit: u8| u32::from(digit - b'0');
@@ -336,12 +336,13 @@ fn pzn_of_ntin(gtin: &str) -> Option<&str> {
     check_pzn8(pzn).ok().map(|()| pzn)
 }
 
-/// Characters of ASCII as text.
+/// Converts ASCII bytes to a string.
 pub(crate) fn ascii(characters: &[u8]) -> String {
     String::from(core::str::from_utf8(characters).unwrap_or_default())
 }
 
-/// Text of 1 to `max` bytes behind its length. What is not ASCII is empty, and no identity is.
+/// Reads length-prefixed text of 1 to `max` bytes. Invalid UTF-8 yields an empty string, which is never a valid
+/// identifier.
 fn read_ascii<'a>(reader: &mut Reader<'a>, max: usize) -> &'a str {
     core::str::from_utf8(reader.vector(1, 1, max)).unwrap_or_default()
 }

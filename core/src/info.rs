@@ -1,4 +1,4 @@
-//! Names and particulars that leaves commit to by hash.
+//! Product and member information that leaves commit to by hash.
 //!
 //! ```text
 //! product info = prelude(11) ‖ 8 × text (u8 length ≤ 200): name zh, name en, holder, form, strength,
@@ -15,7 +15,7 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// What a product is called, by whom, and how it is kept.
+/// A product's names, marketing details and storage limits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "product information has these fields in format version 0")]
 pub struct ProductInfo {
@@ -40,7 +40,7 @@ pub struct ProductInfo {
 }
 
 impl ProductInfo {
-    /// The hash that a product's leaf holds.
+    /// Computes the hash stored in the product's leaf.
     pub fn hash(&self) -> Digest {
         tagged(Tag::ProductInfo, &[&self.to_bytes()])
     }
@@ -88,7 +88,7 @@ impl Message for ProductInfo {
     const TYPE: MessageType = MessageType::ProductInfo;
 }
 
-/// Who a member is: prelude(14) ‖ name zh ‖ name en ‖ GLN ‖ web domains: count u8 (≤ 8) ‖ texts.
+/// A member's information: prelude(14) ‖ name zh ‖ name en ‖ GLN ‖ web domains: count u8 (≤ 8) ‖ texts.
 ///
 /// Its hash is tagged("medproof member info", message).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,7 +105,7 @@ pub struct MemberInfo {
 }
 
 impl MemberInfo {
-    /// The hash that a member's leaf holds.
+    /// Computes the hash stored in the member's leaf.
     pub fn hash(&self) -> Digest {
         tagged(Tag::MemberInfo, &[&self.to_bytes()])
     }
@@ -136,8 +136,8 @@ impl Message for MemberInfo {
     const TYPE: MessageType = MessageType::MemberInfo;
 }
 
-/// Whether `text` is written as a domain is compared: a host name of at least two labels in lower case, without port or
-/// trailing dot, its last label beginning with a letter. A name in other letters is one only as `xn--`.
+/// Returns true if `text` is a normalized domain: a lowercase host name with at least two labels, no port and no
+/// trailing dot, whose last label starts with a letter. Internationalized names must be in Punycode (`xn--`).
 pub fn is_domain(text: &str) -> bool {
     let is_letter = |byte: u8| byte.is_ascii_lowercase();
     let is_label = |label: &str| {
@@ -148,7 +148,7 @@ pub fn is_domain(text: &str) -> bool {
     text.len() <= MAX_TEXT_BYTES && last.is_some_and(is_letter) && text.split('.').all(is_label)
 }
 
-/// The longest text in names and particulars.
+/// Maximum length of a text field, in bytes.
 const MAX_TEXT_BYTES: usize = 200;
 
 #[cfg(test)]

@@ -1,12 +1,10 @@
-//! Ed25519 keys and signatures under one strict rule.
+//! Ed25519 keys and strict signature verification.
 //!
-//! Members, validators, the consensus engine and light clients all use [`PublicKey::verify`]: the
-//! strict rule of `ed25519-dalek`, which refuses small-order points and anything whose encoding
-//! is not the one that the signer's arithmetic yields. The answers are those of its `verify_strict`,
-//! without a second point to decompress. A key enters a registry only through
-//! [`PublicKey::check_registrable`].
+//! Members, validators, the consensus engine and light clients all use [`PublicKey::verify`], which rejects small-order
+//! points and non-canonical encodings. It gives the same results as `verify_strict` in `ed25519-dalek`, without
+//! decompressing a second point. Every key must pass [`PublicKey::check_registrable`] before it is registered.
 //!
-//! Core has no signing, so no interface can be led to sign with a public key of the caller's choice.
+//! This crate cannot sign, so no API can be tricked into signing with a public key chosen by the caller.
 
 use crate::{
     encoding::{DecodeError, Field, Reader, Wire, bytes32, put},
@@ -16,29 +14,29 @@ use alloc::vec::Vec;
 use curve25519_dalek::edwards::CompressedEdwardsY;
 use ed25519_dalek::{Verifier as _, VerifyingKey};
 
-/// An Ed25519 public key as it is written, not yet checked.
+/// An encoded Ed25519 public key that has not been validated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "32 bytes and nothing else")]
 pub struct PublicKey(pub [u8; 32]);
 
-/// An Ed25519 signature as it is written, not yet checked.
+/// An encoded Ed25519 signature that has not been validated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "64 bytes and nothing else")]
 pub struct Signature(pub [u8; 64]);
 
-/// Why a key cannot be registered.
+/// The reason a key cannot be registered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum KeyError {
-    /// The bytes are no point of the curve.
+    /// The bytes do not encode a point on the curve.
     NotOnCurve,
     /// The bytes are not the canonical encoding of their point.
     NotCanonical,
     /// The point has small order.
     SmallOrder,
-    /// The point has a torsion part.
+    /// The point has a torsion component.
     Torsion,
-    /// The key's signature by itself over the registration does not verify.
+    /// The key's self-signature over the registration is invalid.
     SelfSignature,
 }
 
@@ -57,14 +55,14 @@ impl core::fmt::Display for KeyError {
 impl core::error::Error for KeyError {}
 
 impl PublicKey {
-    /// Whether `signature` is this key's, under the strict rule, over `message`.
+    /// Returns true if `signature` is valid for this key and `message` under strict verification.
     pub fn verify(&self, message: &[u8], signature: &Signature) -> bool {
         let Ok(key) = VerifyingKey::from_bytes(&self.0) else { return false };
         let is_good = key.verify(message, &ed25519_dalek::Signature::from_bytes(&signature.0)).is_ok();
         is_good && !key.is_weak() && !signature.is_weak()
     }
 
-    /// Whether this key may be registered: canonical, not of small order, torsion-free.
+    /// Checks that this key is canonical, torsion-free and not of small order.
     pub fn check_registrable(&self) -> Result<(), KeyError> {
         let encoded = CompressedEdwardsY(self.0);
         let point = encoded.decompress().ok_or(KeyError::NotOnCurve)?;
@@ -94,7 +92,7 @@ impl PublicKey {
 }
 
 impl Signature {
-    /// Whether the signature's point, in the canonical encoding, has small order.
+    /// Returns true if the signature's point is a canonically encoded small-order point.
     fn is_weak(&self) -> bool {
         let mut y = [0; 32];
         y.iter_mut().zip(&self.0).for_each(|(to, from)| *to = *from);
@@ -105,7 +103,7 @@ impl Signature {
     }
 }
 
-/// The bytes that a key signs to be registered: tag ‖ chain id ‖ member u32 ‖ key number u16 ‖ key.
+/// Returns the bytes a key signs to register itself: tag ‖ chain id ‖ member u32 ‖ key number u16 ‖ key.
 pub fn registration_message(
     chain_id: &Digest,
     member: crate::identity::MemberId,
@@ -159,7 +157,7 @@ impl Field for Signature {
     }
 }
 
-/// The y of the eight points of small order, little-endian, without the sign of x.
+/// The y coordinates of the eight small-order points, little-endian, without the sign bit of x.
 const SMALL_ORDER: [[u8; 32]; 5] = [
     y(0, 0),
     y(1, 0),
@@ -220,7 +218,7 @@ mod tests {
         assert_eq!(PublicKey(identity).check_registrable(), Err(KeyError::NotCanonical));
     }
 
-    /// Keys with a torsion part can sign with every point of small order; the strict rule refuses it.
+    /// Keys with a torsion component can sign with any small-order point. Strict verification rejects this.
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn the_rule_is_the_strict_one_where_the_signature_is_weak() {

@@ -1,10 +1,10 @@
 //! Proofs about serialised medicine packs: formats, Merkle proofs, light client, scan parser, verdict.
 //!
-//! A node is never believed. It hands over bytes; the light client checks that a quorum of the named
-//! validators signed a header, that the leaves about a pack hash to that header's state root, and
-//! that no leaf is missing, and answers with a verdict in separate axes.
+//! Nodes are never trusted. The light client checks that a quorum of the known validators signed a header, that the
+//! pack's leaves hash to that header's state root, and that no leaf is missing. It then returns a verdict with a
+//! separate axis for each aspect.
 //!
-//! The crate reads no clock, file, environment or randomness: time, trust and policy are arguments.
+//! The crate does not access the clock, files, environment or randomness. Time, trust and policy are passed in.
 
 #![no_std]
 #![forbid(unsafe_code)]

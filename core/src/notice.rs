@@ -1,4 +1,4 @@
-//! A recall notice: the event that recalled or withdrew a lot or product, with the proof that the ledger has it.
+//! Recall notices: the event that recalled or withdrew a lot or product, with proof that it is on the ledger.
 //!
 //! ```text
 //! notice = prelude(15) ‖ proof: length u32 (≤ 16,777,216) ‖ proof or QR proof, a whole message
@@ -6,8 +6,8 @@
 //!        ‖ index u64 ‖ log proof ‖ event
 //! ```
 //!
-//! The proof is about the lot or product and about the member that sent the event. The log proof leads from the event to the
-//! log root of the proof's header. Nothing is believed: [`crate::client::Client::verify_notice`] checks all of it.
+//! The proof covers the lot or product and the member that sent the event. The log proof links the event to the log
+//! root in the proof's header. A notice is untrusted until [`crate::client::Client::verify_notice`] has checked it.
 
 use crate::{
     bundle::{MAX_PROOF_BYTES, get_info, put_info},
@@ -20,17 +20,17 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A recall notice; its proof is read when it is verified.
+/// A decoded recall notice. The proof is not decoded until it is verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a notice has these fields in format version 0")]
 pub struct Notice {
     /// A proof in full or QR form.
     pub proof: Vec<u8>,
-    /// Who sent the event.
+    /// The member that sent the event.
     pub sender: Option<MemberInfo>,
-    /// Where the event stands in the log.
+    /// The event's index in the log.
     pub index: LeafIndex,
-    /// That it stands there.
+    /// The event's inclusion proof.
     pub inclusion: LogProof,
     /// The event.
     pub event: Event,
@@ -58,7 +58,7 @@ impl Message for Notice {
     const TYPE: MessageType = MessageType::Notice;
 }
 
-/// What an event says that recalls or withdraws something: its body in the kinds 402, 403, 406, 505, 506 and 508.
+/// The body of a recall or withdrawal event (kinds 402, 403, 406, 505, 506 and 508).
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Measure {
@@ -68,16 +68,16 @@ pub struct Measure {
     pub product: ProductCode,
     /// The lot; `None` for the whole product.
     pub lot: Option<Lot>,
-    /// How severe: 1 is the worst, 3 the least, 0 not stated.
+    /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
     pub severity: u8,
-    /// Down to whom: 1 wholesalers, 2 dispensers, 3 patients.
+    /// Recall depth: 1 wholesalers, 2 dispensers, 3 patients.
     pub depth: u8,
-    /// Why, by number; 0 where it is not stated.
+    /// The reason code, or 0 if not stated.
     pub reason: u8,
 }
 
 impl Measure {
-    /// Reads the body of an event of `kind`; `None` for a kind that takes no such measure.
+    /// Decodes an event body. Returns `None` if `kind` is not a recall or withdrawal.
     pub fn read(kind: EventKind, body: &[u8]) -> Result<Option<Self>, DecodeError> {
         let (state, is_lot, has_reason) = match kind.0 {
             402 => (State::Withdrawn, false, false),
@@ -89,7 +89,7 @@ impl Measure {
             _ => return Ok(None),
         };
         let mut reader = Reader::new(body);
-        // What all bodies begin with: what was carried of the call, and commitments to documents.
+        // Skip the prefix common to all bodies: the request digest and the document commitments.
         reader.next(32);
         let documents = reader.number(1) as usize;
         reader.next(documents * 32);

@@ -1,7 +1,7 @@
-//! The data-shaped layer: bytes, text and numbers in, flat records out.
+//! The plain-data API: takes bytes, text and numbers, and returns flat records.
 //!
-//! Every binding calls this layer and nothing else, so that no two languages can disagree. Times
-//! and ages are in ms, days are counted from 1970-01-01 UTC, names are those of `docs/FORMAT.md`.
+//! All bindings call only this layer, so they behave the same in every language. Times and ages are in ms, days count
+//! from 1970-01-01 UTC, and names follow `docs/FORMAT.md`.
 
 mod bundle;
 pub mod flat;
@@ -35,16 +35,16 @@ use alloc::{string::String, vec::Vec};
 #[cfg(feature = "serde")]
 use serde::{Deserialize, Serialize};
 
-/// What is wrong: a stable code, and expected and found where both are numbers.
+/// An error with a stable code and, where numeric, the expected and actual values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Problem {
     /// The stable dotted code.
     pub code: &'static str,
-    /// What was expected.
+    /// The expected value.
     pub expected: Option<u64>,
-    /// What was found.
+    /// The actual value.
     pub found: Option<u64>,
 }
 
@@ -56,20 +56,20 @@ impl core::fmt::Display for Problem {
 
 impl core::error::Error for Problem {}
 
-/// The caller's policy. Absent limits take the defaults of the purpose.
+/// The caller's policy. Unset limits use the defaults for the purpose.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize, Deserialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Policy {
     /// `holder`, `buyer`, `dispenser` or `receiver`.
     pub purpose: String,
-    /// `online`, or `carried` where no node answered.
+    /// `online`, or `carried` if no node responded.
     pub mode: String,
-    /// Longest age of a proof from a node, in ms.
+    /// Maximum age of a proof from a node, in ms.
     pub max_age_online_ms: Option<u64>,
-    /// Longest age of a carried proof, in ms.
+    /// Maximum age of a carried proof, in ms.
     pub max_age_carried_ms: Option<u64>,
-    /// How far a header may lie ahead of this device's clock, in ms.
+    /// Maximum time a header may be ahead of this device's clock, in ms.
     pub clock_tolerance_ms: Option<u64>,
 }
 
@@ -91,37 +91,37 @@ pub struct Verdict {
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Axes {
-    /// Whether a quorum vouches for the leaves.
+    /// The trust status of the proof.
     pub trust: &'static str,
-    /// The check that failed, if trust is `invalid` or could not be reached.
+    /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
     /// `fresh`, `carried`, `stale` or `future`.
     pub freshness: Option<&'static str>,
-    /// Age of the header; how far ahead it is, if freshness is `future`.
+    /// Age of the header or, if freshness is `future`, how far it is ahead.
     pub age_ms: Option<u64>,
     /// Height of the header.
     pub height: Option<u64>,
     /// Time of the header.
     pub time_ms: Option<u64>,
-    /// What the ledger says about the scanned identifier.
+    /// The ledger status of the scanned identifier.
     pub identifier: &'static str,
     /// `pack`, `lot`, `product` or `unit`.
     pub level: Option<&'static str>,
-    /// The lot on the pack against the ledger.
+    /// The result of comparing the pack's lot number with the ledger.
     pub lot: &'static str,
     /// The lot on the ledger.
     pub lot_ledger: Option<String>,
-    /// The expiry on the pack against the ledger.
+    /// The result of comparing the pack's expiry date with the ledger.
     pub expiry: &'static str,
-    /// States.
+    /// The state at each level.
     pub states: States,
     /// The last day of use.
     pub expiry_day: Option<u32>,
-    /// Whether that day is over.
+    /// Whether the expiry day has passed.
     pub expired: Option<bool>,
-    /// Who released the lot.
+    /// The member that released the lot.
     pub issuer: Option<Issuer>,
-    /// The day since which the pack's own state holds.
+    /// The day the pack entered its current state.
     pub since_day: Option<u32>,
     /// Units left in the pack.
     pub quantity_left: Option<u16>,
@@ -134,19 +134,19 @@ pub struct Axes {
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct States {
-    /// The pack's own.
+    /// The pack's own state.
     pub pack: Option<u8>,
-    /// The worst of the units above it.
+    /// The worst state among its enclosing units.
     pub unit: Option<u8>,
-    /// The lot's.
+    /// The lot's state.
     pub lot: Option<u8>,
-    /// The product's.
+    /// The product's state.
     pub product: Option<u8>,
     /// The worst known state's name.
     pub effective: Option<&'static str>,
 }
 
-/// Who released the lot.
+/// The member that released the lot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -174,37 +174,37 @@ pub struct Many {
     pub contents: Vec<Contents>,
 }
 
-/// How much of a unit's contents was seen.
+/// The scan coverage of a unit's contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Contents {
     /// The unit's 18 digits.
     pub sscc: String,
-    /// Which use of the SSCC.
+    /// The generation, which distinguishes reuses of the SSCC.
     pub generation: u32,
     /// Direct children on the ledger.
     pub children: u32,
-    /// Distinct direct children that were scanned, by their own code or by the codes of all that is in them.
+    /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
     pub seen: u32,
-    /// Whether the list is the whole of the unit.
+    /// Whether the scans cover the whole unit.
     pub complete: bool,
 }
 
-/// How an update was taken.
+/// The result of applying an update.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Advanced {
     /// The newest trusted height.
     pub height: u64,
-    /// Whether it was shown that history was only added to.
+    /// Whether the new log was proved to extend the old one.
     pub history_shown: bool,
     /// Whether the newest trusted header changed.
     pub newer: bool,
 }
 
-/// What a client trusts, to be shown.
+/// Details of the client's trust anchor, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -221,7 +221,7 @@ pub struct AnchorInfo {
     pub time_ms: u64,
 }
 
-/// What was read from a scan.
+/// The result of parsing a scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -230,7 +230,7 @@ pub struct ScanInfo {
     pub result: &'static str,
     /// The reason, if unreadable.
     pub code: Option<&'static str>,
-    /// One reading, or all that are possible.
+    /// The only reading, or all possible readings if ambiguous.
     pub readings: Vec<Reading>,
 }
 
@@ -251,9 +251,9 @@ pub struct Reading {
     pub lot: Option<String>,
     /// The expiry on the pack.
     pub expiry_day: Option<u32>,
-    /// What was repaired.
+    /// The repairs applied to the input.
     pub repairs: Vec<&'static str>,
-    /// `absent`, `present` or `wrong-length`; never called valid.
+    /// `absent`, `present` or `wrong-length`. The tail is never reported as valid.
     pub crypto_tail: &'static str,
     /// The host of a link: untrusted, never contacted.
     pub host: Option<String>,
@@ -264,22 +264,22 @@ pub struct Reading {
 pub struct Client(client::Client);
 
 impl Client {
-    /// A client that trusts the anchor and nothing else.
+    /// Creates a client that trusts only the anchor.
     pub fn new(anchor: &[u8]) -> Result<Self, Problem> {
         Ok(Self(client::Client::new(anchor::Anchor::from_bytes(anchor)?)))
     }
 
-    /// Goes on from stored memory, if it belongs to the anchor.
+    /// Restores the saved state if it belongs to the anchor.
     pub fn resume(anchor: &[u8], memory: &[u8]) -> Result<Self, Problem> {
         Ok(Self(client::Client::resume(anchor::Anchor::from_bytes(anchor)?, memory)?))
     }
 
-    /// What is to be stored before an answer is shown.
+    /// Returns the state to save before showing a result.
     pub fn memory(&self) -> Vec<u8> {
         self.0.to_bytes()
     }
 
-    /// What this client trusts.
+    /// Returns details of the trust anchor.
     pub fn anchor(&self) -> AnchorInfo {
         let anchor = self.0.anchor();
         AnchorInfo {
@@ -291,29 +291,29 @@ impl Client {
         }
     }
 
-    /// The newest trusted height.
+    /// Returns the newest trusted height.
     pub fn height(&self) -> u64 {
         self.0.newest().height().0
     }
 
-    /// The log size from which an update should prove consistency.
+    /// Returns the log size from which an update should prove consistency.
     pub fn history_size(&self) -> u64 {
         self.0.history_size().0
     }
 
-    /// Evidence of a fork, if one was seen.
+    /// Returns the fork evidence, if a fork was detected.
     pub fn fork(&self) -> Option<Vec<u8>> {
         self.0.fork().map(Message::to_bytes)
     }
 
-    /// Goes forward.
+    /// Applies an update.
     pub fn advance(&mut self, update: &[u8], now_ms: u64) -> Result<Advanced, Problem> {
         let update = client::Update::from_bytes(update)?;
         let advanced = self.0.advance(&update, UnixMillis(now_ms))?;
         Ok(Advanced { height: advanced.height.0, history_shown: advanced.is_history_shown, newer: advanced.is_newer })
     }
 
-    /// The verdict about the text of a scan. `proof` is a proof in full or QR form.
+    /// Verifies the text of a scan against a proof in full or QR form.
     pub fn verify(&mut self, scan: &str, proof: &[u8], now_ms: u64, policy: &Policy) -> Result<Verdict, Problem> {
         Ok(Verdict::from(&self.judge(scan, proof, now_ms, &policy.checked()?)))
     }
@@ -322,15 +322,14 @@ impl Client {
         self.0.verify(&read_scan(scan, false), proof, UnixMillis(now_ms), policy)
     }
 
-    /// What to ask a node for, so that it does not learn which pack it is: the first `bits` bits (32 to 64)
-    /// of the scanned pack's path, in as few bytes as hold them. `None` unless the scan names one pack under
-    /// one code.
+    /// Returns the prefix to request from a node without revealing the pack: the first `bits` bits (32 to 64) of the
+    /// pack's path, rounded up to whole bytes. Returns `None` unless the scan identifies exactly one pack key.
     pub fn bucket_prefix(&self, scan: &str, bits: u8) -> Option<Vec<u8>> {
         let prefix = self.0.bucket_prefix(&scan::parse(scan, scan::Mode::Tolerant), bits)?;
         Some(prefix.first().as_bytes().iter().take(usize::from(bits).div_ceil(8)).copied().collect())
     }
 
-    /// The verdict about one scanned pack, from a bucket of its product.
+    /// Verifies one scanned pack against a bucket of its product.
     pub fn verify_bucket(
         &mut self,
         scan: &str,
@@ -345,7 +344,7 @@ impl Client {
         self.0.verify_bucket(&read_scan(scan, false), bucket, UnixMillis(now_ms), policy)
     }
 
-    /// The verdicts about several scans from one proof.
+    /// Verifies several scans against one proof.
     pub fn verify_many(
         &mut self,
         scans: &[String],
@@ -361,14 +360,14 @@ impl Client {
         self.0.verify_many(&scans, proof, UnixMillis(now_ms), policy)
     }
 
-    /// Whether disclosed fields belong to the record on the ledger; `None` if no such record is there.
+    /// Checks whether disclosed fields match the record on the ledger. Returns `None` if the record does not exist.
     pub fn verify_record(&mut self, disclosure: &[u8], proof: &[u8], now_ms: u64) -> Result<Option<bool>, Problem> {
         let disclosure = Disclosure::from_bytes(disclosure)?;
         Ok(self.0.verify_record(&disclosure, proof, UnixMillis(now_ms))?.is_committed)
     }
 }
 
-/// Reads the text of a scan.
+/// Parses the text of a scan.
 pub fn parse_scan(text: &str, strict: bool) -> ScanInfo {
     let scan = read_scan(text, strict);
     let (result, code, readings) = scan_parts(&scan);
@@ -379,7 +378,7 @@ fn read_scan(text: &str, strict: bool) -> scan::Scan {
     scan::parse(text, if strict { scan::Mode::Strict } else { scan::Mode::Tolerant })
 }
 
-/// What became of a scan, the reason if it is unreadable, and its readings.
+/// Splits a scan into its result name, its error code if unreadable, and its readings.
 fn scan_parts(scan: &scan::Scan) -> (&'static str, Option<&'static str>, &[scan::Reading]) {
     match scan {
         scan::Scan::Read(reading) => ("read", None, core::slice::from_ref(reading)),
@@ -388,14 +387,14 @@ fn scan_parts(scan: &scan::Scan) -> (&'static str, Option<&'static str>, &[scan:
     }
 }
 
-/// The height at which a fork's two headers were both signed by the quorum that it names.
+/// Verifies fork evidence against the validator set it contains and returns the fork's height.
 pub fn check_fork(fork: &[u8]) -> Result<u64, Problem> {
     let fork = Fork::from_bytes(fork)?;
     fork.verify().map_err(TrustError::from)?;
     Ok(fork.height().0)
 }
 
-/// The message in the text of a QR code or in a URL fragment; `None` if it is neither.
+/// Decodes a message from QR code text or a URL fragment. Returns `None` if the text is neither.
 pub fn message_from_text(carried: &str) -> Option<Vec<u8>> {
     text::from_qr_text(carried).or_else(|| text::from_fragment(carried.strip_prefix('#').unwrap_or(carried)))
 }
@@ -407,7 +406,7 @@ impl Policy {
     }
 }
 
-/// The policy with these names and limits, in the order of [`Policy`].
+/// Builds a policy from names and limits, given in the field order of [`Policy`].
 fn policy(purpose: &str, mode: &str, limits: [Option<u64>; 3]) -> Result<verdict::Policy, Problem> {
     let purpose = verdict::Purpose::ALL.into_iter().find(|known| known.name() == purpose);
     let purpose = purpose.ok_or_else(|| Problem::new("policy.purpose"))?;
@@ -547,10 +546,10 @@ impl From<&scan::Reading> for Reading {
     }
 }
 
-/// What a scan names, as text.
+/// The identifiers in a scan, as text.
 struct Names<'a> {
     level: Level,
-    /// As scheme number ‖ `:` ‖ code.
+    /// Formatted as scheme number ‖ `:` ‖ code.
     products: Vec<String>,
     serial: Option<&'a str>,
     sscc: Option<String>,

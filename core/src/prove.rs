@@ -1,7 +1,7 @@
-//! Building proofs: for vectors and tests, and the oracle that a node's own prover is compared with.
+//! Proof generation for test vectors and tests, and the reference implementation for the node's prover.
 //!
-//! The prover asks the tree what a verifier will ask ([`crate::facts::derive`]), so the two cannot
-//! disagree about which leaves are required.
+//! The prover uses the same derivation as the verifier ([`crate::facts::derive`]), so both agree on the required
+//! leaves.
 
 use crate::{
     bucket::Bucket,
@@ -21,15 +21,15 @@ use alloc::{collections::BTreeSet, vec::Vec};
 
 pub use crate::client::scan_keys;
 
-/// Why no proof can be built.
+/// An error in building a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ProveError {
-    /// The tree's leaves do not hang together.
+    /// The tree's leaves are inconsistent.
     Leaves(ProofGap),
-    /// More paths than one proof may have.
+    /// There are too many paths for one proof.
     TooMany,
-    /// The parts do not make a proof.
+    /// The parts do not form a valid proof.
     Parts(DecodeError),
 }
 
@@ -45,14 +45,14 @@ impl core::fmt::Display for ProveError {
 
 impl core::error::Error for ProveError {}
 
-/// The verdict about a reading by the ledger's own state at `header`: a node needs no proof of what it keeps itself.
+/// Computes a verdict directly from the ledger state at `header`. A node needs no proof of its own state.
 pub fn judge_own(reading: &Reading, facts: Facts, header: &Header, policy: &Policy) -> Verdict {
     let as_of = AsOf { height: header.height(), time: header.time() };
     let checked = Checked { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
     judge(reading, &checked, as_of.time, policy)
 }
 
-/// Every path that a verifier will ask for `questions`, the keys of each scan.
+/// Returns every path a verifier will look up. `questions` holds the keys of each scan.
 pub fn required_paths(
     paths: &Paths<'_>,
     tree: &MemoryTree,
@@ -63,7 +63,7 @@ pub fn required_paths(
     Ok(asked.paths)
 }
 
-/// The proof for `questions`, the keys of each scan, against `header`, whose state is `tree`.
+/// Builds a proof against `header`, whose state is `tree`. `questions` holds the keys of each scan.
 pub fn prove(
     tree: &MemoryTree,
     questions: &[Vec<Key>],
@@ -80,7 +80,7 @@ pub fn prove(
     Proof::new(keys, hand_overs, header.clone(), certificate.clone(), state).map_err(ProveError::Parts)
 }
 
-/// The bucket of all packs of `product`, a canonical code, whose paths begin with `prefix`.
+/// Builds the bucket of all packs of `product` (a canonical code) whose paths start with `prefix`.
 pub fn prove_bucket(
     tree: &MemoryTree,
     product: &ProductCode,

@@ -12,7 +12,7 @@ use crate::{
 use alloc::vec::Vec;
 use ed25519_dalek::{Signer, SigningKey};
 
-/// Keys with the public halves ascending.
+/// Returns signing keys sorted by public key.
 pub(crate) fn signing_keys(count: u8) -> Vec<SigningKey> {
     let mut keys: Vec<SigningKey> = (1..=count).map(|seed| SigningKey::from_bytes(&[seed; 32])).collect();
     keys.sort_by_key(public_key);
@@ -27,13 +27,13 @@ pub(crate) fn sign(key: &SigningKey, message: &[u8]) -> Signature {
     Signature(key.sign(message).to_bytes())
 }
 
-/// A set with these powers, of keys that nobody has.
+/// Builds a set with these powers and dummy keys.
 pub(crate) fn set(powers: &[u32]) -> ValidatorSet {
     let keys = (1..).map(|number| PublicKey([number; 32]));
     of(keys.zip(powers))
 }
 
-/// A set of the keys of [`signing_keys`] with these powers.
+/// Builds a set with these powers and the keys of [`signing_keys`].
 pub(crate) fn signing_set(powers: &[u32]) -> ValidatorSet {
     of(signing_keys(powers.len() as u8).iter().map(public_key).zip(powers))
 }
@@ -43,7 +43,7 @@ fn of<'a>(validators: impl Iterator<Item = (PublicKey, &'a u32)>) -> ValidatorSe
     ValidatorSet::new(validators.collect()).expect("distinct keys, sorted")
 }
 
-/// A header of `set`, with something else in every other field.
+/// Builds a header for `set`, with a distinct value in every other field.
 pub(crate) fn fields(set: &ValidatorSet) -> HeaderFields {
     HeaderFields {
         chain_id: sha256(b"chain"),
@@ -59,7 +59,7 @@ pub(crate) fn fields(set: &ValidatorSet) -> HeaderFields {
     }
 }
 
-/// The certificate of the validators at `places` in a set of `count` keys.
+/// Builds a certificate signed by the validators at `places` in a set of `count` keys.
 pub(crate) fn certify(header: &Header, count: u8, places: &[u16]) -> Certificate {
     let keys = if places.is_empty() { Vec::new() } else { signing_keys(count) };
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
@@ -69,7 +69,7 @@ pub(crate) fn certify(header: &Header, count: u8, places: &[u16]) -> Certificate
     Certificate::new(header.height(), 0, header.hash(), signers)
 }
 
-/// 32 bytes that differ from `digest` in one bit.
+/// Returns `digest` with one bit flipped.
 pub(crate) fn other(digest: Digest) -> Digest {
     let mut bytes = digest.0;
     bytes[31] ^= 1;

@@ -5,17 +5,17 @@
 //! fragment = "mp1=" ‖ base64url(message)          RFC 4648 section 5, without padding
 //! ```
 //!
-//! Each has one spelling per message: other spellings of the same bytes are refused.
+//! Each message has exactly one text form. Non-canonical forms are rejected.
 
 use alloc::{string::String, vec::Vec};
 
-/// What stands before base45 in a QR code.
+/// The prefix of the base45 text in a QR code.
 pub const QR_PREFIX: &str = "MP1:";
 
-/// What stands before base64url in a URL fragment.
+/// The prefix of the base64url text in a URL fragment.
 pub const FRAGMENT_PREFIX: &str = "mp1=";
 
-/// A message as the text of a QR code.
+/// Encodes a message as QR code text.
 pub fn to_qr_text(message: &[u8]) -> String {
     let mut text = String::with_capacity(QR_PREFIX.len() + message.len().div_ceil(2) * 3);
     text.push_str(QR_PREFIX);
@@ -31,12 +31,12 @@ pub fn to_qr_text(message: &[u8]) -> String {
     text
 }
 
-/// The message in the text of a QR code; `None` if it is no such text.
+/// Decodes QR code text. Returns `None` if it is invalid.
 pub fn from_qr_text(text: &str) -> Option<Vec<u8>> {
     decode(text.strip_prefix(QR_PREFIX)?, 3, BASE45, |group, at| group.len() - 1 - at)
 }
 
-/// A message as a URL fragment, without the `#`.
+/// Encodes a message as a URL fragment, without the `#`.
 pub fn to_fragment(message: &[u8]) -> String {
     let mut text = String::with_capacity(FRAGMENT_PREFIX.len() + message.len().div_ceil(3) * 4);
     text.push_str(FRAGMENT_PREFIX);
@@ -48,13 +48,13 @@ pub fn to_fragment(message: &[u8]) -> String {
     text
 }
 
-/// The message in a URL fragment, without the `#`; `None` if it is no such fragment.
+/// Decodes a URL fragment, without the `#`. Returns `None` if it is invalid.
 pub fn from_fragment(fragment: &str) -> Option<Vec<u8>> {
     decode(fragment.strip_prefix(FRAGMENT_PREFIX)?, 4, BASE64, |_, at| at)
 }
 
-/// Bytes of digits in groups: each full group of `group_len` stands for one byte less than it has digits, and so does
-/// a shorter one of at least two at the end. `place` tells where in a group the digit of a rank stands, highest first.
+/// Decodes groups of `group_len` digits. A group of n digits yields n − 1 bytes, and the last group may have as few as
+/// two. `place` returns the index in a group of the i-th most significant digit.
 fn decode(digits: &str, group_len: usize, alphabet: &[u8], place: fn(&[u8], usize) -> usize) -> Option<Vec<u8>> {
     let mut message = Vec::with_capacity(digits.len());
     for group in digits.as_bytes().chunks(group_len) {
@@ -64,7 +64,7 @@ fn decode(digits: &str, group_len: usize, alphabet: &[u8], place: fn(&[u8], usiz
             value = value * alphabet.len() + alphabet.iter().position(|known| known == digit)?;
         }
         let len_bytes = group.len() - 1;
-        // Digits of six bits fill their bytes and leave bits over, which are zero; others leave none.
+        // Base64 has spare bits, which must be zero. Base45 has none.
         let unused_bits = if alphabet.len() == 64 { group.len() * 6 - len_bytes * 8 } else { 0 };
         let bytes = (value >> unused_bits).to_be_bytes();
         let (zeros, bytes) = bytes.split_at_checked(bytes.len() - len_bytes)?;

@@ -1,4 +1,4 @@
-//! What happened to a pack or unit, unfolded from custody chains.
+//! Reconstruction of a pack's or unit's history from custody chains.
 //!
 //! ```text
 //! pack    registered ── joined U ·························· left U ── dispensed
@@ -8,9 +8,9 @@
 //! V                               joined ── shipped ─┘
 //! ```
 //!
-//! What happens to a unit happens to all in it, and is written in the unit's own chain alone. The pack's chain
-//! binds the unit's count and running hash where it joined and where it left, so what lies between is proved
-//! as well. No one may join or leave a unit that is itself inside another, so these stretches nest.
+//! An event on a unit applies to all of its contents but is recorded only in the unit's chain. The pack's chain commits
+//! to the unit's count and running hash at joining and at leaving, so the events in between are proved too. Nothing may
+//! join or leave a unit that is inside another unit, so these segments nest.
 
 use crate::{
     custody::{Chain, Custody, Step},
@@ -20,10 +20,10 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// Everything that happened to the item at `item`, by day, each event once.
+/// Returns the complete history of `item`, sorted by day and without duplicates.
 ///
-/// `head` is what its leaf holds of the chain; `above` the same of the units that it now lies in, or in whose
-/// dissolved generation it was left. `None` unless every chain leads to what is held.
+/// `head` is the chain head in the item's leaf. `above` holds the heads of its enclosing units, including a dissolved
+/// generation it was left in. Returns `None` unless every chain matches its head.
 pub(crate) fn unfold(
     chains: &[(Path, Chain)],
     item: &Path,
@@ -34,12 +34,12 @@ pub(crate) fn unfold(
     let mut unfolding = Unfolding { chains, above, entries: Vec::new() };
     unfolding.stretch(item, 0, head, MAX_UNIT_DEPTH)?;
     let mut entries = unfolding.entries;
-    // Events of a pack inside a unit, and the unit's own, are in order by their days only.
+    // The day is the only ordering between a pack's events and those of its unit.
     entries.sort_by_key(|entry| entry.day);
     Some(entries)
 }
 
-/// A chain with the heads that its steps lead to.
+/// A chain with its head after each step.
 type Replayed<'a> = (&'a Path, &'a [Step], Vec<Custody>);
 
 struct Unfolding<'a> {
@@ -49,7 +49,8 @@ struct Unfolding<'a> {
 }
 
 impl Unfolding<'_> {
-    /// Adds the events of the item at `path` after the first `from`, up to `head`; units may nest `depth` deep.
+    /// Adds the events of the item at `path`, skipping the first `from` and stopping at `head`. Units may nest `depth`
+    /// deep.
     fn stretch(&mut self, path: &Path, from: u32, head: Custody, depth: usize) -> Option<()> {
         let place = self.chains.iter().position(|(of, ..)| *of == path)?;
         let (_, steps, heads) = self.chains.get(place)?;
@@ -87,7 +88,7 @@ impl Unfolding<'_> {
         self.stretch(&unit, since, *now, depth.checked_sub(1)?)
     }
 
-    /// Joining and leaving stand in both chains, one behind the other here.
+    /// Adds an entry, skipping the duplicate that arises because joining and leaving appear in both chains.
     fn add(&mut self, is_asked: bool, entry: &LogEntry) {
         if is_asked && self.entries.last() != Some(entry) {
             self.entries.push(*entry);
@@ -114,7 +115,7 @@ mod tests {
         LogEntry { kind: EventKind(kind), day: Day(u32::from(kind)), role: MemberRole(2), envelope: Digest([3; 32]) }
     }
 
-    /// A pack that joins a case, which goes on and off a pallet; then the pack leaves the case.
+    /// Builds the chains of a pack that joins a case, which goes on and off a pallet before the pack leaves it.
     fn journey() -> (Vec<(Path, Chain)>, Custody, Custody) {
         let mut pallet = vec![Step::Own(entry(3))];
         let mut case = vec![Step::Own(entry(2))];
@@ -140,7 +141,7 @@ mod tests {
     fn what_happened_to_units_happened_to_the_pack() {
         let (chains, head, _) = journey();
         assert_eq!(kinds(unfold(&chains, &PACK, head, &[])), Some(vec![1, 2, 3, 4, 5, 6, 7]));
-        // Each chain is needed, and every step of it.
+        // Every chain and every step is required.
         for left_out in 0..chains.len() {
             let mut fewer = chains.clone();
             fewer.remove(left_out);
@@ -171,7 +172,7 @@ mod tests {
 
     #[test]
     fn a_pack_of_a_dissolved_unit_is_touched_later() {
-        // The case is dissolved by event 4; the pack is touched by event 5, through the case's last head.
+        // Event 4 dissolves the case. Event 5 then updates the pack, using the case's final head.
         let case = vec![Step::Own(entry(2)), Step::Own(entry(4))];
         let joined = Chain(case[..1].to_vec()).replay();
         let last = Chain(case.clone()).replay();
@@ -188,7 +189,7 @@ mod tests {
 
     #[test]
     fn units_do_not_nest_without_end() {
-        // A unit inside itself: no honest chain, and no endless loop.
+        // A unit inside itself must be rejected without looping forever.
         let first = Step::Own(entry(1));
         let head = Chain(vec![first]).replay();
         let ring = Chain(vec![first, Step::Unit(CASE, head, entry(2))]);

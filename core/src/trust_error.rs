@@ -1,4 +1,4 @@
-//! Why a header or what hangs on it is not trusted.
+//! Errors from verifying headers and proofs.
 
 use crate::{
     certificate::CertificateError,
@@ -10,18 +10,18 @@ use crate::{
 };
 use alloc::boxed::Box;
 
-/// Why trust was not reached. Each variant says what was expected and what was found.
+/// The reason verification failed. Variants carry the expected and actual values where relevant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum TrustError {
-    /// Bytes do not decode.
+    /// The input could not be decoded.
     Decode(DecodeError),
     /// The newest trusted header is older than the trusting period.
     NeedsNewAnchor {
         /// The last moment at which the newest trusted header could be relied on.
         until: UnixMillis,
     },
-    /// The header lies below the anchor, and its set is not known.
+    /// The header is older than the anchor, so its set is unknown.
     BeforeAnchor {
         /// The anchor's height.
         anchor: Height,
@@ -30,42 +30,42 @@ pub enum TrustError {
     },
     /// A quorum signed a header of a version that this client does not know.
     NewerHeader,
-    /// Two headers of one height were certified.
+    /// Two different headers were certified at the same height.
     Fork {
         /// Their height.
         height: Height,
     },
-    /// The header is of another chain.
+    /// The header belongs to another chain.
     OtherChain,
-    /// The header names a set that was in force before, not at its height.
+    /// The header names a set that was retired before its height.
     SetRetired,
     /// The header names a set that came into force after its height.
     SetEarly,
     /// The header names a set that this client does not know: a hand-over is missing.
     SetUnknown,
-    /// Times do not rise with heights.
+    /// Header times do not increase with height.
     TimeOrder {
         /// The bound set by a trusted header.
         bound: UnixMillis,
         /// The header's time.
         found: UnixMillis,
     },
-    /// Hand-overs do not ascend, or one is not the known one of its height.
+    /// Hand-overs are out of order, or one differs from the known hand-over at its height.
     HandOverOrder,
     /// A hand-over's new set is not the one that its header names.
     HandOverSet,
     /// A hand-over changes nothing.
     HandOverIdle,
-    /// The last header names a next set that is not carried.
+    /// The last header names a next set that is not included.
     HandOverMissing,
-    /// An update does not go forward.
+    /// The update is older than the newest trusted header.
     OlderHeader {
         /// The newest trusted height.
         newest: Height,
         /// The update's height.
         found: Height,
     },
-    /// The consistency proof starts at another log size than the client's.
+    /// The consistency proof does not start at the client's log size.
     ConsistencyStart {
         /// The client's log size.
         expected: u64,
@@ -76,20 +76,20 @@ pub enum TrustError {
     Consistency,
     /// The certificate does not certify the header.
     Certificate(CertificateError),
-    /// The state proof does not fold to the header's state root, or does not answer what was asked.
+    /// The state proof does not match the header's state root or the requested paths.
     State(StateError),
     /// The leaves are not the required ones.
     Leaves(ProofGap),
-    /// The proof was asked for other keys than the scan has.
+    /// The proof's keys differ from the scan's.
     OtherScan,
-    /// The log does not have the event.
+    /// The event is not in the log.
     Event(LogError),
     /// The bucket's product is not canonical, or its serials can be guessed.
     BucketRefused,
 }
 
 impl TrustError {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Decode(error) => error.code(),
@@ -118,12 +118,12 @@ impl TrustError {
         }
     }
 
-    /// Whether two headers of one height were certified.
+    /// Returns true if this error reports a fork.
     pub(crate) const fn is_fork(&self) -> bool {
         matches!(self, Self::Fork { .. })
     }
 
-    /// Expected and found, where both are numbers that help.
+    /// Returns the expected and actual values, if they are meaningful numbers.
     pub const fn numbers(&self) -> Option<(u64, u64)> {
         match self {
             Self::BeforeAnchor { anchor: expected, found } | Self::OlderHeader { newest: expected, found } => {
@@ -135,7 +135,7 @@ impl TrustError {
             Self::Certificate(CertificateError::SetLength { expected, found }) => {
                 Some((*expected as u64, *found as u64))
             }
-            // More than two thirds of the total: the least power that would do.
+            // Report the minimum quorum, which is just over two thirds of the total.
             Self::Certificate(CertificateError::PowerShort { total, found }) => Some((*total * 2 / 3 + 1, *found)),
             _ => None,
         }
@@ -150,7 +150,7 @@ impl core::fmt::Display for TrustError {
 
 impl core::error::Error for TrustError {}
 
-/// An error on its way out: one word where a [`TrustError`] is six, in every step that passes it on.
+/// A boxed [`TrustError`], so that propagating it moves one word instead of six.
 pub(crate) type Refusal = Box<TrustError>;
 
 impl From<DecodeError> for Refusal {
@@ -236,7 +236,7 @@ mod tests {
         let certificate = |error: CertificateError| TrustError::from(error).numbers();
         assert_eq!(certificate(CertificateError::Height { expected: HIGH, found: LOW }), Some((9, 3)));
         assert_eq!(certificate(CertificateError::SetLength { expected: 9, found: 3 }), Some((9, 3)));
-        // The least power that is more than two thirds.
+        // The expected value is the smallest power above two thirds.
         for (total, least) in [(3, 3), (4, 3), (6, 5), (10, 7)] {
             assert_eq!(certificate(CertificateError::PowerShort { total, found: 0 }), Some((least, 0)));
         }

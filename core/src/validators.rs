@@ -1,4 +1,4 @@
-//! The set of validators in force: who may sign a block, and with what weight.
+//! The validator set: the keys that may sign a block, and their voting power.
 //!
 //! ```text
 //! set      = count u16 (1..=256) ‖ count × (key 32 ‖ power u32 ≥ 1), keys strictly ascending
@@ -13,7 +13,7 @@ use crate::{
 };
 use alloc::{sync::Arc, vec::Vec};
 
-/// The most validators that a set may have.
+/// Maximum number of validators in a set.
 pub const MAX_VALIDATORS: usize = 256;
 
 /// One validator.
@@ -26,7 +26,7 @@ pub struct Validator {
     pub power: u32,
 }
 
-/// A validator set, well-formed and with its hash.
+/// A well-formed validator set and its hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ValidatorSet {
     validators: Arc<Vec<Validator>>,
@@ -34,7 +34,7 @@ pub struct ValidatorSet {
 }
 
 impl ValidatorSet {
-    /// Takes validators that ascend strictly by key.
+    /// Creates a set. The validators must be strictly ascending by key.
     pub fn new(validators: Vec<Validator>) -> Result<Self, DecodeError> {
         if !(1..=MAX_VALIDATORS).contains(&validators.len()) {
             return Err(DecodeError::Bounds);
@@ -51,22 +51,22 @@ impl ValidatorSet {
         Ok(Self { validators: Arc::new(validators), hash })
     }
 
-    /// The validators in ascending order of their keys.
+    /// Returns the validators, sorted by key.
     pub fn validators(&self) -> &[Validator] {
         &self.validators
     }
 
-    /// The hash by which headers name this set.
+    /// Returns the hash that identifies this set in headers.
     pub const fn hash(&self) -> &Digest {
         &self.hash
     }
 
-    /// The sum of all powers.
+    /// Returns the total voting power.
     pub fn total_power(&self) -> u64 {
         self.validators.iter().map(|validator| u64::from(validator.power)).sum()
     }
 
-    /// Whether `signed_power` is more than two thirds of the total.
+    /// Returns true if `signed_power` is more than two thirds of the total.
     pub fn is_quorum(&self, signed_power: u64) -> bool {
         // 256 × u32::MAX × 3 stays far below u64::MAX.
         signed_power * 3 > self.total_power() * 2

@@ -1,7 +1,7 @@
-//! Times a first and a next verdict natively, as `Timing.kt` and `timing.py` do through the bindings.
+//! Measures the first and subsequent verifications natively, as `Timing.kt` and `timing.py` do through the bindings.
 //!
-//! `cargo run --profile mobile --package medproof-mobile --example timing -- bench.json`; the file is
-//! what `bench_fixture` writes.
+//! Run `cargo run --profile mobile --package medproof-mobile --example timing -- bench.json` on the file written by
+//! `bench_fixture`.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::plain::{Client, Policy};
@@ -50,7 +50,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// How long `work` took, in µs.
+/// Returns the time `work` took, in µs.
 fn timed(work: impl FnOnce() -> Result<(), String>) -> Result<f64, String> {
     let begin = Instant::now();
     work()?;

@@ -1,26 +1,26 @@
-//! What a bundle shows beside the verdict.
+//! Records for the contents of a verified bundle.
 
 use crate::{Verdict, record::record};
 
 record! {
-    /// What a bundle gives: a verdict with everything that was proved beside it.
+    /// A verdict together with the verified parts of its bundle.
     Opened {
-        /// The verdict, as from the proof alone.
+        /// The verdict, based on the proof alone.
         verdict: Verdict,
-        /// What the product is called; absent unless it is proved.
+        /// The product information, if proved.
         product: Option<ProductInfo>,
-        /// Who released the lot; absent unless it is proved.
+        /// The member that released the lot, if proved.
         issuer: Option<MemberInfo>,
-        /// What happened, by day; absent unless it is proved to be all.
+        /// The history by day, if proved to be complete.
         timeline: Option<Vec<Happening>>,
-        /// Codes of parts that the proof does not bear out: `bundle.product-refused`, `bundle.issuer-refused`,
+        /// Codes of the parts that do not match the proof: `bundle.product-refused`, `bundle.issuer-refused`,
         /// `bundle.timeline-refused`.
         refused: Vec<String>,
     }
 }
 
 record! {
-    /// What a product is called, by whom, and how it is kept.
+    /// A product's names, marketing details and storage limits.
     ProductInfo {
         /// Generic name in Chinese.
         name_zh: String,
@@ -42,13 +42,13 @@ record! {
         min_decicelsius: Option<i16>,
         /// Highest storage temperature, in 0.1 °C.
         max_decicelsius: Option<i16>,
-        /// Minutes that a pack may spend outside in all.
+        /// Total minutes a pack may spend outside these limits.
         cumulative_minutes: Option<u16>,
     }
 }
 
 record! {
-    /// Who a member is.
+    /// A member's names, GLN and web domains.
     MemberInfo {
         /// Name in Chinese.
         name_zh: String,
@@ -62,9 +62,9 @@ record! {
 }
 
 record! {
-    /// One event: what, when, by which role. Not by whom: that is for members.
+    /// A timeline entry: kind, day and role. Only members can see which member acted.
     Happening {
-        /// Number of the kind, as in `docs/EVENTS.md`; one that is not known is shown as "other".
+        /// The event kind, as in `docs/EVENTS.md`. Display an unknown kind as "other".
         kind: u16,
         /// The day, counted from 1970-01-01.
         day: u32,

@@ -1,76 +1,76 @@
-//! The light client as one object that several threads may call.
+//! A thread-safe wrapper around the light client.
 
 use crate::{Advanced, AnchorInfo, ClientError, Many, ManySettled, Opened, Policy, Recalled, Seller, Settled, Verdict};
 use medproof_core::plain;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// A light client. It holds what it trusts; bytes from nodes are checked against that.
+/// A light client. Verifies data from nodes against its trusted state.
 ///
-/// Calls from several threads are answered one after the other.
+/// Concurrent calls are serialized.
 #[derive(Debug, uniffi::Object)]
 pub struct Client(Mutex<plain::Client>);
 
 #[uniffi::export]
 impl Client {
-    /// A client that trusts the anchor and nothing else.
+    /// Creates a client that trusts only the anchor.
     #[uniffi::constructor]
     pub fn new(anchor: Vec<u8>) -> Result<Arc<Self>, ClientError> {
         Ok(Self::holding(plain::Client::new(&anchor)?))
     }
 
-    /// Goes on from stored memory, if it belongs to the anchor; otherwise begins anew from the anchor.
+    /// Restores the saved state if it belongs to the anchor. Otherwise starts afresh from the anchor.
     #[uniffi::constructor]
     pub fn resume(anchor: Vec<u8>, memory: Vec<u8>) -> Result<Arc<Self>, ClientError> {
         Ok(Self::holding(plain::Client::resume(&anchor, &memory)?))
     }
 
-    /// What is to be stored before an answer is shown, so that a restart cannot bring an older trust back.
+    /// Returns the state to save before showing a result, so that a restart cannot roll back to older trusted state.
     pub fn memory(&self) -> Vec<u8> {
         self.with(|client| client.memory())
     }
 
-    /// What this client trusts.
+    /// Returns details of the trust anchor.
     pub fn anchor(&self) -> AnchorInfo {
         self.with(|client| client.anchor()).into()
     }
 
-    /// The newest trusted height.
+    /// Returns the newest trusted height.
     pub fn height(&self) -> u64 {
         self.with(|client| client.height())
     }
 
-    /// The log size from which an update should prove consistency.
+    /// Returns the log size from which an update should prove consistency.
     pub fn history_size(&self) -> u64 {
         self.with(|client| client.history_size())
     }
 
-    /// Evidence of a fork, if one was seen: anyone can check it by `check_fork`.
+    /// Returns the fork evidence, if a fork was detected. Anyone can verify it with `check_fork`.
     pub fn fork(&self) -> Option<Vec<u8>> {
         self.with(|client| client.fork())
     }
 
-    /// What to ask a node for, so that it does not learn which pack it is: the first `bits` bits (32 to 64)
-    /// of the scanned pack's path. Nothing unless the scan names one pack under one code.
+    /// Returns the prefix to request from a node without revealing the pack: the first `bits` bits (32 to 64) of the
+    /// pack's path. Returns nothing unless the scan identifies exactly one pack key.
     pub fn bucket_prefix(&self, scan: String, bits: u8) -> Option<Vec<u8>> {
         self.with(|client| client.bucket_prefix(&scan, bits))
     }
 
-    /// Goes forward. On an error the client stays where it is, and keeps evidence of a fork.
+    /// Applies an update. On error the trusted header is unchanged, but any fork evidence is recorded.
     pub fn advance(&self, update: Vec<u8>, now_ms: u64) -> Result<Advanced, ClientError> {
         Ok(self.with(|client| client.advance(&update, now_ms))?.into())
     }
 
-    /// The verdict about the text of a scan. `proof` is a proof in full or QR form.
+    /// Verifies the text of a scan against a proof in full or QR form.
     pub fn verify(&self, scan: String, proof: Vec<u8>, now_ms: u64, policy: Policy) -> Result<Verdict, ClientError> {
         Ok(self.with(|client| client.verify(&scan, &proof, now_ms, &policy.into()))?.into())
     }
 
-    /// The answer about a scan that may have several readings, from one proof about all its codes (`scan_codes`).
+    /// Verifies a scan that may have several readings against one proof for all its codes (`scan_codes`).
     pub fn settle(&self, scan: String, proof: Vec<u8>, now_ms: u64, policy: Policy) -> Result<Settled, ClientError> {
         Ok(self.with(|client| client.settle(&scan, &proof, now_ms, &policy.into()))?.into())
     }
 
-    /// The answers about several scans, from one proof about the codes of all.
+    /// Verifies several scans against one proof for all their codes.
     pub fn settle_many(
         &self,
         scans: Vec<String>,
@@ -81,7 +81,7 @@ impl Client {
         Ok(self.with(|client| client.settle_many(&scans, &proof, now_ms, &policy.into()))?.into())
     }
 
-    /// The verdict about one scanned pack, from a bucket of its product.
+    /// Verifies one scanned pack against a bucket of its product.
     pub fn verify_bucket(
         &self,
         scan: String,
@@ -92,7 +92,7 @@ impl Client {
         Ok(self.with(|client| client.verify_bucket(&scan, &bucket, now_ms, &policy.into()))?.into())
     }
 
-    /// The verdict about the text of a scan from a bundle, with what the bundle proves beside it.
+    /// Verifies the text of a scan against a bundle. Returns the verdict and the bundle's proved parts.
     pub fn verify_bundle(
         &self,
         scan: String,
@@ -103,8 +103,8 @@ impl Client {
         Ok(self.with(|client| client.verify_bundle(&scan, &bundle, now_ms, &policy.into()))?.into())
     }
 
-    /// Whether the seller at a domain is a member that may give medicines to patients, from a bundle about one member.
-    /// `domain` is a host name in lower case, without port; a name in other letters as `xn--`.
+    /// Checks, using a bundle for one member, that the seller at a domain may dispense to patients. `domain` is a
+    /// lowercase host name without a port. Internationalized names must be in Punycode (`xn--`).
     pub fn verify_seller(
         &self,
         domain: String,
@@ -115,8 +115,8 @@ impl Client {
         Ok(self.with(|client| client.verify_seller(&domain, &bundle, now_ms, &policy.into()))?.into())
     }
 
-    /// Who ordered the recall or withdrawal of a lot, or of a whole product, when and why. `product` is scheme number, colon,
-    /// code, as readings have it.
+    /// Verifies a notice that says who recalled or withdrew a lot or product, when and why. `product` has the form
+    /// `scheme number:code`, as in readings.
     pub fn verify_notice(
         &self,
         product: String,
@@ -127,7 +127,7 @@ impl Client {
         Ok(self.with(|client| client.verify_notice(&product, lot.as_deref(), &notice, now_ms))?.into())
     }
 
-    /// The verdicts about several scans from one proof.
+    /// Verifies several scans against one proof.
     pub fn verify_many(
         &self,
         scans: Vec<String>,
@@ -138,7 +138,7 @@ impl Client {
         Ok(self.with(|client| client.verify_many(&scans, &proof, now_ms, &policy.into()))?.into())
     }
 
-    /// Whether disclosed fields belong to the record on the ledger; nothing if no such record is there.
+    /// Checks whether disclosed fields match the record on the ledger. Returns nothing if the record does not exist.
     pub fn verify_record(&self, disclosure: Vec<u8>, proof: Vec<u8>, now_ms: u64) -> Result<Option<bool>, ClientError> {
         Ok(self.with(|client| client.verify_record(&disclosure, &proof, now_ms))?)
     }
@@ -149,7 +149,8 @@ impl Client {
         Arc::new(Self(Mutex::new(client)))
     }
 
-    /// The lock is only poisoned by a panic, and core has none; after one, what was checked before still holds.
+    /// Runs `work` under the lock. Poisoning is ignored: core does not panic, and the verified state would still be
+    /// valid.
     pub(crate) fn with<T>(&self, work: impl FnOnce(&mut plain::Client) -> T) -> T {
         work(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }

@@ -1,25 +1,25 @@
-//! Why a call was refused.
+//! The error type of the bindings.
 
 use medproof_core::plain;
 use std::{error::Error, fmt};
 
-/// What was refused, with core's stable code. Each code has a sentence in the message catalogue.
+/// An error with a stable code from core. Each code has a text in the message catalogue.
 #[derive(Clone, Debug, PartialEq, Eq, uniffi::Error)]
 #[uniffi::export(Display)]
 #[non_exhaustive]
 pub enum ClientError {
-    /// The bytes are no well-formed message of the kind that was asked for.
+    /// The input is not a well-formed message of the expected type.
     Malformed {
         /// The stable dotted code.
         code: String,
     },
-    /// The message is well-formed, and what it says is not to be trusted.
+    /// The message is well-formed but failed verification.
     Untrusted {
         /// The stable dotted code.
         code: String,
-        /// What was expected, where that is a number.
+        /// The expected value, if numeric.
         expected: Option<u64>,
-        /// What was found, where that is a number.
+        /// The actual value, if numeric.
         found: Option<u64>,
     },
 }

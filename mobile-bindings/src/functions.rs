@@ -1,35 +1,35 @@
-//! What needs no client.
+//! Functions that need no client.
 
 use crate::{ClientError, ScanInfo};
 use medproof_core::plain;
 
-/// Reads the text of a scan. Strict: as the standards have it; otherwise what a scanner damaged is
-/// repaired where only one reading is left.
+/// Parses the text of a scan. Strict mode accepts only conforming data. Otherwise scanner damage is repaired if that
+/// leaves exactly one reading.
 #[uniffi::export]
 pub fn parse_scan(text: String, strict: bool) -> ScanInfo {
     plain::parse_scan(&text, strict).into()
 }
 
-/// The codes to ask a node for, each with one reading of the scan: the scan itself where it has only one and was not typed, none
-/// if it is unreadable. One proof about all of them goes to `Client.settle`.
+/// Returns the codes to request from a node, one per reading. A scan that has one reading and was not typed is returned
+/// unchanged, and an unreadable scan yields no codes. Pass one proof for all of them to `Client.settle`.
 #[uniffi::export]
 pub fn scan_codes(text: String) -> Vec<String> {
     plain::scan_codes(&text)
 }
 
-/// The height at which a fork's two headers were both signed by the quorum that it names.
+/// Verifies fork evidence against the validator set it contains and returns the fork's height.
 #[uniffi::export]
 pub fn check_fork(fork: Vec<u8>) -> Result<u64, ClientError> {
     Ok(plain::check_fork(&fork)?)
 }
 
-/// The message in the text of a QR code (`MP1:…`) or in a URL fragment (`#mp1=…`); nothing if it is neither.
+/// Decodes a message from QR code text (`MP1:…`) or a URL fragment (`#mp1=…`). Returns nothing if the text is neither.
 #[uniffi::export]
 pub fn message_from_text(carried: String) -> Option<Vec<u8>> {
     plain::message_from_text(&carried)
 }
 
-/// The bytes of a message after it was read: well-formed, and not therefore true.
+/// Decodes a message and encodes it again. This checks only that it is well-formed.
 ///
 /// Kinds: `genesis`, `header`, `anchor`, `update`, `proof`, `qr-proof`, `bucket`, `bundle`, `fork`,
 /// `disclosure`, `event`, `product-info`, `member-info`, `memory`, `notice`.

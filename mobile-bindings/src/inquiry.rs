@@ -1,4 +1,4 @@
-//! The network flow of a client, for a caller that carries the bytes.
+//! The client's network flow. The caller performs the HTTP requests.
 
 use crate::{Client, ClientError, Many, Opened, Purpose, Reading, Recalled, Verdict, record::record};
 use medproof_core::plain;
@@ -9,79 +9,79 @@ record! {
     Question {
         /// The node's address, as it was given.
         node: String,
-        /// Where the request goes: a path below that address.
+        /// The request URL, under that address.
         url: String,
-        /// A JSON document to post; a request without one is a GET.
+        /// The JSON body of a POST request. Absent for a GET.
         body: Option<Vec<u8>>,
-        /// The longest answer to read, in bytes. A longer one is `Broken`.
+        /// Maximum response size in bytes. Report a longer response as `Broken`.
         most_bytes: u32,
     }
 }
 
-/// How a request ended.
+/// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Eq, uniffi::Enum)]
-#[expect(clippy::exhaustive_enums, reason = "callers make one of each request")]
+#[expect(clippy::exhaustive_enums, reason = "callers construct one per request")]
 pub enum Reply {
-    /// The whole body of an answer with a status of success (2xx).
+    /// A complete response with a 2xx status.
     Answered {
         /// The body.
         body: Vec<u8>,
     },
-    /// The node said no.
+    /// The node returned an error status.
     Refused {
         /// The HTTP status.
         status: u16,
         /// The `type` of the problem document, if there is one.
         code: Option<String>,
-        /// Its `bits`: how long a bucket's prefix should be.
+        /// The problem document's `bits`: the suggested bucket prefix length.
         bits: Option<u32>,
     },
-    /// No answer came, or not all of it.
+    /// The response was missing or incomplete.
     Broken {
-        /// What went wrong, for engineers.
+        /// A technical description of the failure.
         cause: String,
     },
 }
 
 record! {
-    /// A question that gave nothing usable.
+    /// A request that produced no usable result.
     Fault {
         /// The node's address, as it was given.
         node: String,
-        /// A stable code, or `network: ` and what went wrong on the way.
+        /// A stable code, or `network: ` followed by the transport error.
         reason: String,
     }
 }
 
 record! {
-    /// What an inquiry found. Without `verdict`, `many` and `recalled` no node proved anything, and nothing is said.
+    /// The result of an inquiry. If `verdict`, `many` and `recalled` are all absent, no node proved anything.
     Finding {
-        /// The answer about one scan.
+        /// The verdict for a single scan.
         verdict: Option<Verdict>,
-        /// How the scan was read, if one reading counts.
+        /// The chosen reading of the scan, if any.
         reading: Option<Reading>,
-        /// A code with this reading alone.
+        /// A code that parses to only this reading.
         code: Option<String>,
-        /// What a bundle shows beside the verdict.
+        /// The verified contents of the bundle.
         opened: Option<Opened>,
-        /// The answers about several scans.
+        /// The verdicts for several scans.
         many: Option<Many>,
-        /// Who recalled a lot or product.
+        /// The recall of a lot or product.
         recalled: Option<Recalled>,
-        /// The node whose bytes this rests on; absent if it rests on a carried proof, or on the scan alone.
+        /// The node that supplied the proof. Absent if the result is based on a carried proof or the scan alone.
         node: Option<String>,
-        /// These bytes, or the carried proof.
+        /// The node's proof or the carried proof.
         proof: Option<Vec<u8>>,
-        /// What nodes learnt: `bucket`, `exact` or `bundle`; `carried` if the proof was.
+        /// The lookup that nodes saw (`bucket`, `exact` or `bundle`), or `carried` for a carried proof.
         lookup: Option<String>,
-        /// Whether a node showed that history was only added to.
+        /// Whether a node proved that the log is append-only.
         history_shown: bool,
-        /// The questions that gave nothing usable, in the order in which they were asked.
+        /// The failed requests, in the order they were sent.
         faults: Vec<Fault>,
     }
 }
 
-/// Finds out one thing by asking nodes of which none is believed: it says what to send, and takes the replies.
+/// A single lookup against untrusted nodes. It produces the requests to send and evaluates the replies.
 #[derive(Debug, uniffi::Object)]
 pub struct Inquiry {
     client: Arc<Client>,
@@ -90,8 +90,9 @@ pub struct Inquiry {
 
 #[uniffi::export]
 impl Inquiry {
-    /// About one scan. `lookup` is what may be asked for: `bucket` (else the pack), `bucket-only`, `exact`, or `bundle`: the pack
-    /// with names and timeline. `carried` is an earlier proof, for when no node sends one.
+    /// Creates an inquiry for one scan. `lookup` is the allowed request type: `bucket` (falls back to the pack),
+    /// `bucket-only`, `exact`, or `bundle` (the pack with names and timeline). `carried` is an earlier proof to use if
+    /// no node sends one.
     #[uniffi::constructor]
     pub fn check(
         client: Arc<Client>,
@@ -103,7 +104,7 @@ impl Inquiry {
         Ok(Self::new(client, plain::Inquiry::check(&scan, purpose.name(), &lookup, carried.as_deref())?))
     }
 
-    /// About one scan by a carried proof alone: no node is asked.
+    /// Creates an inquiry that checks one scan against a carried proof, without contacting any node.
     #[uniffi::constructor]
     pub fn check_carried(
         client: Arc<Client>,
@@ -114,20 +115,22 @@ impl Inquiry {
         Ok(Self::new(client, plain::Inquiry::check_carried(&scan, purpose.name(), &proof)?))
     }
 
-    /// About several scans, such as a pallet and its packs, by one proof. What cannot be read is asked of nobody.
+    /// Creates an inquiry for several scans under one proof, such as a pallet and its packs. Unreadable scans are not
+    /// sent to nodes.
     #[uniffi::constructor]
     pub fn check_many(client: Arc<Client>, scans: Vec<String>, purpose: Purpose) -> Result<Arc<Self>, ClientError> {
         Ok(Self::new(client, plain::Inquiry::check_many(&scans, purpose.name())?))
     }
 
-    /// Who recalled a lot, or without `lot` a whole product, when and why. `product` is scheme number, colon, code. Nodes learn no
-    /// pack.
+    /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. `product` has the form `scheme
+    /// number:code`. No pack is revealed to nodes.
     #[uniffi::constructor]
     pub fn recalled(client: Arc<Client>, product: String, lot: Option<String>) -> Arc<Self> {
         Self::new(client, plain::Inquiry::recalled(&product, lot.as_deref()))
     }
 
-    /// The first questions. All `nodes` are asked for their newest header at once; then each in `order` has its turn.
+    /// Returns the first requests. All `nodes` are queried for their newest header at once; then the nodes in `order`
+    /// are tried one by one.
     pub fn begin(&self, nodes: Vec<String>, order: Vec<String>, now_ms: u64) -> Vec<Question> {
         self.with(|inquiry, client| inquiry.begin(client, &nodes, order, now_ms))
             .into_iter()
@@ -135,18 +138,19 @@ impl Inquiry {
             .collect()
     }
 
-    /// The next questions, after a reply to each of the last, in their order. There are none when the finding is there.
+    /// Takes one reply per outstanding request, in order, and returns the next requests. An empty list means the
+    /// inquiry is finished.
     pub fn next(&self, replies: Vec<Reply>, now_ms: u64) -> Vec<Question> {
         let replies = replies.into_iter().map(plain::Reply::from).collect();
         self.with(|inquiry, client| inquiry.next(client, replies, now_ms)).into_iter().map(Question::from).collect()
     }
 
-    /// What is to be stored before the finding is shown; nothing if there was nothing to learn.
+    /// Returns the client state to save before showing the result, or nothing if it cannot have changed.
     pub fn memory(&self) -> Option<Vec<u8>> {
         self.with(|inquiry, client| inquiry.memory(client))
     }
 
-    /// What was found, when no questions are left.
+    /// Returns the result. Call this once no requests are left.
     pub fn finding(&self) -> Finding {
         self.with(|inquiry, _| inquiry.finding()).into()
     }

@@ -1,8 +1,8 @@
 //! The verifier for Kotlin, Swift and Python.
 //!
-//! Everything here is [`medproof_core::plain`] under the same names: this crate says what the other
-//! languages can hold and adds nothing. Bytes are byte arrays, times are ms since 1970 UTC, days are
-//! counted from 1970-01-01. Nothing here reads a clock, a file or the network.
+//! This crate exposes [`medproof_core::plain`] under the same names, using FFI-compatible types, and adds no logic.
+//! Bytes are byte arrays, times are ms since 1970 UTC, and days count from 1970-01-01. It does not access the clock,
+//! files or network.
 
 #![warn(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs)]
 

@@ -1,4 +1,4 @@
-//! What a recall notice says.
+//! The record for a recall notice.
 
 use crate::{MemberInfo, record::record};
 
@@ -11,11 +11,11 @@ record! {
         day: u32,
         /// Number of the member role that ordered it.
         role: u8,
-        /// How severe: 1 is the worst, 3 the least, 0 not stated.
+        /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
         severity: u8,
-        /// Why, by number; 0 where it is not stated.
+        /// The reason code, or 0 if not stated.
         reason: u8,
-        /// Who ordered it; absent unless it is proved.
+        /// The member that ordered it, if proved.
         sender: Option<MemberInfo>,
     }
 }

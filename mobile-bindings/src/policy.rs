@@ -1,52 +1,52 @@
-//! For whom a verdict is, and how old a proof may be.
+//! The caller's policy: the purpose of a check and the maximum age of a proof.
 
 use medproof_core::plain;
 
-/// For whom the verdict is.
+/// The role of the person checking the pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, uniffi::Enum)]
 #[expect(clippy::exhaustive_enums, reason = "callers choose one")]
 pub enum Purpose {
     /// A patient who was given the pack.
     Holder,
-    /// Somebody who is about to buy it.
+    /// Someone about to buy the pack.
     Buyer,
-    /// Who is about to give it to a patient.
+    /// Someone about to dispense it to a patient.
     Dispenser,
-    /// Who takes delivery of it.
+    /// Someone taking delivery of it.
     Receiver,
 }
 
-/// Where the proof came from.
+/// The source of a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, uniffi::Enum)]
 #[expect(clippy::exhaustive_enums, reason = "callers choose one")]
 pub enum Mode {
-    /// A node answered just now.
+    /// Just fetched from a node.
     Online,
-    /// No node answered: the proof was kept, or came with the pack.
+    /// Cached or supplied with the pack, because no node responded.
     Carried,
 }
 
-/// The caller's policy. Absent limits take the defaults of the purpose.
+/// The caller's policy. Unset limits use the defaults for the purpose.
 #[derive(Clone, Debug, PartialEq, Eq, uniffi::Record)]
 #[expect(clippy::exhaustive_structs, reason = "callers fill it in")]
 pub struct Policy {
-    /// For whom the verdict is.
+    /// The role of the person checking the pack.
     pub purpose: Purpose,
-    /// Where the proof came from.
+    /// The source of the proof.
     pub mode: Mode,
-    /// Longest age of a proof from a node, in ms.
+    /// Maximum age of a proof from a node, in ms.
     #[uniffi(default = None)]
     pub max_age_online_ms: Option<u64>,
-    /// Longest age of a carried proof, in ms.
+    /// Maximum age of a carried proof, in ms.
     #[uniffi(default = None)]
     pub max_age_carried_ms: Option<u64>,
-    /// How far a header may lie ahead of this device's clock, in ms.
+    /// Maximum time a header may be ahead of this device's clock, in ms.
     #[uniffi(default = None)]
     pub clock_tolerance_ms: Option<u64>,
 }
 
 impl Purpose {
-    /// Core's name for it.
+    /// Returns the name that core uses.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Holder => "holder",

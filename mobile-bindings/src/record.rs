@@ -1,17 +1,17 @@
-//! Records: each one of core's, field by field, in types that every language has.
+//! FFI records that match core's records field by field, using types available in every language.
 
-/// A value of core as the other languages hold it.
+/// Conversion of a core value to its FFI type.
 pub(crate) trait Mirror<Image> {
     fn mirror(self) -> Image;
 }
 
-/// Declares a record as the image of core's record of the same name. Core's is taken apart without a
-/// rest, so a field that is added or renamed there does not compile until it is here too.
+/// Declares the FFI counterpart of core's record with the same name. The core record is destructured exhaustively, so
+/// adding or renaming a field there is a compile error until it is done here too.
 macro_rules! record {
     ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq, Eq, uniffi::Record)]
-        #[expect(clippy::exhaustive_structs, reason = "the image of a record of core")]
+        #[expect(clippy::exhaustive_structs, reason = "matches a record in core")]
         pub struct $name {
             $($(#[$field_doc])* pub $field: $type,)*
         }
@@ -33,13 +33,13 @@ macro_rules! record {
 pub(crate) use record;
 
 record! {
-    /// What is wrong: a stable code, and expected and found where both are numbers.
+    /// An error with a stable code and, where numeric, the expected and actual values.
     Problem {
         /// The stable dotted code.
         code: String,
-        /// What was expected.
+        /// The expected value.
         expected: Option<u64>,
-        /// What was found.
+        /// The actual value.
         found: Option<u64>,
     }
 }
@@ -55,27 +55,27 @@ record! {
 }
 
 record! {
-    /// How much of a unit's contents was seen.
+    /// The scan coverage of a unit's contents.
     Contents {
         /// The unit's 18 digits.
         sscc: String,
-        /// Which use of the SSCC.
+        /// The generation, which distinguishes reuses of the SSCC.
         generation: u32,
         /// Direct children on the ledger.
         children: u32,
-        /// Distinct direct children that were scanned, by their own code or by the codes of all that is in them.
+        /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
         seen: u32,
-        /// Whether the list is the whole of the unit.
+        /// Whether the scans cover the whole unit.
         complete: bool,
     }
 }
 
 record! {
-    /// How an update was taken.
+    /// The result of applying an update.
     Advanced {
         /// The newest trusted height.
         height: u64,
-        /// Whether it was shown that history was only added to.
+        /// Whether the new log was proved to extend the old one.
         history_shown: bool,
         /// Whether the newest trusted header changed.
         newer: bool,
@@ -83,7 +83,7 @@ record! {
 }
 
 record! {
-    /// What a client trusts, to be shown.
+    /// Details of the client's trust anchor, for display.
     AnchorInfo {
         /// The chain's name.
         name: String,
@@ -99,13 +99,13 @@ record! {
 }
 
 record! {
-    /// What was read from a scan.
+    /// The result of parsing a scan.
     ScanInfo {
         /// `read`, `ambiguous` or `unreadable`.
         result: String,
         /// The reason, if unreadable.
         code: Option<String>,
-        /// One reading, or all that are possible: then a person chooses, never the program.
+        /// The only reading, or all possible readings. If there are several, let the user choose.
         readings: Vec<Reading>,
     }
 }
@@ -125,9 +125,9 @@ record! {
         lot: Option<String>,
         /// The expiry on the pack, in days from 1970-01-01.
         expiry_day: Option<u32>,
-        /// What was repaired.
+        /// The repairs applied to the input.
         repairs: Vec<String>,
-        /// `absent`, `present` or `wrong-length`; never called valid.
+        /// `absent`, `present` or `wrong-length`. The tail is never reported as valid.
         crypto_tail: String,
         /// The host of a link: untrusted, never contacted.
         host: Option<String>,
@@ -135,19 +135,19 @@ record! {
 }
 
 record! {
-    /// The answer about a scan, and how it was read.
+    /// The verdict for a scan and the reading it is based on.
     Settled {
-        /// The verdict about the reading that counts.
+        /// The verdict for the chosen reading.
         verdict: crate::Verdict,
-        /// The reading that counts; absent where none does.
+        /// The chosen reading, if any.
         reading: Option<Reading>,
-        /// A code with this reading alone. To confirm what was typed is to ask about this code.
+        /// A code that parses to only this reading. Look it up to confirm a typed code.
         code: Option<String>,
     }
 }
 
 record! {
-    /// Answers about several scans.
+    /// The results for several scans.
     ManySettled {
         /// One for each scan, in their order.
         settled: Vec<Settled>,
@@ -156,7 +156,7 @@ record! {
     }
 }
 
-/// Types that are their own image.
+/// Implements the identity conversion for types that are already FFI-compatible.
 macro_rules! same {
     ($($type:ty)*) => {
         $(impl Mirror<Self> for $type {

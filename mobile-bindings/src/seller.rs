@@ -1,33 +1,33 @@
-//! What is proved about a seller.
+//! The record for seller verification.
 
 use crate::{MemberInfo, Problem, record::record};
 
 record! {
-    /// Whether the seller at a domain is a member that may give medicines to patients, and who that is.
+    /// The result of checking that the seller at a domain is a member that may dispense to patients.
     Seller {
-        /// Whether the seller is proved. Where it is not, that says nothing bad about the shop.
+        /// Whether the seller was verified. False does not mean that the shop is illegitimate.
         proved: bool,
-        /// Why not, as a stable code.
+        /// The stable reason code, if verification failed.
         reason: Option<String>,
-        /// Whether a quorum vouches for the member's leaf.
+        /// The trust status of the member's leaf.
         trust: String,
-        /// The check that failed, if trust is `invalid` or could not be reached.
+        /// The check that failed, if the proof is invalid or could not be verified.
         problem: Option<Problem>,
         /// `fresh`, `carried`, `stale` or `future`.
         freshness: Option<String>,
-        /// Age of the header; how far ahead it is, if freshness is `future`.
+        /// Age of the header or, if freshness is `future`, how far it is ahead.
         age_ms: Option<u64>,
         /// Height of the header.
         height: Option<u64>,
         /// Time of the header.
         time_ms: Option<u64>,
-        /// The number of the member that the proof is about, if it has a leaf.
+        /// The ID of the member in the proof, if it has a leaf.
         member: Option<u32>,
         /// `admitted`, `suspended` or `excluded`.
         state: Option<String>,
         /// Numbers of the member's roles, ascending.
         roles: Vec<u16>,
-        /// Who the member is; absent unless it is proved and holds the domain.
+        /// The member's information, if it is proved and lists the domain.
         info: Option<MemberInfo>,
     }
 }

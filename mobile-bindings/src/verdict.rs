@@ -17,37 +17,37 @@ record! {
 record! {
     /// The axes of a verdict.
     Axes {
-        /// Whether a quorum vouches for the leaves.
+        /// The trust status of the proof.
         trust: String,
-        /// The check that failed, if trust is `invalid` or could not be reached.
+        /// The check that failed, if the proof is invalid or could not be verified.
         problem: Option<Problem>,
         /// `fresh`, `carried`, `stale` or `future`.
         freshness: Option<String>,
-        /// Age of the header in ms; how far ahead it is, if freshness is `future`.
+        /// Age of the header in ms or, if freshness is `future`, how far it is ahead.
         age_ms: Option<u64>,
         /// Height of the header.
         height: Option<u64>,
         /// Time of the header, in ms since 1970 UTC.
         time_ms: Option<u64>,
-        /// What the ledger says about the scanned identifier.
+        /// The ledger status of the scanned identifier.
         identifier: String,
         /// `pack`, `lot`, `product` or `unit`.
         level: Option<String>,
-        /// The lot on the pack against the ledger.
+        /// The result of comparing the pack's lot number with the ledger.
         lot: String,
         /// The lot on the ledger.
         lot_ledger: Option<String>,
-        /// The expiry on the pack against the ledger.
+        /// The result of comparing the pack's expiry date with the ledger.
         expiry: String,
-        /// States.
+        /// The state at each level.
         states: States,
         /// The last day of use, in days from 1970-01-01.
         expiry_day: Option<u32>,
-        /// Whether that day is over.
+        /// Whether the expiry day has passed.
         expired: Option<bool>,
-        /// Who released the lot.
+        /// The member that released the lot.
         issuer: Option<Issuer>,
-        /// The day since which the pack's own state holds, in days from 1970-01-01.
+        /// The day the pack entered its current state, in days from 1970-01-01.
         since_day: Option<u32>,
         /// Units left in the pack.
         quantity_left: Option<u16>,
@@ -59,13 +59,13 @@ record! {
 record! {
     /// State numbers by level, and the name of the worst known one.
     States {
-        /// The pack's own.
+        /// The pack's own state.
         pack: Option<u8>,
-        /// The worst of the units above it.
+        /// The worst state among its enclosing units.
         unit: Option<u8>,
-        /// The lot's.
+        /// The lot's state.
         lot: Option<u8>,
-        /// The product's.
+        /// The product's state.
         product: Option<u8>,
         /// The worst known state's name.
         effective: Option<String>,
@@ -73,7 +73,7 @@ record! {
 }
 
 record! {
-    /// Who released the lot.
+    /// The member that released the lot.
     Issuer {
         /// The member's number.
         member: u32,

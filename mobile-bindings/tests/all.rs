@@ -1,4 +1,4 @@
-//! The tests of the bindings' interface, as one program.
+//! All tests of the bindings, in one test binary.
 
 #![allow(
     clippy::expect_used,

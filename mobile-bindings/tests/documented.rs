@@ -1,11 +1,11 @@
-//! What `docs/mobile.{en,zh}.md` shows is code that is compiled elsewhere, line by line.
+//! Checks that the code samples in `docs/mobile.{en,zh}.md` match compiled sources line by line.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::fs;
 use std::path::Path;
 
-/// Where the code of each language stands.
+/// The source files for each language.
 const SOURCES: [(&str, &[&str]); 3] = [
     (
         "kotlin",
@@ -37,21 +37,21 @@ fn the_pages_show_code_that_is_compiled() {
     }
 }
 
-/// The code blocks of a language, except for what Gradle reads.
+/// Returns the code blocks for a language, except Gradle snippets.
 fn blocks(page: &str, language: &str) -> Vec<Vec<String>> {
     let fence = format!("```{language}");
     let after = page.split(&fence).skip(1).filter_map(|rest| rest.split("```").next());
     after.map(lines).filter(|block| block.first().is_some_and(|line| !line.starts_with("dependencies"))).collect()
 }
 
-/// The lines without indentation, comments, blank ones and imports; the pages differ in the catalogue's language.
+/// Normalizes code by dropping indentation, comments, blank lines and imports, and by setting the locale to English.
 fn lines(code: &str) -> Vec<String> {
     let kept = code.lines().map(|line| line.split("   //").next().unwrap().trim());
     let kept = kept.filter(|line| !line.is_empty() && !line.starts_with("import ") && !line.starts_with("from "));
     kept.map(|line| line.replace("\"zh-Hans\"", "\"en\"")).collect()
 }
 
-/// Whether the block's lines stand in the source one after the other, each at the end of its line.
+/// Returns true if consecutive source lines end with the block's lines.
 fn holds(source: &[String], block: &[String]) -> bool {
     source.windows(block.len()).any(|part| part.iter().zip(block).all(|(line, shown)| line.ends_with(shown.as_str())))
 }

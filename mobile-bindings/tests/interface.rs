@@ -1,4 +1,4 @@
-//! That the bindings hold all of `core::plain`, and little more.
+//! Checks that the bindings expose all of `core::plain` and add little else.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -19,13 +19,13 @@ const SOURCES: [&str; 9] = [
     include_str!("../src/verdict.rs"),
 ];
 
-/// The names after `keyword` at the beginnings of lines.
+/// Returns the names declared with `keyword` at the start of a line.
 fn names<'a>(source: &'a str, keyword: &'a str) -> impl Iterator<Item = &'a str> {
     let declared = source.lines().filter_map(move |line| line.trim_start().strip_prefix(keyword));
     declared.map(|rest| rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default())
 }
 
-/// The sources of `core::plain`, but for `flat`: the same records as bytes, for a language without a generator.
+/// Returns the source of `core::plain`, except `flat`, which is a byte encoding of the same records.
 fn plain() -> String {
     let core = Path::new("../core/src");
     let parts = fs::read_dir(core.join("plain")).unwrap().map(|entry| entry.unwrap().path());
@@ -33,7 +33,7 @@ fn plain() -> String {
     parts.chain([core.join("plain.rs")]).map(|path| fs::read_to_string(path).unwrap()).collect()
 }
 
-/// What core calls differently does not compile here; what core gains must be added.
+/// The compiler catches renames in core. This test catches additions.
 #[test]
 fn everything_public_in_core_plain_has_its_image() {
     let has = |start: &str, name: &str| SOURCES.iter().any(|source| source.contains(&format!("{start}{name}")));
@@ -77,7 +77,7 @@ fn a_refusal_says_whether_the_bytes_or_what_they_say_was_refused() {
     assert_eq!(refused.to_string(), "trust.certificate.power-short (expected 7, found 3)");
 }
 
-/// A binding passes on; what it would add belongs to core.
+/// The bindings must stay thin. Logic belongs in core.
 #[test]
 fn the_crate_stays_within_15_percent_of_cores_lines() {
     let [own, core] = ["src", "../core/src"].map(|folder| lines_below(Path::new(folder)));
@@ -92,7 +92,7 @@ fn lines_below(folder: &Path) -> usize {
     fs::read_dir(folder).unwrap().map(|entry| count(entry.unwrap().path())).sum()
 }
 
-/// The anchor of the first shared vector.
+/// Returns the anchor of the first shared test vector.
 fn first_anchor() -> Vec<u8> {
     let vectors = fs::read("../tests/vectors/verify.json").unwrap();
     let vectors: serde_json::Value = serde_json::from_slice(&vectors).unwrap();

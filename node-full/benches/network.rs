@@ -1,6 +1,6 @@
-//! `cargo xtask bench network`: four validators on this machine, with all up, with one down, and under too much load.
+//! `cargo xtask bench network`: four local validators, measured with all up, with one down, and under overload.
 //!
-//! The callers and the test network's relays run on the same cores as the nodes.
+//! The clients and the test network's relays run on the same cores as the nodes.
 
 #![allow(
     clippy::expect_used,
@@ -24,12 +24,12 @@ use std::{
 };
 use testnet::{Member, Testnet};
 
-/// How many calls got each status; 0 is no answer.
+/// Request counts by HTTP status. Status 0 means no response.
 type Statuses = BTreeMap<u16, usize>;
 
 fn main() -> ExitCode {
     let mut met = Vec::new();
-    // Each case has a new chain: a pack costs more in a larger ledger.
+    // Use a new chain for each case, because a larger ledger makes each pack slower.
     for (case, up) in [("one down", 3), ("four validators", 4)] {
         let mut net = Testnet::start(0, None);
         net.settle();
@@ -57,7 +57,7 @@ fn serials(count: usize) -> Vec<String> {
     (NEXT.fetch_add(count, Ordering::Relaxed)..).take(count).map(|number| format!("S{number}")).collect()
 }
 
-/// Registers a pack. Returns the time from the call that dispenses it to a proof of that on another node.
+/// Registers a pack, then returns the time from the dispense request until another node can prove it.
 fn dispense(node: &Member, other: &Member) -> Duration {
     let serials = serials(1);
     node.record("/v1/packs/register", &serials[0], &node.packs(&serials));
@@ -81,7 +81,7 @@ fn dispense(node: &Member, other: &Member) -> Duration {
 
 fn latency(case: &str, nodes: &[Member]) -> bool {
     let timed = |turn: usize| {
-        // One more block now and then, so that dispenses fall into every validator's turn.
+        // Add an extra block periodically, so that dispenses are spread over all proposers.
         if turn.is_multiple_of(5) {
             register(&nodes[0], 1);
         }
@@ -98,7 +98,7 @@ fn register(node: &Member, packs: usize) -> u16 {
     node.post("/v1/packs/register", &serials[0], &node.packs(&serials)).map_or(0, |(status, _)| status)
 }
 
-/// Two callers at each node register as fast as they are answered. Returns their calls a second.
+/// Runs two clients per node that register packs back to back. Returns the request rate and whether it met the target.
 fn throughput(case: &str, nodes: &[Member]) -> (f64, bool) {
     let start = Instant::now();
     let calls = |node| {
@@ -113,7 +113,7 @@ fn throughput(case: &str, nodes: &[Member]) -> (f64, bool) {
     (rate, figure(&format!("{case}: packs registered a second"), &format!("{packs:.0}"), "5000", packs >= 5_000.0))
 }
 
-/// Calls at a fixed rate, however late the answers come.
+/// Sends requests at a fixed rate, regardless of how slowly the nodes respond.
 fn overload(nodes: &[Member], calls_per_s: f64) -> [bool; 3] {
     let (start, mut peaks_mib, mut statuses) = (Instant::now(), [0; 4], Statuses::new());
     let recovery = thread::scope(|scope| {
@@ -163,6 +163,6 @@ fn memory_mib(node: &Member) -> u64 {
     kib.unwrap().parse::<u64>().unwrap() / 1_024
 }
 
-/// Packs in one call.
+/// Packs per request.
 const PACKS: usize = 1_000;
 const OVERLOAD: Duration = Duration::from_secs(60);

@@ -4,11 +4,10 @@
 //! http, demo ─► service ─► ledger ─► api
 //! ```
 //!
-//! Each floor uses those behind its arrow, and none that stands before it. The program `medproof` stands on top.
+//! Each layer uses only the layers to its right. The `medproof` binary is built on top of them.
 //!
-//! What an event may do is decided in `medproof-rules`, how blocks are agreed on in
-//! `medproof-consensus`, how they are kept in `medproof-store`. This crate joins them and speaks to
-//! people and programs.
+//! `medproof-rules` validates events, `medproof-consensus` agrees on blocks, and `medproof-store` stores them. This
+//! crate connects the three and provides the interfaces for users and programs.
 
 pub mod api;
 pub mod demo;

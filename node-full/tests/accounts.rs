@@ -1,4 +1,4 @@
-//! People who log in, over HTTP: from the administrator's call to the nurse's.
+//! Tests staff accounts and logins over HTTP.
 
 use crate::http_alone::{Alone, Answer};
 use axum::http::StatusCode;

@@ -21,7 +21,7 @@ use std::fs;
 
 const DAY_MS: u64 = 86_400_000;
 
-/// A node whose chain began 2,000 days ago, and for which it is still then.
+/// A node whose chain started 2,000 days ago, with its clock set to that time.
 struct Old(Alone);
 
 impl Old {
@@ -31,7 +31,7 @@ impl Old {
         Self(alone)
     }
 
-    /// Makes a block on this day of the chain.
+    /// Makes a block on the given day of the chain.
     async fn reach(&self, day: u64) {
         let node = &self.0.node;
         node.clock().set(UnixMillis(node.genesis().time.0 + day * DAY_MS));
@@ -55,7 +55,7 @@ impl Old {
         self.post("/v1/approvals", &json!(request)).await;
     }
 
-    /// Another power makes another set, and so a hand-over.
+    /// Changes the validator's power, which creates a new set and therefore a hand-over.
     async fn hand_over(&self, power: u64) {
         let key = medproof_node::ledger::keyring::to_hex(&self.0.node.anchor().set().validators()[0].key.0);
         self.approve("/v1/validators", &json!({ "validators": [{ "key": key, "power": power }] })).await;
@@ -65,12 +65,12 @@ impl Old {
         T::from_bytes(&self.0.call("GET", uri, None, "").await.body).expect(uri)
     }
 
-    /// The anchor in use and the newest one.
+    /// Returns the anchor in use and the newest one.
     async fn anchors(&self) -> [Anchor; 2] {
         [self.get("/v1/anchor").await, self.get("/v1/anchor?newest=true").await]
     }
 
-    /// The day of the chain on which each of them begins, and its days.
+    /// Returns each anchor's start day and its trusting period in days.
     async fn days(&self) -> [(u64, u64); 2] {
         let begun = self.0.node.genesis().time.0;
         self.anchors().await.map(|one| ((one.header().time().0 - begun) / DAY_MS, one.trusting_period_ms() / DAY_MS))
@@ -96,7 +96,7 @@ async fn new_clients_and_the_node_itself_get_verdicts_year_after_year() {
         (366, 183, 183),
         (373, 183, 366),
         (541, 366, 366),
-        // The node was off for longer than any anchor lasts.
+        // The node was offline for longer than any anchor lasts.
         (1_500, 1_500, 1_500),
     ] {
         old.reach(day).await;
@@ -126,7 +126,7 @@ async fn an_anchor_has_the_trusting_period_of_its_own_day_on_every_node() {
     assert_eq!(old.days().await, [(183, 400), (395, 90)]);
     let expected = old.anchors().await;
     old.0.stop_consensus().await;
-    // A node that starts again; one that joined today; one with a damaged file; one with another chain's.
+    // Cases: a restarted node, a node that joined today, a damaged file, and another chain's file.
     let foreign = Alone::stocked(1).await.node.anchor().to_bytes();
     for file in [expected[0].to_bytes(), old.0.node.anchor().to_bytes(), b"damaged".to_vec(), foreign] {
         fs::write(old.0.node.folder().anchor(), file).expect("written");

@@ -1,5 +1,5 @@
-//! What validators approve by hand, asked for and sent over the interface: by whom, until when, and what is told before
-//! anybody signs.
+//! Tests validator approvals over HTTP: who may request and send them, when they expire, and which errors are reported
+//! before signing.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -22,7 +22,7 @@ const REGULATOR: MemberId = MemberId(1);
 const OTHER_HOSPITAL: MemberId = MemberId(14);
 const DAY_MS: u64 = 86_400_000;
 
-/// A region whose one validator is the node that is called.
+/// A region whose only validator is the node under test.
 struct Region(Alone);
 
 impl Region {
@@ -36,7 +36,7 @@ impl Region {
         self.0.call("POST", uri, Some(&token), &body.to_string()).await
     }
 
-    /// The request that a call answers.
+    /// Calls an endpoint and parses the approval request that it returns.
     async fn ask(&self, member: MemberId, uri: &str, body: Value) -> Request {
         let answer = self.call(member, uri, &body).await;
         assert_eq!(answer.status, StatusCode::OK, "{uri} {}", answer.text());
@@ -60,7 +60,8 @@ impl Region {
     }
 }
 
-/// A regulator's key is stolen, and others are suspended with it: one of them brings what ends that.
+/// A stolen regulator key is used to suspend other members. One of them submits the approval that suspends the
+/// regulator.
 #[tokio::test(flavor = "multi_thread")]
 async fn who_is_suspended_asks_the_validators_and_sends_what_they_approve() {
     let region = Region::new().await;
@@ -72,7 +73,7 @@ async fn who_is_suspended_asks_the_validators_and_sends_what_they_approve() {
     for (uri, change, code) in [
         ("/v1/members/1", &suspend, "rules.event.suspended"),
         ("/v1/members/14?approval=request", &json!({ "change": "resume" }), "rules.event.suspended"),
-        // Told before anybody signs.
+        // Reported before any validator signs.
         ("/v1/members/1/keys?approval=request", &absent, "rules.key.absent"),
     ] {
         assert_eq!(region.call(HOSPITAL, uri, change).await.code(), code, "{uri}");
@@ -122,7 +123,7 @@ async fn a_request_counts_for_a_week_and_once() {
     let uri = format!("/v1/members/{}?approval=request", OTHER_HOSPITAL.0);
     let mut held_back = region.approved(REGULATOR, &uri, exclude).await;
     let now_ms = region.0.now_ms();
-    // Otherwise it could be kept until its last week.
+    // Otherwise the sender could hold it back until the week before it expires.
     let early = region.sign(&mut held_back, now_ms - DAY_MS).map_err(|fault| fault.code().as_str());
     assert_eq!(early, Err("approval.unreadable"));
     region.0.node.clock().set(UnixMillis(now_ms + 7 * DAY_MS));

@@ -25,7 +25,7 @@ async fn read(alone: &Alone, member: MemberId, path: &str) -> String {
     answer.text()
 }
 
-/// Creates an account, mistypes its password, logs in and is refused a call. Returns the token.
+/// Creates an account, mistypes its password, logs in and makes a forbidden request. Returns the token.
 async fn work_as(alone: &Alone, member: MemberId, name: &str) -> String {
     let admin = alone.token_of(member, &[Staff::Admin], Purpose::Hoperat);
     let made = post(alone, "/v1/accounts", Some(&admin), json!({ "name": name, "staff": ["qa"] })).await.json();
@@ -40,7 +40,7 @@ async fn work_as(alone: &Alone, member: MemberId, name: &str) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_audit_log_shows_each_member_its_own_staff_and_the_operator_all() {
     let alone = Alone::region(&Quotas::default()).await;
-    // The name must not pass for the neighbour's.
+    // This name must not be mistaken for one of the neighbour's.
     work_as(&alone, HOSPITAL, "anna@14").await;
     work_as(&alone, NEIGHBOUR, "boris").await;
     for (member, own, other) in [(HOSPITAL, "anna", "boris"), (NEIGHBOUR, "boris", "anna")] {

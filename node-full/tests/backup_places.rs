@@ -1,4 +1,4 @@
-//! A wrong place for a backup is named as such. The ledger is not blamed.
+//! Tests that an invalid backup path is reported as a path error, not as a ledger error.
 
 use crate::place::Place;
 use std::{fs, path::Path};

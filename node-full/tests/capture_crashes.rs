@@ -1,4 +1,4 @@
-//! A capture job that keeps bringing the node down is set aside. One that is merely stopped is not.
+//! Tests that a capture job is abandoned after repeated crashes, but not after clean stops.
 
 use crate::{
     capture::{document, object},

@@ -1,5 +1,5 @@
-//! The program as people run it: a folder from nothing, a node, a medicine from the maker to the ward, and a proof
-//! that is checked without the node.
+//! End-to-end tests of the command line: creating a data folder, running a node, following a medicine from manufacturer
+//! to ward, and verifying proofs offline.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -22,7 +22,7 @@ fn code(output: &Output) -> Option<i32> {
     output.status.code()
 }
 
-/// A patient's record from the counter to somebody who checks a part of it without the node.
+/// Follows a patient's record from dispensing to the offline verification of selected fields.
 #[test]
 fn a_pack_is_given_out_to_a_patient_who_shows_a_part_of_the_record() {
     let place = Place::new();
@@ -40,7 +40,7 @@ fn a_pack_is_given_out_to_a_patient_who_shows_a_part_of_the_record() {
     for nowhere in ["A1", "4711"] {
         assert_eq!(code(&place.call(&["query", &scan(nowhere), "--purpose", "buyer"])), Some(4));
     }
-    // Given out once, it is not entered for anybody else.
+    // A dispensed pack cannot be dispensed again.
     assert_eq!(code(&place.call(&["patient", "dispense", patient, &scan("A1")])), Some(1));
     let shown = place.json(&["patient", "show", patient]);
     let records = shown["records"].as_array().expect("a list");
@@ -81,7 +81,7 @@ fn a_pack_is_given_out_to_a_patient_who_shows_a_part_of_the_record() {
     node.stop();
 }
 
-/// Must show 1 of the node: from nothing to a proof that is checked offline.
+/// Acceptance test 1 for the node: from an empty folder to a proof that is verified offline.
 #[test]
 fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
     let place = Place::new();
@@ -100,7 +100,7 @@ fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
     assert_eq!(code(&place.call(&["query", first, "--purpose", "dispenser"])), Some(3));
     assert_eq!(place.json(&["pack", "receive", "--file", &shipped])["done"], 200);
     let before = place.file("before.mproof");
-    // A name alone is a file in the folder where the program runs.
+    // A bare file name is relative to the working directory.
     let mut prove = place.command(&["prove", first, "--out", "before.mproof"]);
     assert!(prove.current_dir(place.folder.path()).status().expect("ran").success());
     assert_eq!(place.json(&["pack", "dispense", first])["done"], 1);
@@ -159,7 +159,7 @@ fn what_is_refused_is_listed_and_the_rest_is_done() {
     let changed = fs::read_to_string(&log).expect("a log").replacen("cli@1", "you@1", 1);
     fs::write(&log, changed).expect("written");
     assert_eq!(code(&place.call(&["audit", "verify", &log])), Some(1));
-    // What needs the ledger's file says that the node has it.
+    // Commands that need the ledger's file report that a running node has it open.
     for arguments in [&["fsck"][..], &["restore", &place.file("b")], &["run"]] {
         let refused = place.call(arguments);
         assert_eq!(code(&refused), Some(1));
@@ -169,7 +169,7 @@ fn what_is_refused_is_listed_and_the_rest_is_done() {
     node.stop();
 }
 
-/// EPCIS documents of this program and of other people's suite: kept, anchored, provable; broken ones leave nothing.
+/// Our own and third-party EPCIS documents are stored, anchored and provable. Invalid ones store nothing.
 #[test]
 fn documents_are_captured_and_what_became_of_each_event_is_told() {
     let place = Place::new();
@@ -234,7 +234,7 @@ fn documents_are_captured_and_what_became_of_each_event_is_told() {
     assert!(code(&told) == Some(1) && text.starts_with("The ledger does not have this event"), "{told:?}");
 }
 
-/// Each file of the standard's examples, where they are there.
+/// Captures each of the standard's example files, if present.
 fn capture_suite(place: &Place) {
     for folder in ["json-documents", "json-events"] {
         let Some(folder) = suites::find(&format!("epcis/capture/{folder}")) else { continue };
@@ -302,7 +302,7 @@ fn a_ledger_of_an_older_program_is_brought_up_and_one_of_a_newer_is_refused() {
     let (mut refused, mut text) = (place.call(&["run"]), String::new());
     for _ in 0..1_200 {
         text = String::from_utf8_lossy(&refused.stderr).into_owned();
-        // A process that another test just starts holds this test's files until it is itself.
+        // A child forked by another test holds this test's file descriptors until it calls exec.
         if !text.starts_with("Another process has the ledger open") {
             break;
         }
@@ -375,7 +375,7 @@ fn members_keys_trades_and_recalls_go_over_the_command_line() {
     let text = String::from_utf8_lossy(&found.stdout).into_owned();
     assert_eq!(code(&found), Some(1), "{found:?}");
     assert!(text.contains("1 of 2 packs agree") && text.contains("\n-  ") && text.contains("\n+  "), "{text}");
-    // Goods that went to oneself have nobody to report to.
+    // A member cannot report a discrepancy in goods that it sent to itself.
     let report = place.call(&[&["delivery", "report", "--follows", &order], &count[..]].concat());
     assert_eq!(code(&report), Some(1));
     place.json(&["pack", "receive", "--trade", &advice, &scan("A1"), &scan("A2")]);
@@ -386,7 +386,7 @@ fn members_keys_trades_and_recalls_go_over_the_command_line() {
     let marked = ["keys", "compromised", "1", "--since"];
     let an_hour_ago = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1)).to_string();
     place.json(&[&marked[..], &[&an_hour_ago]].concat());
-    // Further back than a week: everything that was ever released with it.
+    // A time more than a week ago, which covers everything signed with the key, needs approval.
     let (long_ago, asked) = ([&marked[..], &["2026-01-31T12:00:00Z"]].concat(), place.file("marked.json"));
     let refused = place.call(&long_ago);
     assert!(String::from_utf8_lossy(&refused.stderr).contains("--for-approval"), "{refused:?}");
@@ -407,14 +407,15 @@ fn members_keys_trades_and_recalls_go_over_the_command_line() {
     node.stop();
 }
 
-/// Two nodes, of which the first may sign alone: what is final needs the validators' signatures by hand.
+/// Uses two nodes, of which the first has a quorum by itself. Irreversible changes need the validators' manual
+/// approval.
 #[test]
 fn validators_are_taken_in_and_approve_what_is_final() {
     let (first, second) = (Place::new(), Place { folder: tempfile::tempdir().expect("a folder") });
     let genesis = first.data().join("genesis.toml").display().to_string();
     second.json(&["init", "--genesis", &genesis]);
     let text = |value: &Value| value.as_str().expect("a text").to_owned();
-    // Held until both are chosen, so that they differ.
+    // Hold both listeners until both ports are chosen, so that they differ.
     let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
     let places = listeners.map(|listener| listener.local_addr().expect("an address"));
     let configure = |place: &Place, listen: SocketAddr, peers: &str| {
@@ -458,7 +459,7 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     expected.sort();
     assert_eq!(powers(&first), expected);
 
-    // Another member: what can be taken back the authority does alone, what cannot it does not.
+    // Add another member. The regulator makes reversible changes alone, but needs approval for irreversible ones.
     let made = first.json(&["keys", "new", "--member", "2"]);
     let (key, signature) = (text(&made["public"]), text(&made["signature"]));
     let add = ["member", "add", "2", "--role", "wholesaler", "--key", &key, "--signature", &signature];
@@ -475,7 +476,7 @@ fn validators_are_taken_in_and_approve_what_is_final() {
         assert_eq!(first.json(&["approval", "sign", &asked])["complete"], true);
         first.json(&["approval", "send", &asked]);
     }
-    // Another regulator is made, and suspended, in the office of the first.
+    // The first regulator admits and then suspends a second one.
     let made = first.json(&["keys", "new", "--member", "3"]);
     let (key, signature) = (text(&made["public"]), text(&made["signature"]));
     let add = ["member", "add", "3", "--role", "regulator", "--key", &key, "--signature", &signature];
@@ -496,7 +497,7 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     let member = first.json(&["member", "list"])["members"][1].clone();
     assert!(member["state"] == "excluded" && member["keys"][0]["revoked_at_ms"].is_u64(), "{member}");
 
-    // The second node loses what it signed: its key signs no more, and another is taken in for it.
+    // The second node loses its signing state. Its key stops signing and is replaced by a new one.
     let new_key = |place: &Place| {
         let refused = place.call(&["validator", "new"]);
         assert_eq!(code(&refused), Some(1));
@@ -512,7 +513,7 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     assert_eq!(new_key(&second), "This node's key signs blocks");
     let lose = || fs::remove_dir_all(second.data().join("signing")).expect("removed");
     lose();
-    // So does the next key, before it is taken in: that would leave the chain with a vote that never comes.
+    // The next key also loses its state before it is added. Adding it would create a validator that never votes.
     let lost = format!("{}=1", text(&second.json(&["validator", "new"])["key"]));
     lose();
     let asked = first.file("lost.json");
@@ -537,14 +538,14 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     first.add_medicine();
     first.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1"]);
     assert!(powers(&first).contains(&(new, Some(1))));
-    // Checked from the anchor on, over every change of the set.
+    // Verify from the anchor, across every validator set change.
     assert_eq!(code(&first.call(&["query", &scan("A1"), "--purpose", "dispenser"])), Some(0));
     other.stop();
     node.stop();
     assert_eq!(new_key(&first), "This node's key signs blocks");
 }
 
-/// Changes every thousandth byte of a file behind its beginning.
+/// Flips a bit in every thousandth byte of a file, after its header.
 fn damage(path: &Path) {
     let mut bytes = fs::read(path).expect("a file");
     bytes.iter_mut().skip(8_192).step_by(1_000).for_each(|byte| *byte ^= 1);

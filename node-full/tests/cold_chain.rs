@@ -1,5 +1,5 @@
-//! Must show 3 of the node: what got too warm is held back with everything in it, until quality assurance lets it go; and
-//! what was dispensed under one code is dispensed under every code of it.
+//! Acceptance test 3 for the node: a unit that got too warm is quarantined with its contents until quality assurance
+//! releases it, and a pack dispensed under one code is dispensed under all its codes.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -25,14 +25,14 @@ const SSCC: &str = "095040000000000011";
 const HOUR_MS: u64 = 3_600_000;
 const MINUTE_MS: u64 = 60_000;
 
-/// A chain with a pallet of three packs of a vaccine: 2 to 8 °C, at most ten hours outside.
+/// A chain with a pallet of three vaccine packs, stored at 2 to 8 °C with at most ten hours outside that range.
 struct Cold {
     alone: Alone,
     product: String,
     begin_ms: u64,
 }
 
-/// How a unit stands: its state, and its exposure with the minutes that were accepted.
+/// A unit's state and its recorded temperature exposure.
 type Standing = (StateCode, Option<Exposure>);
 
 impl Cold {
@@ -65,7 +65,7 @@ impl Cold {
         format!("]d201{}21{serial}", self.product)
     }
 
-    /// A logger's document: the pallet at 30 °C from one minute of its way to another.
+    /// Builds a data logger's document that reports the pallet at 30 °C between the given minutes.
     fn document(&self, from_minute: u64, to_minute: u64, device: &str) -> Value {
         let time = |minute: u64| {
             let ms = i64::try_from(self.begin_ms + minute * MINUTE_MS).expect("a time");
@@ -89,7 +89,7 @@ impl Cold {
         })
     }
 
-    /// Captures a logger's document, and gives how the pallet stands in the block of its reading.
+    /// Captures a data logger's document and returns the pallet's status afterwards.
     async fn read(&self, (from_minute, to_minute): (u64, u64), device: &str) -> Standing {
         let token = self.alone.token(&[Staff::Machine], Purpose::Hoperat);
         let document = self.document(from_minute, to_minute, device).to_string();
@@ -119,14 +119,14 @@ impl Cold {
         (leaf.state, exposure)
     }
 
-    /// The block of the newest reading.
+    /// Returns the height of the newest reading.
     fn reading_height(&self) -> u64 {
         let view = self.alone.node.view();
         let last = Index::new(&view).of_kind(number::READING).expect("read").pop().expect("a reading");
         view.event(last).expect("read").expect("an event").height.0
     }
 
-    /// What the light client says about a code, from the proof that the node serves.
+    /// Returns the light client's verdict on a code, using the node's proof.
     async fn verdict(&self, scan: &str, purpose: &str) -> Verdict {
         let code: String = scan.bytes().map(|byte| format!("%{byte:02X}")).collect();
         let proof = self.alone.call("GET", &format!("/v1/proofs?code={code}&have=0"), None, "").await;
@@ -158,7 +158,7 @@ async fn ten_hours_and_a_minute_hold_back_everything_in_the_unit_until_quality_a
     }
     let (state, _) = cold.read((9 * 60, 10 * 60 + 1), "a").await;
     assert_eq!(state, medproof_core::leaf::State::Quarantined.into());
-    // In the very block of the reading, every pack says so, and why.
+    // Every pack reports the quarantine and its cause in the same block as the reading.
     for serial in SERIALS {
         let verdict = cold.verdict(&cold.scan(serial), "dispenser").await;
         assert_eq!(verdict.overall, "do-not-use");
@@ -187,7 +187,7 @@ async fn ten_hours_and_a_minute_hold_back_everything_in_the_unit_until_quality_a
     }
 }
 
-/// One after another, the later before the earlier, each twice and from two loggers, and in parts that overlap.
+/// Sends readings in order, in reverse, duplicated across two loggers, and overlapping.
 #[tokio::test(flavor = "multi_thread")]
 async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
     let orders: [&[(u64, u64)]; 4] = [
@@ -209,7 +209,7 @@ async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
             .map(|interval| (interval.start.0 - cold.begin_ms, interval.end.0 - cold.begin_ms))
             .collect();
         ends.push((state, spans));
-        // What was said already changes nothing any more: neither the exposure nor the unit nor its custody chain.
+        // A repeated reading changes neither the exposure, the unit nor its custody chain.
         let leaves = || {
             let view = cold.alone.node.view();
             let index = Index::new(&view);
@@ -238,7 +238,7 @@ async fn what_is_dispensed_under_one_code_is_dispensed_under_the_other() {
     for serial in ["D1", "D2"] {
         assert_eq!(cold.verdict(&other(serial), "dispenser").await.overall, "ok");
     }
-    // One under its own code, the other under the alias.
+    // Dispense one pack under its own code and the other under its alias.
     cold.post("/v1/packs/dispense", json!([cold.scan("D1"), other("D2")])).await;
     for scan in [cold.scan("D1"), other("D1"), cold.scan("D2"), other("D2")] {
         let verdict = cold.verdict(&scan, "buyer").await;

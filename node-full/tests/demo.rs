@@ -1,4 +1,4 @@
-//! The demonstration's year, in small: every thing to scan comes out as the story says.
+//! Runs the demo year at small scale, and checks that every sample code gets its expected verdict.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -33,7 +33,7 @@ use medproof_store::View;
 use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
 use tower::ServiceExt;
 
-/// The proof about a scan, as anybody gets it from the interface.
+/// Fetches the proof for a scan from the public API.
 async fn served(router: &Router, scan: &str) -> Vec<u8> {
     let code: String = scan.bytes().map(|byte| format!("%{byte:02X}")).collect();
     asked(router, &format!("/v1/proofs?code={code}&have=0")).await
@@ -57,10 +57,10 @@ fn policy(purpose: &str) -> Policy {
     }
 }
 
-/// How many packs of which lot who has, and how they stand with it.
+/// Pack counts by product, lot, holder and standing.
 type StockCount = BTreeMap<(ProductCode, Lot, MemberId, Standing), u64>;
 
-/// Where something is by its own leaf.
+/// Derives an item's standing from its own leaf.
 fn standing(state: StateCode, prior: Option<Prior>) -> Standing {
     let state = if let Some(Prior::Held { state, .. }) = prior { state } else { state };
     match state.known() {
@@ -71,7 +71,7 @@ fn standing(state: StateCode, prior: Option<Prior>) -> Standing {
     }
 }
 
-/// The stock, counted pack by pack over the whole state.
+/// Counts the stock pack by pack over the whole state.
 fn counted(view: &View) -> StockCount {
     let (index, mut stock) = (Index::new(view), StockCount::new());
     for (path, value) in view.leaves_from(&Path::new([0; 32]), usize::MAX).expect("read") {
@@ -121,7 +121,7 @@ async fn every_outcome_is_what_the_story_says() {
     let stock: StockCount = rows.map(|row| ((row.product, row.lot, row.member, row.standing), row.packs)).collect();
     assert!(stock.len() > 50);
     assert_eq!(stock, counted(&view), "who has what, as the index adds it up");
-    // Seven lots are sold to four customers each, by purchases to which the goods belong.
+    // Seven lots are sold to four customers each, and each shipment is linked to its trade.
     let index = Index::new(&view);
     let count = |kind| index.of_kind(kind).expect("read").len();
     for kind in [number::ORDER, number::CONFIRMATION, number::SALE, number::DESPATCH_ADVICE, number::DELIVERY] {
@@ -133,7 +133,7 @@ async fn every_outcome_is_what_the_story_says() {
     let Act::DespatchAdvice(step) = EventBody::decode(advice.head().kind, advice.body()).expect("a body").act else {
         panic!("another kind");
     };
-    // The advice itself, the shipment, the receipt.
+    // The despatch advice, the shipment and the receipt.
     assert_eq!(index.of_trade(&step.trade.0).expect("read").len(), 3);
     let router = AppState::new(Arc::clone(&node)).expect("a state").router();
     let mut client = Client::new(&node.anchor().to_bytes()).expect("an anchor");

@@ -1,4 +1,4 @@
-//! Dispensing to a patient, undoing it, and repeating requests, through the interface.
+//! Tests dispensing to a patient, undoing it and retrying requests over HTTP.
 
 use crate::http_alone::{Alone, Answer, GTIN, ME};
 use axum::http::StatusCode;
@@ -80,13 +80,13 @@ impl Ward {
         self.post("anna", "/v1/dispensings/undo", request).await
     }
 
-    /// Units left in a box, as a verdict states them.
+    /// Returns the units left in a box, according to its verdict.
     async fn left(&self, serial: &str) -> u64 {
         let verdicts = self.post("qa", "/v1/packs/verify", json!([scan(serial)])).await.json();
         verdicts["verdicts"][0]["axes"]["quantity_left"].as_u64().unwrap()
     }
 
-    /// Units that a patient has according to each record.
+    /// Returns the units that the patient has according to each record.
     async fn recorded(&self, patient: &str) -> Vec<u64> {
         let found = self.get("clerk", &format!("/fhir/MedicationDispense?patient={patient}")).await;
         let units = |entry: &Value| match entry["resource"]["status"].as_str().unwrap() {
@@ -97,7 +97,7 @@ impl Ward {
         found["entry"].as_array().into_iter().flatten().map(units).collect()
     }
 
-    /// Takes tablets from box A, or all of them, with a body that carries `request`.
+    /// Builds a body that dispenses `amount` tablets from box A, or all of them, with `request` as its request ID.
     fn taking(&self, request: u8, amount: Option<u16>) -> Body {
         let pack = PackId { product: ProductCode::from_gtin14(GTIN).unwrap(), serial: Serial::new("A").unwrap() };
         let view = self.0.node.view();
@@ -120,7 +120,7 @@ async fn one_request_dispenses_and_writes_the_record_that_a_recall_finds() {
     let patient = ward.patient().await;
     let request = json!({ "code": scan("A"), "patient": patient, "amount": 5 });
     let first = ward.keyed("/v1/dispensings", &request, &[]).await;
-    // The repeat asks for all that is left by then.
+    // By the time of the retry, this amount is all that is left in the box.
     let again = ward.keyed("/v1/dispensings", &request, &[]).await;
     assert_eq!((first.status, first.json()), (StatusCode::CREATED, again.json()));
     assert_eq!((ward.left("A").await, ward.recorded(&patient).await), (5, vec![5]));
@@ -167,7 +167,7 @@ async fn an_undo_reverses_the_callers_dispensing_and_no_other() {
         (5, vec![0], vec![5])
     );
     assert_eq!((undo("anna").await.code().as_str(), ward.left("A").await), ("rules.undo.nothing", 5));
-    // Somebody who dispensed nothing means the newest dispensing, also the second time.
+    // For a caller with no dispensing of their own, an undo always targets the pack's newest one.
     assert_eq!(undo("pharmacist").await.status, StatusCode::OK);
     assert_eq!(undo("pharmacist").await.code(), "rules.undo.nothing");
     assert_eq!((ward.left("A").await, ward.recorded(&second).await), (10, vec![0]));

@@ -1,7 +1,7 @@
-//! Several staff dispense, undo and repeat requests while the real program is killed at random.
+//! Several staff dispense, undo and retry requests while the node process is killed at random.
 //!
-//! The model is built from the responses alone. After each restart the ledger, the stock and the patients' records must all
-//! agree with it. `MEDPROOF_NODE_KILLS` sets the number of kills, otherwise 5.
+//! The model is built from the responses alone. After each restart the ledger, the stock and the patients' records must
+//! all agree with it. `MEDPROOF_NODE_KILLS` sets the number of kills (default 5).
 
 use crate::{
     chance::{Chance, figure, setting},

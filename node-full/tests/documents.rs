@@ -1,5 +1,5 @@
-//! EPCIS documents of the demonstration's members: other people's documents change nothing and are proved to be
-//! anchored; the members' own carry goods from the maker to the patient.
+//! Tests EPCIS documents in the demo region. Third-party documents change no state but are provably anchored, and the
+//! members' own documents move goods from manufacturer to patient.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -45,7 +45,7 @@ impl Alone {
         self.token_of(member, &[Staff::Machine], Purpose::Treat)
     }
 
-    /// Every leaf of the state.
+    /// Returns every leaf of the state.
     fn leaves(&self) -> BTreeMap<Path, Vec<u8>> {
         let found = self.node.view().leaves_from(&Path::new([0; 32]), usize::MAX).expect("read");
         assert!(found.len() > 10_000, "the region has packs");
@@ -59,7 +59,7 @@ impl Alone {
         serde_json::from_slice(&answer.body).expect("what shows it")
     }
 
-    /// What `member` sends as one document is kept; the kinds that the ledger accepted for each event.
+    /// Captures `events` as one document from `member`, and returns the kinds that the ledger accepted for each.
     async fn sent(&self, member: MemberId, events: &[Value]) -> Vec<Vec<u64>> {
         let job = self.captured_by(&self.machine_of(member), &document(events), "rollback").await;
         assert_eq!(job["success"], true, "{job}");
@@ -72,7 +72,7 @@ impl Alone {
         list.iter().map(kinds).collect()
     }
 
-    /// The code with which a document of one event is refused.
+    /// Returns the error code with which a single-event document is rejected.
     async fn refused(&self, token: &str, event: Value) -> String {
         let job = self.captured_by(token, &document(&[event]), "rollback").await;
         assert_eq!(job["success"], false, "{job}");
@@ -99,7 +99,7 @@ impl Alone {
         }
     }
 
-    /// Who sent the newest event of the ledger, and what it asks for.
+    /// Returns the sender and action of the ledger's newest event.
     fn newest(&self) -> (MemberId, Act) {
         let view = self.node.view();
         let event = Index::new(&view).event(LeafIndex(view.log_size().0 - 1)).expect("read").expect("there");
@@ -129,7 +129,7 @@ fn party(member: MemberId) -> String {
     format!("https://id.gs1.org/417/{}", gln(member))
 }
 
-/// An event at the member's own place, between `from` and `to`.
+/// Sets an event's location to `at`, its source to `from` and its destination to `to`.
 fn between(mut event: Value, at: MemberId, from: MemberId, to: MemberId) -> Value {
     event["bizLocation"] = json!({ "id": format!("https://id.gs1.org/414/{}", gln(at)) });
     event["sourceList"] = json!([{ "type": "possessing_party", "source": party(from) }]);
@@ -145,7 +145,7 @@ fn aggregation(action: &str, step: &str, serials: &[&str]) -> Value {
     })
 }
 
-/// A step of a purchase between the hospital and the wholesaler.
+/// Builds a purchase step between the hospital and the wholesaler.
 fn purchase(kind: &str) -> Value {
     let event = json!({
         "type": "TransactionEvent", "eventTime": TIME, "eventTimeZoneOffset": "+00:00", "action": "ADD",
@@ -155,7 +155,7 @@ fn purchase(kind: &str) -> Value {
     between(event, HOSPITAL, WHOLESALER, HOSPITAL)
 }
 
-/// The case at `celsius` for some minutes that end so many minutes ago.
+/// Builds a reading of the case at `celsius` that lasted `minutes` and ended `ended` minutes ago.
 fn measured(celsius: f64, minutes: i64, ended: i64) -> Value {
     let end = Timestamp::now() - ended.minutes();
     let mut event = object("OBSERVE", "sensor_reporting", "in_progress", &[case_link()]);
@@ -166,7 +166,7 @@ fn measured(celsius: f64, minutes: i64, ended: i64) -> Value {
     event
 }
 
-/// Must show 1 of the node, on a region in which much has happened.
+/// Acceptance test 1 for the node, on a region with a year of history.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_of_the_region_captures_every_file_of_the_standard() {
     let files = suite_files();
@@ -192,7 +192,7 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
             ids.push(event["eventID"].as_str().expect("text").to_owned());
         }
     }
-    // All that the ledger has of them are commitments; all that changed is the number of the sender's last event.
+    // The ledger has only their commitments, and only the sender's event counter changed.
     let last = alone.node.view().log_size().0;
     assert!(last > first);
     for index in first..last {
@@ -219,7 +219,7 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
         assert!(alone.found_by(&other, &query).await.is_empty(), "{id}: another member's");
         is_anchored(&alone.anchored(&token, id).await);
     }
-    // Some of the files give one identifier to several events; each is there, and anchored.
+    // Some files use one ID for several events. Each of them is stored and anchored.
     let rows = &*alone.app.rows;
     let places = places(rows, HOSPITAL, None, 0, usize::MAX).expect("read");
     for (_, key) in &places {
@@ -229,7 +229,7 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
     eprintln!("{} files, {} events", files.len(), places.len());
 }
 
-/// What shows that an event is anchored shows nothing once any part of it is another.
+/// An anchoring proof fails if any part of it is changed.
 #[tokio::test(flavor = "multi_thread")]
 async fn no_part_of_what_shows_that_an_event_is_anchored_can_be_another() {
     let alone = Alone::with_documents().await;
@@ -269,7 +269,8 @@ async fn no_part_of_what_shows_that_an_event_is_anchored_can_be_another() {
     assert!(one.verify(before, UnixMillis(alone.now_ms())).is_ok());
 }
 
-/// From the maker over a wholesaler to the ward: each step is a document, each party is named by its GLN.
+/// Follows goods from the manufacturer through a wholesaler to the ward. Each step is a document, and each party is
+/// identified by its GLN.
 #[tokio::test(flavor = "multi_thread")]
 async fn goods_go_from_the_maker_to_the_patient_by_documents() {
     let alone = Alone::with_documents().await;
@@ -286,7 +287,7 @@ async fn goods_go_from_the_maker_to_the_patient_by_documents() {
     recall(&alone).await;
 }
 
-/// Three packs of 24 tablets, two of them in a case.
+/// Commissions three packs of 24 tablets and packs two of them into a case.
 async fn make(alone: &Alone) {
     let mut made = object("ADD", "commissioning", "active", &["P1", "P2", "P3"].map(link));
     made["ilmd"] = json!({ "cbvmda:lotNumber": "L7", "cbvmda:itemExpirationDate": calendar::expiry_date() });
@@ -300,7 +301,7 @@ async fn make(alone: &Alone) {
     assert_eq!((&lots[0].lot, lots[0].expiry), (&Lot::new("L7").expect("a lot"), calendar::expiry_day()));
 }
 
-/// Only the holder sends, and only the consignee receives.
+/// Ships the goods. Only the holder can send them, and only the consignee can receive them.
 async fn go(alone: &Alone) {
     let goods = [case_link(), link("P3")];
     let ship = |from, to| between(object("OBSERVE", "shipping", "in_transit", &goods), from, from, to);
@@ -319,13 +320,13 @@ async fn go(alone: &Alone) {
     buy(alone).await;
     assert_eq!(alone.sent(WHOLESALER, &[ship(WHOLESALER, HOSPITAL)]).await, [[900]]);
     assert_eq!(alone.sent(HOSPITAL, &[receive(HOSPITAL, WHOLESALER)]).await, [[903]]);
-    // Seen there once more, it is put away: it is not on its way any longer.
+    // A second receiving event becomes a put-away, because the goods are no longer in transit.
     let mut seen = receive(HOSPITAL, WHOLESALER);
     seen["eventTime"] = json!("2026-01-06T10:00:00.000Z");
     assert_eq!(alone.sent(HOSPITAL, &[seen]).await, [[904]]);
 }
 
-/// The purchase beside the goods; the counterparty is whichever of the two did not send the document.
+/// Records the purchase. The counterparty is the party that did not send the document.
 async fn buy(alone: &Alone) {
     for (sender, with, kind, expected) in [
         (HOSPITAL, WHOLESALER, "po", 800),
@@ -348,7 +349,8 @@ async fn buy(alone: &Alone) {
     }
 }
 
-/// Too warm for 9 hours and then for another: what is inside is held with the case, until quality assurance looks.
+/// Exposes the case to heat for nine hours and then one more. It is quarantined with its contents until quality
+/// assurance inspects it.
 async fn warm(alone: &Alone) {
     assert_eq!(alone.sent(HOSPITAL, &[measured(30.0, 9 * 60, 120)]).await, [[1200]]);
     assert_eq!(alone.unit().state, StateCode::from(State::Active));
@@ -362,7 +364,7 @@ async fn warm(alone: &Alone) {
     assert_eq!(alone.unit().state, StateCode::from(State::Active));
 }
 
-/// Seven of the 24 tablets of one pack, and the other pack whole.
+/// Dispenses seven of the 24 tablets in one pack, and the whole of the other.
 async fn dispense(alone: &Alone) {
     let unpacking = aggregation("DELETE", "unpacking", &["P1", "P2"]);
     let mut seven = object("OBSERVE", "dispensing", "partially_dispensed", &[link("P1")]);
@@ -378,7 +380,7 @@ async fn dispense(alone: &Alone) {
     assert_eq!(alone.refused(&alone.machine_of(HOSPITAL), again).await, "rules.state.dispensed-pack");
 }
 
-/// The maker's quality assurance recalls the lot, named as a class, and only the authority lifts that.
+/// The manufacturer's quality assurance recalls the lot by its EPC class, and the regulator lifts the recall.
 async fn recall(alone: &Alone) {
     let class = json!([{ "epcClass": format!("https://id.gs1.org/01/{}/10/L7", gtin(900)) }]);
     let mut recalled = object("OBSERVE", "holding", "recalled", &[]);

@@ -1,4 +1,4 @@
-//! EPCIS over the real router of a real node: capture, jobs, what the ledger says afterwards, query.
+//! Tests EPCIS capture, jobs, the resulting ledger state and queries against a real node's router.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -48,7 +48,7 @@ impl Alone {
         }
     }
 
-    /// The commitments in the ledger's event at `index`.
+    /// Returns the number of commitments in the ledger event at `index`.
     fn commitments(&self, index: u64) -> usize {
         let view = self.node.view();
         let event = Index::new(&view).event(LeafIndex(index)).expect("read").expect("there");
@@ -107,7 +107,7 @@ async fn packs_go_from_commissioning_to_dispensing_by_documents() {
     for event in job["events"].as_array().expect("a list") {
         assert_eq!(alone.commitments(event["anchored"].as_u64().expect("anchored")), 1, "{event}");
     }
-    // The same event again is the same event.
+    // Capturing the same event again changes nothing.
     let size = alone.node.view().log_size();
     let again = alone.captured(&document(&[dispensing]), "rollback").await;
     assert_eq!(again["events"][0]["accepted"], job["events"][3]["accepted"], "{again}");
@@ -147,7 +147,7 @@ async fn one_bad_event_among_a_thousand() {
     assert!(second.iter().all(|event| !first.contains(event)));
 }
 
-/// What the rules refuse takes the whole document back, and with `proceed` only itself.
+/// A rejection by the rules rolls back the whole document. With `proceed`, only that event is affected.
 #[tokio::test(flavor = "multi_thread")]
 async fn one_event_that_the_rules_refuse() {
     let alone = Alone::new(&Quotas::default()).await;
@@ -171,7 +171,7 @@ async fn one_event_that_the_rules_refuse() {
     assert_eq!(reasons, [&Value::Null, &Value::Null, &json!("rules.state.dispensed-pack"), &Value::Null]);
     assert_eq!(alone.state("C2"), Some(StateCode::from(State::Dispensed)));
     assert_eq!(alone.found("/epcis/events").await.len(), 4);
-    // One event by itself is refused with the rules' own code.
+    // A single event is rejected with the rule's own code.
     let mut third = dispensing("C1");
     third["eventTime"] = json!("2026-01-05T10:00:02.000Z");
     third["@context"] = json!(["https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld"]);
@@ -179,7 +179,7 @@ async fn one_event_that_the_rules_refuse() {
     assert_eq!((answer.status, answer.code().as_str()), (StatusCode::CONFLICT, "rules.state.dispensed-pack"));
 }
 
-/// A document does nothing that its sender may not do by hand.
+/// A document needs the same permissions as the equivalent endpoints.
 #[tokio::test(flavor = "multi_thread")]
 async fn dispensing_by_document_asks_for_the_purpose() {
     let alone = Alone::new(&Quotas::default()).await;
@@ -197,7 +197,7 @@ async fn dispensing_by_document_asks_for_the_purpose() {
     assert_eq!(alone.state("D1"), Some(StateCode::from(State::Dispensed)));
 }
 
-/// Sent three times, under one key or under none, a document has one effect.
+/// A document sent three times takes effect once, with or without an idempotency key.
 #[tokio::test(flavor = "multi_thread")]
 async fn three_times_the_same_document_is_once() {
     let alone = Alone::new(&Quotas::default()).await;
@@ -221,8 +221,8 @@ async fn three_times_the_same_document_is_once() {
     assert_eq!(alone.found("/epcis/events").await.len(), 1);
 }
 
-/// A node does not know what another node of its member kept. The ledger says what was done, and whose commitment it
-/// carries: this node anchors its own.
+/// A node cannot see what another of its member's nodes has stored. It finds the actions on the ledger, and anchors its
+/// own commitment.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
     let alone = Alone::new(&Quotas::default()).await;
@@ -243,7 +243,7 @@ async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
     anchored.verify(alone.node.anchor().clone(), alone.node.clock().now()).expect("it holds");
 }
 
-/// What was asked for is done, whether the node fell before it was worked out or while it waited for its block.
+/// An accepted job completes whether the node stopped before planning it or while waiting for its block.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_job_that_a_restart_cut_off_is_ended() {
     let mut alone = Alone::new(&Quotas::default()).await;
@@ -270,7 +270,7 @@ async fn a_job_that_a_restart_cut_off_is_ended() {
         assert_eq!((&job["success"], job["events"].as_array().map(Vec::len)), (&json!(true), Some(events)), "{job}");
     }
     assert!(alone.state("F1").is_some() && alone.state("G1").is_some());
-    // A lot and a pack, a pack, and one that carries the commitment of the event that is stored only.
+    // A lot, two pack registrations, and one event that carries the commitment of the stored-only event.
     assert_eq!(alone.node.view().log_size().0, size + 4);
     assert_eq!(alone.found("/epcis/events").await.len(), 3);
 }
@@ -297,9 +297,9 @@ async fn every_xml_file_is_kept_found_and_anchored_under_its_hash() {
     let alone = Alone::new(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await;
     let (mut events, mut hashes) = (0, 0);
     let mut files = xml_files();
-    // The standard allows neither its `certificationInfo` nor `ilmd` with OBSERVE.
+    // The standard allows neither this file's `certificationInfo` nor `ilmd` with OBSERVE.
     files.retain(|file| !file.ends_with("ObjectEvent_all_possible_fields.xml"));
-    // Two files give one identifier to two events, which one node refuses.
+    // Two files use the same ID for different events, which a single node would reject.
     let other = Alone::new(&Quotas::default()).await;
     for file in &files {
         let node = if file.ends_with("Single_event_with_namespace.xml") { &other } else { &alone };
@@ -326,7 +326,7 @@ async fn every_xml_file_is_kept_found_and_anchored_under_its_hash() {
     eprintln!("{} XML files, {events} events, {hashes} hashes compared", files.len());
 }
 
-/// What a partner sends by post reaches the ledger: packs out of XML, in the encodings in which programs save it.
+/// Registers packs from XML in each encoding that partners' programs use.
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_are_registered_by_xml_of_any_encoding() {
     let alone = Alone::new(&Quotas::default()).await;

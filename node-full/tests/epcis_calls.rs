@@ -1,4 +1,5 @@
-//! The calls of EPCIS 2.0 against the standard's own description, the page that lists them, and the node.
+//! Checks that the EPCIS 2.0 endpoints agree between the standard's OpenAPI description, our documentation and the
+//! node.
 
 use crate::{
     capture::{document, object},
@@ -14,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const PAGE: &str = include_str!("../../docs/EPCIS.md");
 
-/// Each call of the page, `GET /events`, with whether the node answers it.
+/// Returns each documented endpoint, such as `GET /events`, and whether the node implements it.
 fn listed() -> BTreeMap<String, bool> {
     let rows = PAGE.lines().filter_map(|line| line.strip_prefix("| `")?.split_once("` | "));
     rows.map(|(call, about)| {
@@ -24,7 +25,7 @@ fn listed() -> BTreeMap<String, bool> {
     .collect()
 }
 
-/// A call without the names of its parameters, which every description chooses for itself.
+/// Removes the parameter names from an endpoint, since they differ between descriptions.
 fn bare(call: &str) -> String {
     let parts = call.split('/').map(|part| if part.starts_with('{') { "{}" } else { part });
     parts.collect::<Vec<_>>().join("/")
@@ -39,7 +40,7 @@ fn the_page_lists_what_the_node_answers() {
     let ours: BTreeSet<String> = TABLE
         .iter()
         .filter_map(|row| Some(bare(&name(row)?)))
-        // Its own: that an event is anchored.
+        // The anchoring proof is our own extension.
         .filter(|call| call != "GET /events/{}/proof")
         .collect();
     let said: BTreeSet<String> = listed().iter().filter(|(_, is_ours)| **is_ours).map(|(call, _)| bare(call)).collect();
@@ -111,7 +112,7 @@ async fn events_are_found_by_each_resource_and_by_questions_with_a_name() {
         let (status, answer) = post(question.clone()).await;
         assert_eq!((status, answer.code().as_str()), refused, "{question}");
     }
-    // Another member knows nothing of it.
+    // Another member cannot see the query.
     let stranger = alone.token_of(medproof_core::identity::MemberId(9), &[Staff::Machine], Purpose::Treat);
     assert_ne!(alone.call("GET", "/epcis/queries/both%20steps", Some(&stranger), "").await.status, 200);
     assert_eq!(alone.call("GET", "/epcis/queries", Some(&machine), "").await.json(), json!([steps]));
@@ -120,7 +121,7 @@ async fn events_are_found_by_each_resource_and_by_questions_with_a_name() {
     assert_eq!(alone.call("GET", "/epcis/queries", Some(&machine), "").await.json(), json!([]));
 }
 
-/// Every test holds each answer below `/epcis` against the standard; these are the ones that differ.
+/// All tests validate `/epcis` responses against the standard. This one covers the known deviations.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_page_lists_how_answers_differ_from_the_standard() {
     let alone = Alone::stocked(1).await;

@@ -1,4 +1,5 @@
-//! EPCIS documents that real systems sent, each with what is right: `cases/documents` beside the external suites.
+//! EPCIS documents from real systems, with their expected outcomes. The files are in `cases/documents`, next to the
+//! external suites.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -17,7 +18,7 @@ use medproof_tests::suites;
 use serde_json::Value;
 use std::{fs, path::PathBuf};
 
-/// What an answer has to say: its status and code, or of each event the kinds that the ledger has, or the reason.
+/// The expected outcome of each document: a status and code, or each event's accepted kinds or stored-only reason.
 const EXPECTED: [(&str, &str); 36] = [
     ("e01-", "500 600"),
     ("e02a-", "400 epcis.time /epcisBody/eventList/0/eventTime"),
@@ -53,7 +54,7 @@ const EXPECTED: [(&str, &str); 36] = [
     ("e19-", "400 epcis.unknown /epcisBody/eventList/0/invoiceNumber"),
     ("e20-", "400 epcis.missing /@context"),
     ("e21-", "400 epcis.unknown /epcisBody/eventList/0/comment"),
-    // Lots whose last day is 31 May 2030, however it was written.
+    // Lots that expire on 31 May 2030, written in different formats.
     ("lot", "E05A"),
     ("lot", "E05E"),
 ];
@@ -64,7 +65,7 @@ async fn each_document_of_a_real_system_is_taken_or_refused_with_its_place() {
     if files.is_empty() {
         return;
     }
-    // The documents have fixed expiry dates, so the node's clock stands before them.
+    // The documents have fixed expiry dates, so set the node's clock before them.
     let written: jiff::Timestamp = "2026-12-01T00:00:00Z".parse().expect("a time");
     let alone = Alone::made_before(jiff::Timestamp::now().duration_since(written).as_hours()).await;
     let mut differences = Vec::new();
@@ -102,7 +103,7 @@ async fn what_the_node_takes_is_told_to_anybody() {
 }
 
 impl Alone {
-    /// What became of a document, in short.
+    /// Captures a document and summarizes the outcome.
     async fn told(&self, bytes: &[u8]) -> String {
         let token = self.token(&[Staff::Machine], Purpose::Treat);
         let headers = [("authorization", token.as_str()), ("content-type", "application/json")];
@@ -117,7 +118,7 @@ impl Alone {
         events.collect::<Vec<_>>().join(", ")
     }
 
-    /// The last day of a lot on the ledger.
+    /// Returns a lot's expiry date on the ledger.
     fn expiry(&self, lot: &str) -> Option<Day> {
         let view = self.node.view();
         let index = Index::new(&view);
@@ -135,7 +136,7 @@ fn outcome(event: &Value) -> String {
     event["reason"].as_str().map_or_else(|| kinds.join(" "), String::from)
 }
 
-/// The EPCIS documents among the cases, in their order.
+/// Returns the EPCIS documents among the cases, sorted by name.
 fn files() -> Vec<PathBuf> {
     let Some(folder) = suites::find("../cases/documents") else { return Vec::new() };
     let entries = fs::read_dir(folder).expect("a folder");

@@ -1,4 +1,4 @@
-//! Input built to expand is refused by the real program under a 2 GiB memory cap, and the node stays up.
+//! Tests that the node process, capped at 2 GiB of memory, rejects input crafted to expand and stays up.
 
 #![cfg(target_os = "linux")]
 
@@ -32,7 +32,7 @@ impl CappedNode {
         let mut capped = Command::new("sh");
         capped.args(["-c", "ulimit -v 2097152 && exec \"$0\" run", env!("CARGO_BIN_EXE_medproof")]);
         capped.env("MEDPROOF_DATA", place.data()).env("LANG", "C.UTF-8").stdin(Stdio::null()).stderr(Stdio::null());
-        // Idle arenas and stacks count as address space, and their number follows the machine's cores.
+        // Idle arenas and stacks count as address space, and their number depends on the core count.
         capped.env("MALLOC_ARENA_MAX", "4").env("TOKIO_WORKER_THREADS", "4");
         let running = place.run_with(|command| {
             *command = capped;
@@ -206,7 +206,7 @@ fn bundles_searches_scans_and_compressed_bodies_past_their_limits_are_refused() 
     {
         node.refuses("/fhir/Patient/_search", "application/x-www-form-urlencoded", form, (400, "request.parameter"));
     }
-    // Unreadable scans: a refusal that counts them shows that none was parsed.
+    // The scans are unreadable, so an error about their count shows that none was parsed.
     let scans = vec!["?"; 10_001];
     for (path, body) in [
         ("/v1/proofs", json!({ "codes": scans })),

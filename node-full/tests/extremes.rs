@@ -1,4 +1,4 @@
-//! Extreme numbers and counts get an answer that `/openapi.json` describes, and never a panic.
+//! Tests that extreme numbers and counts never cause a panic, and get a response described in `/openapi.json`.
 
 use crate::http_alone::{Alone, Answer, GTIN};
 use axum::{body::Body, extract::ConnectInfo, http::Request};
@@ -22,7 +22,7 @@ const NUMBERS: [&str; 9] = [
     "1e308",
 ];
 
-/// Numeric parameters that handlers read and the description does not list for every call.
+/// Numeric parameters that handlers read but that the description does not list for every endpoint.
 const MORE_PARAMETERS: [&str; 6] = ["have", "last", "_offset", "perPage", "eventCountLimit", "maxEventCount"];
 
 /// Starts a node with packs and a patient, and returns it with a token for every staff role and the patient's id.
@@ -38,7 +38,8 @@ async fn node() -> (Alone, String, String) {
     (alone, token, id)
 }
 
-/// Calls the router directly: the usual helper fails on a 400 that the EPCIS standard does not list. The body is not read.
+/// Calls the router directly, because the usual helper fails on a 400 that the EPCIS standard does not list. The body
+/// is not read.
 async fn get(alone: &Alone, uri: &str, token: &str, number: &str) -> Answer {
     let request = Request::get(uri).header("authorization", token).header("last-event-id", format!("1.{number}"));
     let request = request.extension(ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 50_000)))).body(Body::empty());
@@ -64,7 +65,7 @@ async fn every_parameter_of_every_reading_call_takes_any_number() {
     let ((alone, token, patient), description) = (node().await, openapi::document());
     let scan = format!("01{GTIN}21S00000");
     for (path, item) in description["paths"].as_object().expect("paths") {
-        // The pages and the readiness depend on the build and on the time.
+        // The pages depend on the build, and readiness depends on timing.
         let Some(operation) = item.get("get").filter(|_| !["/", "/health/ready"].contains(&path.as_str())) else {
             continue;
         };

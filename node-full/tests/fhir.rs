@@ -1,4 +1,4 @@
-//! FHIR as other people's programs speak it: how they search, write, and refer to what they wrote.
+//! Tests how third-party FHIR clients search, write and reference resources.
 
 use crate::patients::{Ward, dispense, link, patient};
 use axum::http::StatusCode;
@@ -8,7 +8,7 @@ fn named(family: &str, given: &str, born: &str) -> Value {
     json!({ "resourceType": "Patient", "name": [{ "family": family, "given": [given] }], "birthDate": born })
 }
 
-/// The family names that a search finds, in their order.
+/// Returns the family names that a search finds, in order.
 async fn families(ward: &Ward, query: &str) -> Vec<String> {
     let bundle = ward.get(&format!("/fhir/Patient?{query}")).await.json();
     let entries = bundle["entry"].as_array().cloned().unwrap_or_default();
@@ -78,7 +78,7 @@ async fn a_search_by_form_goes_on_without_names_in_its_links() {
     }
     assert_eq!(count, 5);
     assert_eq!(ward.get("/fhir/Patient?_page=AAAA").await.code(), "request.parameter");
-    // Programs from before follow the first link, and ask for plain JSON.
+    // Older clients request plain JSON and follow the first link.
     let headers = [("authorization", ward.nurse.as_str()), ("accept", "application/json")];
     let last = ward.alone.call_with("GET", "/fhir/Patient?name=love", &headers, "").await.json();
     assert_eq!(last["link"], Value::Null);
@@ -99,14 +99,14 @@ async fn programs_see_what_they_wrote_and_write_it_again() {
     assert_eq!((first.status, first.text()), (again.status, again.text()));
     let mut written = first.json();
     assert_eq!((first.status, &written["meta"]["versionId"]), (StatusCode::CREATED, &"1".into()));
-    // The document says which version it was made from.
+    // The document's `meta.versionId` gives the version it is based on.
     written["name"][0]["family"] = "King".into();
     let path = format!("/fhir/Patient/{}", written["id"].as_str().expect("a name"));
     let changed = ward.alone.call_with("PUT", &path, &fhir[..3], &written.to_string()).await;
     assert_eq!((changed.status, &changed.json()["meta"]["versionId"]), (StatusCode::OK, &"2".into()));
     let late = ward.alone.call_with("PUT", &path, &fhir[..3], &patient_at(&written, "Byron").to_string()).await;
     assert_eq!(late.code(), "record.version");
-    // A reference to this very node is one to a resource of it.
+    // An absolute reference to this node is treated as a local one.
     let mut record = dispense("x");
     record["subject"]["reference"] = format!("http://node:7410{path}").into();
     let entered = ward.alone.call_with("POST", "/fhir/MedicationDispense", &fhir[..3], &record.to_string()).await;
@@ -220,7 +220,7 @@ async fn nobody_is_entered_twice_who_is_found_by_if_none_exist() {
         let (status, _, code) = enter(search, &ada).await;
         assert_eq!((status, code.as_str()), refused, "{search}");
     }
-    // So, too, in a transaction, in which others may refer to whoever was found.
+    // The same applies in a transaction, where other entries may reference the matched patient.
     let mut known = entry("urn:uuid:1", ada);
     known["request"]["ifNoneExist"] = json!(search);
     let mut record = dispense("x");

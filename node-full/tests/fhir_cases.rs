@@ -1,4 +1,4 @@
-//! Documents and calls of FHIR clients from public bug reports, each with its right outcome.
+//! FHIR documents and requests from public bug reports, with their expected outcomes.
 
 use crate::{
     http_alone::Answer,
@@ -9,7 +9,7 @@ use medproof_tests::{report, suites};
 use serde_json::{Value, json};
 use std::{fs, path::Path};
 
-/// A document, where it is sent, the status, and what the answer says.
+/// A document's file prefix, its resource type, the expected status, and text expected in the response.
 const DOCUMENTS: [(&str, &str, u16, &str); 22] = [
     ("f01-", "", 200, "transaction-response"),
     ("f02-", "Patient", 201, "Berg779"),
@@ -35,10 +35,10 @@ const DOCUMENTS: [(&str, &str, u16, &str); 22] = [
     ("q10-", "", 201, "event"),
 ];
 
-/// Searches, and how many they find among the documents above.
+/// Searches, with the number of results expected among the documents above.
 const SEARCHES: [(&str, u64); 3] = [("q06-", 1), ("q07-", 1), ("q12-", 1)];
 
-/// What people type, and whom that finds.
+/// Name searches and the patient that each should find.
 const TYPED: [(&str, &str); 6] = [
     ("name=ouyang", "欧阳丽华"),
     ("name=oylh", "欧阳丽华"),
@@ -81,7 +81,7 @@ async fn documents_and_calls_of_bug_reports_come_out_right() {
         let starts = DOCUMENTS.iter().map(|case| case.0).chain(SEARCHES.iter().map(|case| case.0));
         starts.into_iter().any(|start| name.starts_with(start))
     };
-    // Those of EPCIS and the lists have tests of their own.
+    // The EPCIS and list cases have their own tests.
     let is_fhir = |name: &str| name.starts_with('f');
     let unknown: Vec<_> =
         others.filter_map(|name| name.into_string().ok()).filter(|name| is_fhir(name) && !known(name)).collect();

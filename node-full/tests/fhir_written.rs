@@ -1,11 +1,12 @@
-//! One patient, written in every way in which people and programs save such a document: read right, or refused by name.
+//! Sends one patient in many encodings, layouts and malformed forms. Each must be parsed correctly or rejected with a
+//! specific error.
 
 use crate::{http_alone::Answer, patients::Ward};
 use encoding_rs::{Encoding, GB18030, UTF_8, WINDOWS_1252};
 use medproof_tests::report;
 use serde_json::{Value, json};
 
-/// How a text becomes bytes, the media type that says so, and whether it can be read.
+/// A case name, a media type, an encoder, and whether the node can decode the result.
 type Saved = (&'static str, &'static str, fn(&str) -> Vec<u8>, bool);
 
 fn utf_16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
@@ -31,7 +32,7 @@ const SAVED: [Saved; 12] = [
     ("an encoding that nobody knows", "application/json; charset=utf-9", |text| encoded(text, UTF_8), false),
 ];
 
-/// How a document is laid out: its name, and the text.
+/// A layout's name and its formatter.
 type LaidOut = (&'static str, fn(&Value) -> String);
 
 const LAID_OUT: [LaidOut; 5] = [
@@ -42,7 +43,7 @@ const LAID_OUT: [LaidOut; 5] = [
     ("with escaped letters", escaped),
 ];
 
-/// JSON in ASCII alone.
+/// Serializes JSON as pure ASCII.
 fn escaped(value: &Value) -> String {
     let mut text = String::new();
     for letter in value.to_string().chars() {
@@ -55,7 +56,7 @@ fn escaped(value: &Value) -> String {
     text
 }
 
-/// Changes of the document, with the name that a refusal has. None of them is guessed.
+/// Invalid values, with the element that the error must name. The node never guesses what was meant.
 const MISSPELT: [(&str, &str, &str); 18] = [
     ("/birthDate", r#""1950/03/01""#, "birthDate (YYYY-MM-DD"),
     ("/birthDate", r#""1950-3-1""#, "birthDate (YYYY-MM-DD"),
@@ -96,10 +97,10 @@ async fn a_patient_is_read_right_or_refused_by_what_is_wrong() {
     for (saved, media_type, encode, is_read) in SAVED {
         for (laid_out, lay_out) in LAID_OUT {
             let number = format!("P{count}");
-            // Letters with a mark behind them, as some systems keep accents.
+            // Use combining accents, as some systems do.
             let family = if is_read && count % 2 == 0 { "Mu\u{308}ller 欧阳" } else { "Müller 欧阳" };
             let answer = send(&ward, media_type, encode(&lay_out(&written(family, &number)))).await;
-            // Without another letter than ASCII there is nothing to misread.
+            // Pure ASCII decodes the same in any of these encodings.
             let is_plain = laid_out == "with escaped letters" && media_type != "application/json; charset=utf-9";
             if is_read || is_plain {
                 assert_eq!(answer.status, 201, "{saved}, {laid_out}: {}", answer.text());

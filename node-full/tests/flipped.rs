@@ -1,7 +1,7 @@
-//! A node whose ledger has one bit flipped, anywhere in the file, before it starts or while it runs: what it still proves is right, and otherwise it says
-//! which record is damaged, and neither signs nor proves anything more from it.
+//! Flips one random bit in a node's ledger, before it starts or while it runs. Every proof that the node still serves
+//! must be correct. Otherwise it must name the damaged record and stop signing and proving from it.
 //!
-//! `MEDPROOF_NODE_FLIPS` sets the number of bits, otherwise 12.
+//! `MEDPROOF_NODE_FLIPS` sets the number of flips (default 12).
 
 #![allow(clippy::expect_used, clippy::panic, clippy::print_stdout, clippy::indexing_slicing, reason = "tests")]
 
@@ -46,7 +46,7 @@ const SITE: Site = Site(10_000_000_000_000);
 const PACKS: usize = 700;
 const MANY: usize = 250;
 
-/// Every so manieth pack is dispensed.
+/// Every nth pack is dispensed.
 const DISPENSED: usize = 7;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -59,7 +59,7 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
     for flip in 0..flips {
         let data = place.path().join(format!("flip-{flip}"));
         copy(&whole, &data);
-        // The original never runs again, and the copy may sign.
+        // The original never runs again, so allow the copy to sign.
         fs::remove_file(Folder::new(&data).signing().join("place")).expect("a mark");
         let (at, bit) = (chance.below(u64::MAX), chance.below(8));
         let file = Folder::new(&data).store();
@@ -67,7 +67,7 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
             flip_bit(&file, at, bit);
             figures.found += u64::from(is_found(&data));
         }
-        // What was read once would hide what happens on the disk.
+        // Disable the cache, which would hide changes on disk.
         match open(&data, 0) {
             Ok(node) => {
                 let suspect = Suspect::start(node).await;
@@ -96,7 +96,7 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
     assert!(figures.found >= figures.not_opened, "{figures:?}");
 }
 
-/// What all flips together showed.
+/// The totals over all flips.
 #[derive(Debug, Default)]
 struct Figures {
     found: u64,
@@ -107,11 +107,11 @@ struct Figures {
     wrong: u64,
 }
 
-/// A node on a damaged ledger.
+/// A node with a damaged ledger.
 struct Suspect {
     node: Arc<Node>,
     router: Router,
-    /// `None` if it refused to take part.
+    /// `None` if consensus failed to start.
     consensus: Option<Handle>,
     anchor: Vec<u8>,
     has_refused: bool,
@@ -131,7 +131,7 @@ impl Suspect {
         Self { anchor: node.anchor().to_bytes(), node, router, consensus, has_refused }
     }
 
-    /// Asks for proofs, lets it sign a block, and asks again.
+    /// Requests proofs, has the node sign a block, and requests more.
     async fn examine(mut self, chance: &mut Chance, figures: &mut Figures) {
         for _ in 0..12 {
             let number = chance.below(PACKS as u64 + 20) as usize;
@@ -152,12 +152,12 @@ impl Suspect {
         let count = if self.has_refused { &mut figures.refused } else { &mut figures.unharmed };
         *count += 1;
         if let Some(consensus) = self.consensus {
-            // How it ends is part of what the damage did.
+            // Ignore the result, since the damage may cause an error here.
             let _ = consensus.stop().await;
         }
     }
 
-    /// Asks for a proof and checks it as a client does.
+    /// Requests a proof and verifies it as a client would.
     async fn prove(&mut self, number: usize, overall: &str, figures: &mut Figures) {
         let uri = format!("/v1/proofs?code=%5Dd201{GTIN}21{}", serial(number));
         let Some(proof) = self.get(&uri).await else { return };
@@ -171,7 +171,7 @@ impl Suspect {
         }
     }
 
-    /// Asks for one proof about a thousand packs, so that much of the file is read.
+    /// Requests one proof for many packs, so that much of the file is read.
     async fn prove_many(&mut self, chance: &mut Chance, figures: &mut Figures) {
         let first = chance.below((PACKS - MANY) as u64) as usize;
         let scan = |number| format!("]d201{GTIN}21{}", serial(number));
@@ -203,7 +203,7 @@ impl Suspect {
         self.send(Request::get(uri), String::new()).await
     }
 
-    /// The bytes of an answer; `None` where the node says that its ledger is damaged.
+    /// Returns the response body, or `None` if the node reports a damaged ledger.
     async fn send(&mut self, request: Builder, body: String) -> Option<Vec<u8>> {
         let peer = ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 50_000)));
         let request = request.header("accept", "application/vnd.medproof.proof, application/vnd.medproof.update");
@@ -247,12 +247,12 @@ fn assert_names_a_record(code: &str) {
     assert!(code.starts_with("store.damaged."), "{code}");
 }
 
-/// What a client must be told of a pack: every seventh is dispensed, and those behind the last are not registered.
+/// Returns a pack's expected verdict. Every seventh pack is dispensed, and numbers past the last are unregistered.
 const fn expected(number: usize) -> &'static str {
     if number >= PACKS || number.is_multiple_of(DISPENSED) { "do-not-use" } else { "ok" }
 }
 
-/// Flips a bit of the byte at `at`, counted round the file as long as it is now: the engine shortens it at times.
+/// Flips a bit of the byte at `at` modulo the current file length, since the storage engine sometimes shrinks the file.
 fn flip_bit(path: &Path, at: u64, bit: u64) {
     let file = fs::File::options().read(true).write(true).open(path).expect("opened");
     let at = at % file.metadata().expect("a ledger").len();
@@ -262,7 +262,7 @@ fn flip_bit(path: &Path, at: u64, bit: u64) {
     file.write_all_at(&byte, at).expect("written");
 }
 
-/// Whether a check of the whole file finds the flipped bit.
+/// Returns true if `fsck` detects the flipped bit.
 fn is_found(data: &Path) -> bool {
     let folder = Folder::new(data);
     let key = store_key(&folder).expect("a key");
@@ -280,7 +280,7 @@ fn open(data: &Path, cache_mib: u32) -> Result<Node, Fault> {
     Node::open(folder, config, Clock::wall())
 }
 
-/// A chain of a product with packs, some of them dispensed.
+/// Creates a chain with one product and its packs, some of them dispensed.
 async fn fill(data: &Path) {
     node::init(&Folder::new(data), "Hospital", jiff::Timestamp::now()).expect("made");
     let node = open(data, 16).expect("opened");
@@ -327,14 +327,14 @@ fn policy() -> Policy {
     Policy {
         purpose: "buyer".into(),
         mode: "online".into(),
-        // The newest block is the one before the harm, and many flips take a while.
+        // The newest block predates the damage, and a long run takes a while.
         max_age_online_ms: Some(86_400_000),
         max_age_carried_ms: None,
         clock_tolerance_ms: None,
     }
 }
 
-/// Copies a folder with everything in it, its permissions too.
+/// Copies a folder recursively, including permissions.
 fn copy(from: &Path, to: &Path) {
     fs::create_dir(to).expect("made");
     fs::set_permissions(to, fs::metadata(from).expect("there").permissions()).expect("set");

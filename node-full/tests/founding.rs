@@ -1,4 +1,4 @@
-//! From empty folders to a chain by `medproof join`, and what the commands say when something is wrong with it.
+//! Tests founding a chain from empty folders with `medproof join`, and the errors for common mistakes.
 
 use crate::{
     place::Running,
@@ -28,7 +28,7 @@ impl Region {
         )
     }
 
-    /// The first `count` of the founders join.
+    /// Runs `join` for the first `count` founders.
     fn found(&self, count: usize) {
         for (place, names) in FOUNDERS.iter().enumerate().take(count) {
             let first = if place == 0 { format!(" --chain Region --founders {count}") } else { String::new() };
@@ -150,7 +150,7 @@ fn each_slip_in_founding_is_named() {
     assert_eq!(refusal(first, RUN), "cli.join.incomplete");
     assert_eq!(refusal(second, &region.join(1, "")), "cli.join.founder");
     assert_eq!(refusal(second, &region.join(0, FOUNDERS[1])), "cli.join.address-taken");
-    // Saved by a Windows editor on the way.
+    // Simulate saving the file with a Windows editor.
     region.edit("network.toml", |text| format!("\u{feff}{}", text.replace('\n', "\r\n")));
     region.found(2);
     assert_eq!(second.json(&region.join(1, FOUNDERS[1]))["member"], 2, "typed twice");

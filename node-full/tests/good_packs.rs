@@ -1,4 +1,4 @@
-//! Good packs of the demonstration, scanned with every fault that scanners and keyboards make: nobody calls one of them bad.
+//! Scans valid demo packs with common scanner and keyboard errors, and checks that none is reported as bad.
 
 use crate::http_alone::{Alone, Answer};
 use axum::http::StatusCode;
@@ -29,25 +29,25 @@ use std::{collections::BTreeMap, sync::Arc};
 
 const PACKS: usize = 1_000;
 
-/// Scans of one call.
+/// Scans per request.
 const AT_ONCE: usize = 250;
 
-/// Each pack is scanned with every third fault, the next one with the others.
+/// Each pack is scanned with every third kind of error, rotating from pack to pack.
 const STEP: usize = 3;
 
-/// One scan of a good pack.
+/// One scan of a valid pack.
 struct Scanned {
     fault: &'static str,
     text: String,
-    /// Whether the hospital has the pack.
+    /// Whether the hospital holds the pack.
     is_here: bool,
 }
 
-/// What was answered to scans with each fault, and by whom.
+/// Result counts by scan error, checker and result.
 #[derive(Default)]
 struct Counts {
     all: BTreeMap<(&'static str, &'static str, String), usize>,
-    /// Answers that call a good pack bad.
+    /// Results that report a valid pack as bad.
     wrong: Vec<String>,
 }
 
@@ -69,7 +69,7 @@ async fn no_fault_of_a_scanner_makes_a_good_pack_red_or_raises_an_alert() {
     let before = staff.alerts().await;
     let scans = staff.scans(&year).await;
     let mut counts = Counts::default();
-    // A code without any reading is refused, and with it all that is asked about in the same call.
+    // An unreadable code fails the whole request, so send those separately.
     let (unread, read): (Vec<_>, Vec<_>) =
         scans.iter().partition(|scan| parse(&scan.text, Mode::Tolerant).plausible().is_empty());
     for scans in read.chunks(AT_ONCE) {
@@ -90,7 +90,7 @@ async fn no_fault_of_a_scanner_makes_a_good_pack_red_or_raises_an_alert() {
     report::ran("good packs with faults", all.values().sum());
 }
 
-/// A pharmacist of the demonstration's hospital.
+/// A pharmacist at the demo hospital.
 struct Staffed {
     alone: Alone,
     token: String,
@@ -105,7 +105,7 @@ impl Staffed {
         self.alone.call("GET", "/v1/alerts?most=500", Some(&self.token), "").await.json()
     }
 
-    /// Scans of packs that may be given out.
+    /// Generates faulty scans of packs that may be dispensed.
     async fn scans(&self, year: &Year) -> Vec<Scanned> {
         let (mut rng, layouts, mut good, mut scans) = (Rng(16), layouts(), 0, Vec::new());
         for batch in year.batches() {
@@ -133,7 +133,7 @@ impl Staffed {
         index.pack_whereabouts(&path, &leaf).ok().map(|found| found.member)
     }
 
-    /// What the node says to whoever scans on the console.
+    /// Counts the node's verdicts, as shown on the console.
     async fn answers(&self, scans: &[&Scanned], counts: &mut Counts) {
         let texts: Vec<&str> = scans.iter().map(|scan| &*scan.text).collect();
         let answer = self.post("/v1/packs/verify?purpose=dispenser", &json!(texts)).await.json();
@@ -144,7 +144,7 @@ impl Staffed {
         }
     }
 
-    /// What a client says that checks the proof itself.
+    /// Counts the verdicts of a client that verifies the proof itself.
     async fn client_answers(&self, scans: &[&Scanned], counts: &mut Counts) {
         let texts: Vec<String> = scans.iter().map(|scan| scan.text.clone()).collect();
         let codes: Vec<String> = texts.iter().flat_map(|text| scan_codes(text)).collect();
@@ -158,7 +158,7 @@ impl Staffed {
         }
     }
 
-    /// Gives out what the hospital has, each pack by one of its scans.
+    /// Dispenses each of the hospital's packs using one of its scans.
     async fn gives_out(&self, scans: &[Scanned], counts: &mut Counts) {
         let packs = scans.chunks(FAULTS / STEP).enumerate().map(|(at, scans)| &scans[at % scans.len()]);
         let here: Vec<&Scanned> = packs.filter(|scan| scan.is_here).collect();
@@ -167,7 +167,7 @@ impl Staffed {
         let items = answer["items"].as_array().unwrap_or_else(|| panic!("{answer}"));
         for (scan, item) in here.iter().zip(items) {
             let code = item["type"].as_str().unwrap_or("given out");
-            // Some are in cases that nobody opened yet.
+            // Some packs are still inside unopened cases.
             let is_right =
                 ["given out", "rules.pack.inside-unit"].contains(&code) || code.starts_with("identifier.scan.");
             counts.add(scan, "dispense", code, is_right);
@@ -180,5 +180,5 @@ fn printed(batch: &Batch, pack: &PackId, rng: &mut Rng) -> Printed {
     Printed::new(&batch.medicine.gtin, pack.serial.as_str(), batch.lot.as_str(), &expiry[2..], rng)
 }
 
-/// How many ways there are to scan a pack with capital letters.
+/// Number of scan variants for a pack whose code has capital letters.
 const FAULTS: usize = 12;

@@ -25,7 +25,7 @@ fn registration(name: &str) -> Act {
     Act::ProductRegister(ProductRegister { product, info, random_serials: false })
 }
 
-/// Returns calls that carry `name`, each with the field that holds it.
+/// Returns requests that contain `name`, each with the field that holds it.
 fn calls(name: &str) -> Vec<(&'static str, Value, &'static str)> {
     let medicine = |product| json!({ "product": product, "name_zh": "药", "name_en": "A", "holder": "H", "form": "tablet", "strength": name, "pack_size": "1" });
     let patient = json!({ "resourceType": "Patient", "name": [{ "family": "Li", "given": [name] }] });

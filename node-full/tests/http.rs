@@ -1,4 +1,4 @@
-//! The interface over the real router of a real node: who may call what, in which form, how often.
+//! HTTP API tests against the router of a real node: access control, request formats and rate limits.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -73,7 +73,7 @@ async fn every_cell_of_the_access_table_is_as_it_says() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_role_that_the_row_does_not_name_is_refused() {
     let alone = Alone::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
-    // Nobody of this number is admitted: the member has no role at all.
+    // No member has this ID, so it has no role at all.
     let token = alone.token_of(medproof_core::identity::MemberId(77), &Staff::ALL, Purpose::Treat);
     for row in TABLE.iter().filter(|row| matches!(row.access, Access::Staff(_)) && !row.path.contains('{')) {
         assert_eq!(
@@ -279,7 +279,7 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
     assert_eq!(unasked.status, StatusCode::PAYLOAD_TOO_LARGE);
     let report = json!({ "code": format!("]d201{GTIN}21X"), "signs": ["seal-broken"] }).to_string();
     assert_eq!(alone.call("POST", "/v1/reports", None, &report).await.status, StatusCode::ACCEPTED);
-    // What is no code is not kept, and what is no proof not taken.
+    // Text that is not a code is not stored, and a malformed proof is rejected.
     let words = json!({ "code": "Li Lei, 13800000000" }).to_string();
     assert_eq!(alone.call("POST", "/v1/reports", None, &words).await.status, StatusCode::ACCEPTED);
     let token = alone.token(&[Staff::Qa], Purpose::Hoperat);
@@ -296,8 +296,8 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
     assert_eq!((refused.status, refused.code().as_str()), (StatusCode::BAD_REQUEST, "identifier.scan.patient-data"));
 }
 
-/// A box with several codes is the pack under which one of them is registered; the code of another product beside it makes
-/// it another's.
+/// A box with several codes resolves to the pack that is registered under one of them. The scan is rejected if another
+/// of its codes belongs to a different product.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_box_with_several_codes_is_one_pack_or_none() {
     let alone = Alone::stocked(1).await;
@@ -323,7 +323,7 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
     assert_eq!(given.status, StatusCode::OK, "{}", given.text());
 }
 
-/// What anybody may hand in is kept once and seen by all; what staff was refused, by its own member alone.
+/// Public reports are stored once and visible to all members. A refused staff action is visible only to that member.
 #[tokio::test(flavor = "multi_thread")]
 async fn alerts_are_seen_by_whom_they_concern() {
     let alone = Alone::region(&Quotas { report: 20_000, ..Quotas::default() }).await;
@@ -354,14 +354,14 @@ async fn alerts_are_seen_by_whom_they_concern() {
     for serial in 1..600 {
         report(serial).await;
     }
-    // A flood of reports hides no refusal, and can be read to its end.
+    // A flood of reports does not hide a refusal, and can be paged through to the end.
     assert_eq!(inbox(wholesaler, "?cause=refusal").await.0.len(), 1);
     let (first, next) = inbox(maker, "").await;
     let (second, last) = inbox(maker, &format!("?before={}", next.as_str().expect("more"))).await;
     assert_eq!((first.len(), second.len(), last), (500, 100, Value::Null));
     let ids: BTreeSet<String> = first.iter().chain(&second).map(|alert| alert["id"].to_string()).collect();
     assert_eq!(ids.len(), 600);
-    // Whoever asks what is new is not sent what was looked at.
+    // A query for open alerts omits the resolved ones.
     let newest = inbox(wholesaler, "?open=true&most=1").await;
     assert_eq!((&newest.0, &newest.1), (&vec![first[0].clone()], &first[0]["id"]));
     assert_eq!(inbox(wholesaler, "?open=true&cause=refusal").await.0, Vec::<Value>::new());
@@ -545,7 +545,7 @@ async fn nobody_acts_as_the_regulator_but_its_own_staff() {
     assert_eq!(lock("?capacity=regulator", Staff::Qa).await, "access.staff-role");
     assert_eq!(lock("?capacity=holder&as=regulator", Staff::Qa).await, "access.staff-role");
     assert_eq!(lock("?capacity=regulator&as=regulator", Staff::Regulator).await, "");
-    // Nor where the office alone may do it and nobody says so.
+    // The same applies when only a regulator may perform the action and the request names no capacity.
     let lift = |staff: Staff| {
         let (alone, token) = (&alone, alone.token(&[staff], Purpose::Hoperat));
         let lock = json!({ "measure": "lock", "product": GTIN, "lot": "L1", "reason": 3 }).to_string();
@@ -568,7 +568,7 @@ async fn an_event_that_is_sent_again_gets_its_receipt() {
     assert_eq!((again.status, again.json()), (StatusCode::CREATED, first.json()));
 }
 
-/// A recall has to reach whoever holds packs, wherever others of the lot were lost.
+/// A recall must reach every holder of packs, even if other packs of the lot were lost on the way.
 #[tokio::test(flavor = "multi_thread")]
 async fn stock_follows_what_is_stolen_inside_a_unit() {
     let token_of = |alone: &Alone| alone.token(&Staff::ALL, Purpose::Treat);
@@ -606,7 +606,8 @@ async fn stock_follows_what_is_stolen_inside_a_unit() {
     assert_eq!(stock(&alone).await, [("\"held\"".into(), json!(6)), ("\"out\"".into(), json!(6))]);
 }
 
-/// What a change of a product leaves out stays: random serials could never be said again, and nobody would miss limits.
+/// Fields omitted from a product update keep their values. `random_serials` could never be set again, and dropped
+/// limits would go unnoticed.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_a_change_of_a_product_does_not_say_stays() {
     let alone = Alone::new(&Quotas::default()).await;

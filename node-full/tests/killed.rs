@@ -1,8 +1,8 @@
-//! A node that is killed at random moments under load: what it acknowledged is on the chain, its file is whole, and it
-//! contradicts no vote that it signed.
+//! Kills a loaded node at random moments, then checks that acknowledged events are on the chain, the store is intact,
+//! and no signed vote is contradicted.
 //!
-//! The child is this test's own program, told by a variable to run a node and to print each event that it was
-//! acknowledged. `MEDPROOF_NODE_KILLS` sets how often it is killed, otherwise 10 times.
+//! The child process is this test binary. An environment variable makes it run a node and print each acknowledged
+//! event. `MEDPROOF_NODE_KILLS` sets the number of kills (default 10).
 
 #![allow(clippy::expect_used, clippy::panic, clippy::print_stdout, reason = "tests")]
 
@@ -40,7 +40,7 @@ use std::{
 const CHILD: &str = "MEDPROOF_KILLED_CHILD";
 const ME: MemberId = MemberId(1);
 
-/// After so many kills a new chain begins, so that checking all of one stays quick.
+/// Number of kills after which a new chain is started, so that checking a whole chain stays fast.
 const KILLS_A_CHAIN: u64 = 20;
 
 #[test]
@@ -69,7 +69,7 @@ fn what_was_acknowledged_survives_every_kill() {
     figure("kills", "records checked by fsck, all whole", figures.records);
 }
 
-/// What all runs together showed.
+/// Totals over all runs.
 #[derive(Default)]
 struct Figures {
     acknowledged: usize,
@@ -78,17 +78,17 @@ struct Figures {
     records: u64,
 }
 
-/// Where a vote stands: height, round, kind.
+/// The position of a vote: height, round and kind.
 type Step = (u64, u32, u8);
 
-/// A node's folder, and what is known from outside of what it did.
+/// A node's data directory and the behaviour that the test has observed from outside.
 struct Victim {
     data: PathBuf,
     _place: tempfile::TempDir,
     acknowledged: Vec<Digest>,
-    /// Every vote that a kill left behind, by where it stands.
+    /// Every vote found in the signing state after a kill, keyed by its position.
     votes: BTreeMap<Step, Digest>,
-    /// The newest block that was compared with them.
+    /// Height of the last block that was compared with `votes`.
     compared: u64,
 }
 
@@ -101,8 +101,8 @@ impl Victim {
         Self { data, _place: place, acknowledged, votes, compared: 0 }
     }
 
-    /// Runs a node under load and kills it: at any moment after its first acknowledgement, or every fourth time at
-    /// any moment after its start.
+    /// Runs a node under load and kills it at a random moment after its first acknowledgement. One time in four, it
+    /// does not wait for an acknowledgement.
     fn run_and_kill(&mut self, chance: &mut Chance) {
         let test = std::env::current_exe().expect("this program");
         let mut child = Command::new(test)
@@ -126,7 +126,8 @@ impl Victim {
         self.acknowledged.extend(lines.map_while(Result::ok).filter_map(|line| read(&line)));
     }
 
-    /// Every hash of the file is right, no vote contradicts another, and every acknowledged event is on the chain.
+    /// Checks that all hashes in the store are correct, no votes conflict, and every acknowledged event is on the
+    /// chain.
     fn check(&mut self, figures: &mut Figures) {
         let folder = Folder::new(&self.data);
         let report = fsck(&folder.store(), &store_key(&folder).expect("a key"), &mut |_| {}).expect("read");
@@ -145,11 +146,11 @@ impl Victim {
         }
     }
 
-    /// What the key has signed at the height where the kill came; answers that height.
+    /// Records the votes signed at the height where the node was killed, and returns that height.
     fn note_votes(&mut self, node: &Node) -> u64 {
         let [validator] = node.genesis().set.validators() else { panic!("one validator") };
         let path = node.folder().signing().join("signing.state");
-        // A kill before the first vote leaves none.
+        // There is no signing state if the kill came before the first vote.
         let Some(state) = SigningState::open(&path, &node.genesis().chain_id(), &validator.key).expect("read") else {
             return 0;
         };
@@ -161,7 +162,7 @@ impl Victim {
         state.height().0
     }
 
-    /// Each block since the last comparison is the one that was voted for in its round, where votes are known.
+    /// Checks that each block since the last comparison matches the known votes of its round.
     fn compare_blocks(&mut self, view: &View) -> usize {
         let (tip, mut compared) = (view.mark().expect("blocks").height.0, 0);
         for height in self.compared + 1..=tip {
@@ -190,7 +191,7 @@ fn config() -> Config {
     config
 }
 
-/// The child: a node that takes part, and eight callers that register packs as fast as they are answered.
+/// Runs the child process: a validator and eight clients that register packs as fast as it responds.
 fn load(data: &Path) {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     runtime.block_on(async {
@@ -207,7 +208,7 @@ fn load(data: &Path) {
     });
 }
 
-/// A product and a lot of this run's own.
+/// Registers the product and releases a new lot for this run.
 async fn prepare(node: &Node) -> Lot {
     let info = ProductInfo {
         name_zh: String::new(),
@@ -221,7 +222,7 @@ async fn prepare(node: &Node) -> Lot {
         limits: None,
     };
     let register = ProductRegister { product: product(), info, random_serials: false };
-    // In every run but the first it is there already.
+    // The product already exists after the first run.
     let _ = node.deed(ME, Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new(&format!("L{}", node.clock().now().0)).expect("a lot");
     let expiry = calendar::expiry_day();
@@ -247,14 +248,14 @@ async fn register(node: Arc<Node>, lot: Lot, caller: usize) {
     }
 }
 
-/// Serials ascend in an event.
+/// Sorts serials into the ascending order that events require.
 fn sorted(serials: impl Iterator<Item = Serial>) -> Vec<Serial> {
     let mut serials: Vec<Serial> = serials.collect();
     serials.sort_by(|a, b| (a.as_str().len(), a.as_str()).cmp(&(b.as_str().len(), b.as_str())));
     serials
 }
 
-/// The end of a lot's number: a serial has at most 20 characters.
+/// Returns the end of the lot number, because a serial has at most 20 characters.
 fn short(lot: &Lot) -> &str {
     let text = lot.as_str();
     text.get(text.len().saturating_sub(8)..).unwrap_or(text)

@@ -1,4 +1,4 @@
-//! Lists from spreadsheets: a preview, one act, the same again, and out once more.
+//! Spreadsheet import and export: preview, import, repeated import and round trip.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 

@@ -1,4 +1,4 @@
-//! `medproof import` and `medproof export` as people run them.
+//! End-to-end tests of `medproof import` and `medproof export`.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -13,7 +13,7 @@ use std::{
 
 const GTIN: &str = "09504000059101";
 
-/// A node that runs on a folder of its own, until the test ends.
+/// A node process with its own temporary directory. It is killed on drop.
 struct Running {
     folder: tempfile::TempDir,
     node: Option<Child>,
@@ -68,7 +68,7 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It has ended already if it failed.
+        // The process has already exited if it failed.
         let _ = self.node.as_mut().map(|node| (node.kill(), node.wait()));
     }
 }
@@ -87,7 +87,7 @@ fn a_list_is_shown_asked_about_and_registered_once() {
     assert!(shown.contains("New medicines: 1. New lots: 1. New packs: 2."), "{shown}");
     let row = format!("\n2    {GTIN}  阿莫西林  L1   {year}-05-31  A1      to be registered");
     assert!(shown.contains("\nRow  Product  ") && shown.contains(&row), "{shown}");
-    // Nobody can be asked.
+    // There is no terminal to prompt for confirmation.
     assert!(place.text(&["import", &list], 1).starts_with("Nothing was registered"));
     assert_eq!(place.packs(), 0);
     assert!(
@@ -101,7 +101,7 @@ fn a_list_is_shown_asked_about_and_registered_once() {
     let out = place.folder.path().join("stock.xlsx").display().to_string();
     place.text(&["export", "stock", "--out", &out], 0);
     assert!(place.text(&["import", &out, "--dry-run"], 0).contains("Registered already: 2"));
-    // What was registered by mistake is taken back with the same list, and registered as it should have been.
+    // Undo a mistaken import with the same list, then import the corrected data.
     assert!(place.text(&["pack", "take-back", "--file", &list], 0).contains("Cancelled the registration of 2 items"));
     let right =
         place.file("right.csv", format!("GTIN;Lot;EXP;SN\n{GTIN};L2;{};A1\n", calendar::expiry_date()).as_bytes());
@@ -129,7 +129,7 @@ fn other_commands_read_the_same_files() {
     lists_of_bug_reports(&register);
 }
 
-/// The same lists as `medproof-lists` reads, as serials of one lot.
+/// Registers the `medproof-lists` sample files as serials of one lot.
 fn lists_of_bug_reports(register: &dyn Fn(&str, i32) -> String) {
     let Some(folder) = suites::find("../cases/documents") else { return };
     let files = fs::read_dir(folder).expect("a folder");

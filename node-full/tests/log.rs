@@ -1,4 +1,4 @@
-//! The log at its most talkative names no pack, no patient and no token.
+//! Checks that even the most verbose log contains no pack identifiers, patient data or tokens.
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 

@@ -1,9 +1,9 @@
-//! What `MEDPROOF_LOG` lets into the log of a node that works.
+//! Tests of the `MEDPROOF_LOG` filter on a healthy node.
 
 use crate::place::Place;
 use std::fs::{self, File};
 
-/// The log of a node without peers, after two blocks.
+/// Returns the log of a node without peers after two blocks.
 fn log(filter: &str) -> String {
     let place = Place::new();
     let file = File::create(place.file("log")).unwrap();

@@ -1,4 +1,4 @@
-//! A hospital behind one address can log in, and guessing from there stays limited.
+//! Login rate limits: a whole hospital can log in from one IP address, while guessing from that address stays limited.
 
 use crate::{accounts::post, http_alone::Alone};
 use futures_util::future::join_all;

@@ -1,10 +1,10 @@
-//! The manual in both languages, typed as it stands: every command for a shell that needs neither root nor the network.
+//! Runs the manual's shell commands verbatim, in both languages, except those that need root or the network.
 
 use medproof_lists::{Format, Value, write};
 use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
 
-/// The pages in the order of somebody who reads all of them; `LANGUAGE` stands for the end of a name.
+/// The pages in reading order. `LANGUAGE` is a placeholder for the language suffix.
 const PAGES: [&str; 6] = [
     "README.LANGUAGE.md",
     "docs/lists.LANGUAGE.md",
@@ -14,10 +14,10 @@ const PAGES: [&str; 6] = [
     "docs/network.LANGUAGE.md",
 ];
 
-/// What other checks show, or what changes the machine.
+/// Prefixes of commands that other checks cover or that would modify the machine.
 const NOT_HERE: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
-/// What a reader does before the first command that begins like this, as the text around it says.
+/// Setup steps that the manual describes in prose. Each runs before the first command with the given prefix.
 const BEFORE: [(&str, &str); 17] = [
     (
         "medproof --data A join",
@@ -27,7 +27,7 @@ print(*(one.getsockname()[1] for one in [socket.create_server(("127.0.0.1", 0)) 
     ("medproof --data A status", "for _ in {1..300}; do medproof --data A status > said && break; sleep 0.2; done"),
     (
         "medproof run",
-        // Beside other nodes on this machine, and without waiting until a record's commitment may be sent.
+        // Use free ports, and send record commitments without delay.
         r"cat > medproof-data/config.toml <<< $'[member]\nsite = 9504000059002\n[api]\nlisten = \'127.0.0.1:0\'
 [consensus]\nlisten = \'127.0.0.1:0\'\n[records]\nwindow_minutes = 0\nkeep_days = 0'",
     ),
@@ -41,7 +41,7 @@ RECORD=$(medproof patient dispense $PATIENT '(01)09504000059101(21)A3' | head -1
     ),
     (
         "medproof verify --record",
-        // The commitment leaves the node a moment later.
+        // The node sends the commitment asynchronously, so poll for it.
         r#"until medproof verify --record a.mpdisc --proof a.mproof --anchor anchor.mpanchor &> said; do
     sleep 0.5
     medproof patient disclose $RECORD status whenHandedOver "contained[0].code" --out a.mpdisc --proof a.mproof > said
@@ -72,7 +72,7 @@ OLD=$(medproof --data medproof-data validator own | grep -oE '[0-9a-f]{64}' | he
     ),
 ];
 
-/// What a reader puts in place of a word.
+/// Replacements for the manual's placeholders.
 const INSTEAD: [(&str, &str); 10] = [
     ("--address ", "--api 127.0.0.1:0 --address 127.0.0.1:$"),
     (".example:7411", ""),
@@ -86,10 +86,11 @@ const INSTEAD: [(&str, &str); 10] = [
     ("http://127.0.0.1:7410", "$NODE"),
 ];
 
-/// What ends otherwise: here is nobody who could say yes, and a verdict is "do not use", as the page says.
+/// Commands with a non-zero exit code: one needs interactive confirmation, and one gives a documented "do not use"
+/// verdict.
 const CODES: [(&str, u8); 2] = [("medproof import stock.xlsx  ", 1), ("--purpose receiver", 4)];
 
-/// How everything is typed: a step ends the test if its exit code is another one.
+/// Shell functions that run each step and fail the test on an unexpected exit code.
 const PRELUDE: &str = r#"
 # Each node in a group of its own, which ends with the script.
 set -m
@@ -115,7 +116,7 @@ serves() {
 }
 "#;
 
-/// The commands of a page, each with its line.
+/// Returns the shell commands of a page with their line numbers.
 fn commands(text: &str) -> Vec<(usize, String)> {
     let (mut found, mut is_shell, mut is_open): (Vec<(usize, String)>, _, _) = (Vec::new(), false, false);
     for (line, number) in text.lines().zip(1..) {
@@ -133,7 +134,7 @@ fn commands(text: &str) -> Vec<(usize, String)> {
     found
 }
 
-/// The commands of all pages with what a reader does between them, as a script.
+/// Builds one script from the commands of all pages and their setup steps.
 fn script(language: &str) -> (String, usize) {
     let (mut script, mut count, mut before) = (PRELUDE.to_owned(), 0, BEFORE.to_vec());
     for page in PAGES {
@@ -166,7 +167,7 @@ fn read(page: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(page)).expect("a page")
 }
 
-/// The files that the pages speak of.
+/// Creates the input files that the pages mention.
 fn prepare(folder: &Path, language: &str) {
     let text = |text: &str| Value::Text(text.to_owned());
     let row = ["09504000059118", "布洛芬", "B7", &calendar::expiry_date(), "S1"].map(text).to_vec();

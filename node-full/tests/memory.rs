@@ -1,4 +1,4 @@
-//! What a node takes in does not stay in its memory.
+//! Checks that memory use does not grow with the amount of data ingested.
 
 use crate::{
     capture::{document, object},
@@ -10,7 +10,7 @@ use std::{fs, io::Write};
 const DOCUMENTS: usize = 12;
 const EVENTS: usize = 1_000;
 
-/// The most memory that a process has had, in KiB.
+/// Returns the peak resident memory of a process, in KiB.
 fn peak_kib(process: u32) -> u64 {
     let status = fs::read_to_string(format!("/proc/{process}/status")).expect("a process");
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("a peak");
@@ -22,9 +22,9 @@ fn peak_kib(process: u32) -> u64 {
 fn documents_below_the_limits_leave_memory_as_it_was() {
     let place = Place::new();
     let mut config = fs::File::options().append(true).open(place.data().join("config.toml")).expect("a file");
-    // Little, so that it is full soon.
+    // Use a small cache so that it fills up early.
     config.write_all(b"[store]\ncache_mib = 4\n").expect("written");
-    // It has one arena: glibc keeps memory for each thread otherwise, and no two runs are alike.
+    // This runs with one malloc arena. With glibc's per-thread arenas, memory use differs from run to run.
     let running = place.run();
     let mut peaks = Vec::new();
     for number in 0..DOCUMENTS {

@@ -1,7 +1,7 @@
-//! Four validators under load, each in its own process, while one after another fails.
+//! Fault injection on four validator processes under load, one node at a time.
 //!
-//! The check does each harm once and times nothing. `cargo xtask faults network` does each to every node, and holds the times
-//! against their bounds.
+//! The default run injects each fault once and enforces no time limits. `cargo xtask faults network` injects each fault
+//! on every node and enforces them.
 
 use crate::testnet::{Member, Testnet, load::Load, until};
 use medproof_tests::report;
@@ -11,7 +11,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// What is typed, what mends it, and what another node's `status` says in between. N is the node's number.
+/// For each fault: the command that injects it, the command that repairs it, and what another node's `status` reports
+/// in between. N is the node number.
 const HARMS: [(&str, &str, &str); 5] = [
     ("kill N", "start N", "There is no connection to Member N."),
     ("pause N", "resume N", "Member N is connected, but has stopped answering."),
@@ -29,7 +30,7 @@ fn measured(harm: &str, what: &str, took: Duration, bound_s: u64) {
     assert!(!is_long() || took.as_secs() < bound_s, "{harm}: {took:?} until {what}");
 }
 
-/// Waits for more blocks than there are validators: each has had its turn then.
+/// Waits for more blocks than there are validators, so that each has had its turn to propose.
 fn goes_on(node: &Member) -> Duration {
     let height = node.height();
     until("the chain goes on", || node.height() > height + 4)
@@ -60,8 +61,8 @@ fn suffer(net: &mut Testnet, place: usize, (harm, cure, line): (&str, &str, &str
     let [harm, cure, line] = [harm, cure, line].map(|text| text.replace('N', &node.number.to_string()));
     let start = Instant::now();
     net.order(&harm);
-    // Ask before waiting for blocks: a paused node is silent only until its peers drop the connection, some seconds later.
-    // A slow machine can miss even that, so only the long run insists on it.
+    // Query `status` before waiting for blocks: a paused node shows as unresponsive only until its peers drop the
+    // connection a few seconds later. A slow machine can miss that window, so only the long run requires it.
     let dropped = format!("There is no connection to Member {}.", node.number);
     let may_be_dropped = harm.starts_with("pause") && !is_long();
     until(&format!("`status` says `{line}`"), || {
@@ -82,7 +83,7 @@ fn suffer(net: &mut Testnet, place: usize, (harm, cure, line): (&str, &str, &str
     measured(&cure, "all are well", net.settle(), 20);
 }
 
-/// Node 1 keeps its connections, and nothing arrives on them. Afterwards the chain needs its vote.
+/// Pauses all peers of node 1, so that its connections stay open but silent. The chain then needs its vote to resume.
 fn deafen(net: &mut Testnet) {
     let (node, others) = (net.nodes[0].clone(), 2..=net.nodes.len());
     others.clone().for_each(|other| net.order(&format!("pause {other}")));
@@ -94,12 +95,13 @@ fn deafen(net: &mut Testnet) {
     net.order("resume 2");
 }
 
-/// Puts a backup back. Another validator stops meanwhile, so the chain needs the restored one's vote at once.
+/// Restores a node from a backup while another validator is down, so the chain needs the restored node's vote
+/// immediately.
 fn restore(net: &mut Testnet, place: usize) {
     let [node, stopped, other] = [place, (place + 1) % 4, (place + 2) % 4].map(|place| net.nodes[place].clone());
     let (number, harm) = (node.number, format!("restore {}", node.number));
     node.json(&format!("backup backup-{number}"));
-    // These blocks have its votes for certain.
+    // With another validator stopped, these blocks must contain this node's votes.
     net.order(&format!("stop {}", stopped.number));
     goes_on(&other);
     net.order(&format!("start {}", stopped.number));
@@ -107,7 +109,7 @@ fn restore(net: &mut Testnet, place: usize) {
     goes_on(&other);
     ["ledger.redb", "newest.header"].iter().for_each(|file| fs::remove_file(node.data.join(file)).unwrap());
     node.json(&format!("restore backup-{number}"));
-    // Cut off, it stays as it is for long enough to be looked at.
+    // Start it disconnected, so that it stays in the restored state long enough to be observed.
     [format!("cut {number}"), format!("start {number}"), format!("kill {}", stopped.number)]
         .iter()
         .for_each(|line| net.order(line));
@@ -124,7 +126,7 @@ fn restore(net: &mut Testnet, place: usize) {
     measured(&harm, "all are well", net.settle(), 20);
 }
 
-/// `cargo xtask faults upgrade` builds the released program and names it here.
+/// Runs only when `cargo xtask faults upgrade` has built the released binary and set `MEDPROOF_RELEASED_PROGRAM`.
 #[test]
 fn nodes_upgrade_one_after_another_under_load() {
     let Some(released) = std::env::var_os("MEDPROOF_RELEASED_PROGRAM").map(PathBuf::from) else {
@@ -137,7 +139,8 @@ fn nodes_upgrade_one_after_another_under_load() {
             approve_rules(&nodes[..3]);
             goes_on(&nodes[0]);
             nodes[0].says("status", "has not reported yet");
-            // It is stuck at the old rules. Asked to stop, it would wait ten seconds for a call that it cannot finish.
+            // Node 4 is stuck on the old rules. A graceful stop would wait ten seconds for a request that it cannot
+            // finish.
             net.order("kill 4");
         }
         let (start, order) = (Instant::now(), format!("upgrade {}", node.number));

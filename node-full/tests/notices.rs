@@ -1,4 +1,4 @@
-//! Who recalled a batch, when and why: anybody may ask, and believes no node.
+//! Recall notices: anyone can verify who recalled a lot, when and why, without trusting a node.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -35,7 +35,7 @@ async fn a_recall_says_by_whom_when_and_why() {
         (508, today, 4, 1, 2, Some(false))
     );
 
-    // It is about this batch, and about all of what it says.
+    // The notice is valid only for this lot, and none of its claims can be altered.
     for (product, lot) in [(&*product, Some("L2")), (&*product, None), ("1:09504000000011", Some("L1"))] {
         assert_eq!(read(product, lot, &notice.body).map_err(|problem| problem.code), Err("trust.proof.other-scan"));
     }
@@ -48,7 +48,7 @@ async fn a_recall_says_by_whom_when_and_why() {
         assert!(read.as_ref().map_or(true, |read| *read == bare || *read == told), "byte {place}: {read:?}");
     }
 
-    // What was lifted is no recall any more, whatever was kept of it.
+    // No notice is served once the recall is lifted, even if its data is still stored.
     let regulator = alone.token(&[Staff::Regulator], Purpose::Hoperat);
     let lift = json!({ "measure": "lift", "product": GTIN, "lot": "L1" }).to_string();
     assert_eq!(alone.call("POST", "/v1/recalls", Some(&regulator), &lift).await.status, StatusCode::CREATED);

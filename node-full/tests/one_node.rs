@@ -1,4 +1,4 @@
-//! One node by itself: what goes in as events comes out as proofs that the light client accepts.
+//! Single-node tests: submitted events produce proofs that the light client accepts.
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 

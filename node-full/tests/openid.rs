@@ -96,7 +96,8 @@ impl Setup {
         post(&self.alone, "/v1/login", None, json!({ "code": "code", "state": state })).await
     }
 
-    /// Logs in with the ID token that `sign` makes of Anna's claims with `changes`. Returns the account or the refusal's code.
+    /// Logs in with an ID token that `sign` creates from Anna's claims plus `changes`. Returns the account name or the
+    /// error code.
     async fn login(&self, changes: Value, sign: impl FnOnce(&Value) -> String) -> String {
         let parameters = self.parameters().await;
         let mut claims = json!({
@@ -233,7 +234,7 @@ async fn the_issuer_and_its_endpoints_need_tls_or_loopback() {
             assert_eq!(setup.begin().await.code(), REFUSED, "{field} {address}");
         }
     }
-    // The address leads to the test's provider, but only the part after the `@` says so.
+    // The URL reaches the mock provider, but its real host comes after the `@`.
     let setup = Setup::with_issuer(|issuer| issuer.replace("http://", "http://localhost:80@")).await;
     let answer = setup.begin().await;
     assert!(answer.code() == REFUSED && answer.text().contains("login.openid_issuer"), "{}", answer.text());

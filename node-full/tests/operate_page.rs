@@ -1,4 +1,4 @@
-//! The operators' guide against the program: every field of the configuration stands in it, and no other.
+//! Checks that the operator guide documents exactly the configuration fields that exist.
 
 #![allow(clippy::expect_used, reason = "tests")]
 
@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 const ENGLISH: &str = include_str!("../../docs/operate.en.md");
 const CHINESE: &str = include_str!("../../docs/operate.zh.md");
 
-/// The fields of a table, as paths with dots.
+/// Collects the fields of a table as dotted paths.
 fn fields(table: &toml::Table, above: &str, found: &mut BTreeSet<String>) {
     for (name, value) in table {
         let path = format!("{above}{name}");
@@ -21,7 +21,8 @@ fn fields(table: &toml::Table, above: &str, found: &mut BTreeSet<String>) {
     }
 }
 
-/// The names in the first column of the table of fields; `.name` stands for the same section as the one before.
+/// Returns the names in the first column of the field table. A `.name` belongs to the same section as the name before
+/// it.
 fn documented(page: &str) -> BTreeSet<String> {
     let sections = ["| `member.", "| `api.", "| `consensus.", "| `store.", "| `records."];
     let is_field = |row: &&str| sections.iter().any(|start| row.starts_with(start));
@@ -41,7 +42,7 @@ fn documented(page: &str) -> BTreeSet<String> {
 #[test]
 fn every_field_of_the_configuration_is_in_the_guide() {
     let mut config = Config::default();
-    // Fields without a value are not written.
+    // Unset fields are not serialized, so set them all.
     (config.api.tls_certificate, config.api.tls_key) = (Some("a".into()), Some("b".into()));
     (config.api.web_dir, config.api.android_app) = (Some("c".into()), Some("d".into()));
     config.api.webhook_hosts = vec!["e".into()];

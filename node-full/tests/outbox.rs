@@ -1,4 +1,5 @@
-//! Dispensing while no quorum answers: kept once, over a restart, and sent until the ledger has it or refuses it.
+//! Dispensing without a quorum: each event is queued once, survives a restart, and is retried until the ledger accepts
+//! or rejects it.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -28,7 +29,7 @@ impl Alone {
         self.post("/v1/packs/dispense", key, serials).await
     }
 
-    /// Three calls for one pack, the one that succeeds first.
+    /// Sends three concurrent requests for one pack. Returns the results with the successful one first.
     async fn dispense_at_once(&self, serial: &str) -> Vec<(StatusCode, String)> {
         let give = async |number: u32| self.dispense(&format!("{serial} {number}"), &[serial]).await;
         let (one, two, three) = tokio::join!(give(1), give(2), give(3));
@@ -71,7 +72,7 @@ async fn what_is_given_out_without_a_quorum_waits_and_counts_once() {
     let verdicts = alone.call("POST", "/v1/packs/verify", Some(&token), &scans).await.json()["verdicts"].clone();
     let waiting = (&verdicts[0]["waiting"], &verdicts[1]["waiting"]);
     assert_eq!(waiting, (&json!(number::DISPENSE.0), &Value::Null), "{verdicts}");
-    // Of a call in which one pack waits already, the other is given out.
+    // If one pack of a request is already queued, the other is still dispensed.
     let mixed = alone.dispense("noon", &["S00001", "S00002"]).await;
     let statuses: Vec<Value> =
         mixed.json()["items"].as_array().expect("a list").iter().map(|item| item["status"].clone()).collect();
@@ -84,14 +85,15 @@ async fn what_is_given_out_without_a_quorum_waits_and_counts_once() {
     assert_eq!((alone.waiting().await.len(), alone.node.view().log_size().0), (2, size));
     assert_eq!(alone.app.outbox.tend(|_, _| Ok(Vec::new())).await.expect("sent"), []);
     assert_eq!((alone.waiting().await, alone.node.view().log_size().0), (vec![], size + 2));
-    // The same bytes were sent: the answer names the same event.
+    // The same bytes were sent, so the response names the same event.
     let again = alone.dispense("night", &["S00000", "S00001"]).await;
     assert_eq!((again.status, &again.json()["event"]), (StatusCode::OK, &events[0]));
     assert_eq!(alone.dispense("late", &["S00002"]).await.code(), "rules.state.dispensed-pack");
     assert_eq!(alone.node.view().log_size().0, size + 2);
 }
 
-/// What nobody may get is kept as what somebody got is: or it would be given out before the ledger hears of it.
+/// Quarantines and locks are queued like dispensings. Otherwise the pack could be dispensed before the ledger records
+/// them.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_set_aside_without_a_quorum_is_not_given_out() {
     let mut alone = Alone::stocked(4).await;
@@ -147,7 +149,7 @@ async fn a_pallet_that_is_set_aside_without_a_quorum_holds_back_all_that_is_on_i
     assert_eq!(alone.dispense("inside", &["S00000"]).await.code(), "node.outbox.aside");
 }
 
-/// Whatever else is done is answered as well, and counts once if it is sent again.
+/// Other actions get an error response without a quorum, and are recorded once when retried.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_else_is_done_without_a_quorum_is_told_to_be_open() {
     let mut alone = Alone::stocked(3).await;
@@ -169,7 +171,7 @@ async fn what_else_is_done_without_a_quorum_is_told_to_be_open() {
     assert_eq!(alone.node.view().log_size().0, size + 1);
 }
 
-/// Numbers that were taken meanwhile are passed over; what the rules refuse by then is for people to look at.
+/// Counters that were used in the meantime are skipped. An event that the rules now reject raises an alert.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waits_is_signed_anew_or_becomes_an_alert() {
     let mut alone = Alone::stocked(3).await;
@@ -177,7 +179,7 @@ async fn what_waits_is_signed_anew_or_becomes_an_alert() {
     let one = alone.dispense("one", &["S00000"]).await.json()["event"].clone();
     assert_eq!(alone.dispense("two", &["S00001"]).await.status, StatusCode::ACCEPTED);
     let alone = alone.restarted().await;
-    // These take the numbers under which the two were signed.
+    // These use up the counters that the two queued events were signed with.
     assert_eq!(alone.post("/v1/packs/put-away", "three", &["S00002"]).await.status, StatusCode::OK);
     assert_eq!(alone.post("/v1/packs/destroy", "four", &["S00001"]).await.status, StatusCode::OK);
     let kept = tokio::spawn(Arc::clone(&alone.app.services).keep());
@@ -198,7 +200,7 @@ async fn what_waits_is_signed_anew_or_becomes_an_alert() {
     assert_ne!(again.json()["event"], one, "under another number it is another event");
 }
 
-/// An event is good for a day. What was given out is not forgotten if no quorum answers for longer.
+/// An event is valid for one day. A dispensing must not be lost if the quorum is down for longer.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waits_longer_than_its_event_is_good_is_signed_anew() {
     let mut alone = Alone::made_before(48).await;
@@ -226,8 +228,8 @@ async fn what_waits_longer_than_its_event_is_good_is_signed_anew() {
     assert_eq!(alone.dispense("today", &["S00000"]).await.code(), "rules.state.dispensed-pack");
 }
 
-/// A number lies at most 256 ahead of the ledger's. Those of events that have become too old are used again, or whatever
-/// comes after a long night would be too far ahead.
+/// A counter may be at most 256 ahead of the ledger's. Counters of expired events are reused, or events after a long
+/// outage would be too far ahead.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_signed_anew_leaves_no_number_out() {
     let mut alone = Alone::made_before(48).await;
@@ -256,7 +258,7 @@ async fn what_is_signed_anew_leaves_no_number_out() {
     assert_eq!(next.head().counter, last + 1);
 }
 
-/// Of calls that give out the same pack at the same time one does; the others are refused and send nothing.
+/// If concurrent requests dispense the same pack, one succeeds. The others are rejected and submit nothing.
 #[tokio::test(flavor = "multi_thread")]
 async fn of_calls_at_once_one_gives_a_pack_out() {
     let mut alone = Alone::stocked(2).await;
@@ -266,7 +268,7 @@ async fn of_calls_at_once_one_gives_a_pack_out() {
     assert_eq!(codes[1..], vec![refused; 2]);
 
     alone.stop_consensus().await;
-    // What the ledger knows already is refused without a quorum as well.
+    // A pack that the ledger already shows as dispensed is rejected even without a quorum.
     assert_eq!(alone.dispense("again", &["S00000"]).await.code(), "rules.state.dispensed-pack");
     let codes = alone.dispense_at_once("S00001").await;
     let refused = (StatusCode::CONFLICT, "node.outbox.waiting".to_owned());
@@ -275,7 +277,8 @@ async fn of_calls_at_once_one_gives_a_pack_out() {
     assert_eq!((alone.waiting().await.len(), alone.node.ledger().pool().len()), (1, 1));
 }
 
-/// An event's number may be 256 ahead of the ledger's. More packs than that are given out in a night all the same.
+/// An event's counter may be at most 256 ahead of the ledger's, but more packs than that can be dispensed during an
+/// outage.
 #[tokio::test(flavor = "multi_thread")]
 async fn hundreds_wait_and_are_sent_when_a_quorum_answers() {
     let mut alone = Alone::stocked(300).await;
@@ -301,7 +304,8 @@ async fn hundreds_wait_and_are_sent_when_a_quorum_answers() {
     assert_eq!((alone.waiting().await, alone.node.view().log_size().0), (vec![], size + 300));
 }
 
-/// What another node of the member sent under the same key stands for what waits here only if it gives out as much.
+/// An event that another node of the member sent with the same idempotency key replaces the queued one only if it
+/// covers all its packs.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waits_is_on_the_ledger_when_all_its_packs_are() {
     let mut alone = Alone::stocked(3).await;
@@ -316,9 +320,9 @@ async fn what_waits_is_on_the_ledger_when_all_its_packs_are() {
 
     let alone = alone.restarted().await;
     alone.node.act(ME, Role::Hospital, &one).await.expect("accepted");
-    // Its number was taken by the other: it is signed anew first.
+    // The other event used its counter, so it is signed again first.
     assert_eq!(alone.app.outbox.tend(|_, _| Ok(Vec::new())).await.expect("sent"), []);
-    // A refusal that cannot be told is not forgotten either.
+    // The event stays queued if its refusal cannot be reported.
     assert!(alone.app.outbox.tend(|_, fault| Err(fault.clone())).await.is_err());
     assert_eq!(alone.app.outbox.of_member(ME).expect("read").len(), 1);
     let told = |_: &_, fault: &Fault| {

@@ -1,5 +1,5 @@
-//! Patients and their records over FHIR: what is entered is found, who had it is written down, nothing of it reaches the
-//! ledger, and what is erased is gone from every file.
+//! Patient records over FHIR: records are searchable, access is audited, no patient data reaches the ledger, and erased
+//! data is gone from every file.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -14,7 +14,7 @@ use medproof_node::{
 use serde_json::{Value, json};
 use std::{fs, path::Path};
 
-/// Words that stand in nothing but a patient's data.
+/// A marker that occurs only in patient data.
 const CANARY: &str = "Canarysson";
 
 pub(crate) struct Ward {
@@ -53,7 +53,7 @@ impl Ward {
         self.alone.call_with("PUT", path, &headers, &body.to_string()).await
     }
 
-    /// Enters a resource and answers its name.
+    /// Creates a resource and returns its ID.
     pub(crate) async fn enter(&self, kind: &str, resource: &Value) -> String {
         let answer = self.post(&format!("/fhir/{kind}"), resource).await;
         assert_eq!((answer.status, answer.text().as_str()), (StatusCode::CREATED, ""));
@@ -94,13 +94,13 @@ pub(crate) fn dispense(patient: &str) -> Value {
     })
 }
 
-/// The address that a bundle gives for another part of what was found.
+/// Returns the URL of the bundle's paging link with the given relation.
 pub(crate) fn link(bundle: &Value, relation: &str) -> Option<String> {
     let links = bundle["link"].as_array()?;
     links.iter().find(|link| link["relation"] == relation)?["url"].as_str().map(str::to_owned)
 }
 
-/// Whether a file of the folder holds `bytes` anywhere.
+/// Returns true if any file under `folder` contains `bytes`.
 fn holds(folder: &Path, bytes: &[u8]) -> bool {
     let entries = fs::read_dir(folder).expect("read").map(|entry| entry.expect("an entry").path());
     let mut paths: Vec<_> = entries.collect();
@@ -137,7 +137,7 @@ async fn a_patient_is_entered_found_and_changed_and_nothing_is_lost() {
     assert_eq!(ward.total("/fhir/Patient?identifier=urn:ward%7C7,urn:ward%7C8&_format=json").await, 1);
     assert_eq!(ward.total("/fhir/Patient?given=ada&given=eve").await, 0, "both");
     assert_eq!(ward.total(&format!("/fhir/Patient?_id={ada}&_count=0")).await, 1);
-    // All patients at once are nobody's business, and a slip finds nobody rather than all.
+    // Listing all patients is not allowed, and a malformed query is rejected rather than matching everyone.
     for query in ["", "?_count=5", "?nmae=x", "?name=", "?birthdate=01.03.1950", "?family:soundex=love"] {
         let refused = ward.get(&format!("/fhir/Patient{query}")).await;
         assert_eq!((refused.status.as_u16(), refused.code().as_str()), (400, "request.parameter"), "{query}");
@@ -145,7 +145,7 @@ async fn a_patient_is_entered_found_and_changed_and_nothing_is_lost() {
     let found = ward.search("name=ada+lovelace").await;
     assert_eq!(found.json()["total"], 1, "{}", found.text());
 
-    // Changed by two at a time: the second one is told.
+    // Of two concurrent updates, the second gets a version conflict.
     let married = patient("King", "7");
     let path = format!("/fhir/Patient/{ada}");
     assert_eq!(ward.put(&path, "W/\"1\"", &married).await.status, StatusCode::OK);
@@ -163,14 +163,14 @@ async fn a_patient_is_entered_found_and_changed_and_nothing_is_lost() {
     let first = ward.get(&format!("{path}/_history/1")).await.json();
     assert_eq!((&first["name"][0]["family"], &first["meta"]["versionId"]), (&"Lovelace".into(), &"1".into()));
     assert_eq!(ward.get(&format!("{path}/_history/3")).await.status, StatusCode::NOT_FOUND);
-    // Numbers stay as they were written.
+    // Decimals keep their original precision.
     assert!(ward.get(&format!("/fhir/Patient/{zhang}")).await.text().contains("\"valueDecimal\":1.10}"));
 
-    // The same number twice is the same person, or a mistake.
+    // A duplicate identifier is either the same person or a mistake, so it is rejected.
     let twice = ward.post("/fhir/Patient", &patient("Someone", "7")).await;
     assert_eq!((twice.status.as_u16(), twice.code().as_str()), (409, "record.identifier"));
 
-    // After a restart everybody is there.
+    // All patients survive a restart.
     let ward = Ward::of(ward.alone.restarted().await);
     assert_eq!((ward.total("/fhir/Patient?name=king").await, ward.total("/fhir/Patient?name=zw").await), (1, 1));
 }
@@ -212,7 +212,7 @@ async fn who_had_a_patients_data_is_written_down() {
     sorted.1.sort_unstable();
     assert_eq!(sorted.0, sorted.1);
 
-    // An emergency opens what it has to, and somebody looks at it afterwards.
+    // Emergency access is granted and raises an alert for later review.
     let emergency = ward.alone.token(&[Staff::Nurse], Purpose::Etreat);
     for _ in 0..2 {
         let found = ward.alone.call("GET", "/fhir/Patient?name=love", Some(&emergency), "").await;
@@ -221,13 +221,13 @@ async fn who_had_a_patients_data_is_written_down() {
     let alerts = ward.alone.call("GET", "/v1/alerts?cause=emergency", Some(&ward.records), "").await.json();
     let alerts = alerts["alerts"].as_array().expect("alerts");
     assert_eq!((alerts.len(), &alerts[0]["details"]["patient"]), (1, &json!(ada)));
-    // Not whoever it was.
+    // The person who used emergency access cannot resolve that alert.
     let settle = format!("/v1/alerts/{}", alerts[0]["id"].as_str().expect("a name"));
     let same = ward.alone.token(&[Staff::Pharmacist], Purpose::Treat);
     let settled = ward.alone.call("POST", &settle, Some(&same), r#"{ "outcome": "procedural" }"#).await;
     assert_eq!(settled.code(), "access.own-emergency");
 
-    // Without a purpose, or for another member, there is nothing.
+    // Access is denied to another member, without a token, and to staff without a suitable role.
     let machine = ward.alone.token_of(medproof_core::identity::MemberId(9), &[Staff::Machine], Purpose::Treat);
     assert!(ward.alone.call("GET", &format!("/fhir/Patient/{ada}"), Some(&machine), "").await.status.is_client_error());
     assert_eq!(
@@ -241,7 +241,7 @@ async fn who_had_a_patients_data_is_written_down() {
     );
 }
 
-/// The window is 15 minutes: the test takes the commitment when it is due, as the house-keeping does.
+/// The commitment window is 15 minutes. The test commits at the due time, as the background task does.
 #[tokio::test(flavor = "multi_thread")]
 async fn chosen_fields_are_checked_against_the_ledger_and_nothing_else_is_there() {
     let ward = Ward::new().await;
@@ -270,7 +270,7 @@ async fn chosen_fields_are_checked_against_the_ledger_and_nothing_else_is_there(
     assert_eq!(verify().await, Some(true));
     assert_eq!(ward.alone.app.records.due(later, None).expect("read"), []);
 
-    // What everybody can read of the ledger, and what lies on disk, names nobody.
+    // Neither the public ledger nor any file on disk identifies the patient.
     let events: Vec<u8> = (0..ward.alone.node.view().log_size().0)
         .filter_map(|index| ward.alone.node.view().event(medproof_core::log::LeafIndex(index)).expect("read"))
         .flat_map(|placed| placed.event)
@@ -302,19 +302,19 @@ async fn what_is_erased_is_gone_and_its_key_with_it() {
     let keys = ward.alone.node.folder().keys();
     let old = fs::read(keys.join("records-1.key")).expect("the first epoch's");
 
-    // Eve was entered by mistake: there is no record to keep.
+    // Eve was registered by mistake and has no record under retention.
     assert_eq!(ward.erase(&eve).await.status, StatusCode::NO_CONTENT);
     assert_eq!(ward.get(&format!("/fhir/Patient/{eve}")).await.status, StatusCode::NOT_FOUND);
     assert_eq!(ward.total("/fhir/Patient?name=money").await, 0);
     assert!(!keys.join("records-1.key").exists() && keys.join("records-2.key").exists());
     assert!(!holds(ward.alone.node.folder().path(), old.trim_ascii()));
-    // The others are where they were, then and after a restart.
+    // Other patients are unaffected, also after a restart.
     let ward = Ward::of(ward.alone.restarted().await);
     assert_eq!(ward.total("/fhir/Patient?identifier=urn:ward%7C7").await, 1);
     assert_eq!(ward.get(&format!("/fhir/Immunization/{record}")).await.json()["vaccineCode"]["text"], "MMR");
     assert_eq!(ward.enter("Patient", &patient("Moneypenny", "8")).await.len(), 32);
 
-    // Without the key's file nothing is guessed: neither "no such patient" nor a new key.
+    // If the key file is missing, the node neither reports "no such patient" nor generates a new key.
     fs::rename(keys.join("records-2.key"), keys.join("away")).expect("moved");
     let ward = Ward::of(ward.alone.restarted().await);
     let sealed = ward.get("/fhir/Patient?name=love").await;
@@ -326,7 +326,7 @@ async fn what_is_erased_is_gone_and_its_key_with_it() {
     assert_eq!(ward.total("/fhir/Patient?name=love").await, 1);
 }
 
-/// A patient gets in with a code from the counter, and sees nobody else.
+/// A patient logs in with an invitation code from the counter and cannot see other patients.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_patient_sees_the_own_records_alone() {
     let ward = Ward::new().await;
@@ -341,7 +341,7 @@ async fn a_patient_sees_the_own_records_alone() {
         ward.alone.call_with("POST", "/v1/my/token", &json, &json!({ "code": code }).to_string()).await
     };
     assert_eq!(come("000000000000").await.code(), "record.invitation");
-    // As somebody types it who reads it from a screen.
+    // The code may be typed with spaces and in upper case.
     let let_in = come(&format!("{} {}", &code[..4], code[4..].to_uppercase())).await.json();
     assert_eq!(let_in["patient"], json!(ada));
     let again = come(code).await;
@@ -371,7 +371,7 @@ async fn a_patient_sees_the_own_records_alone() {
     }
 }
 
-/// A lot is recalled: who was given packs of it?
+/// After a recall, staff can find the patients who received packs of the lot.
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_was_given_a_lot_is_found() {
     let ward = Ward::new().await;
@@ -401,12 +401,12 @@ async fn whoever_was_given_a_lot_is_found() {
     found.sort_unstable();
     expected.sort_unstable();
     assert_eq!(found, expected);
-    // Corrected, it is no longer found under the lot that it never was of.
+    // After a correction, the record is no longer found under the wrong lot.
     let path = format!("/fhir/MedicationDispense/{}", expected[0]);
     assert_eq!(ward.put(&path, "W/\"1\"", &given("L3", "09504000059101")).await.status, StatusCode::OK);
     let left = ward.get("/fhir/MedicationDispense?medication.lot-number=L1&medication.code=09504000059101").await;
     assert_eq!(left.json()["entry"].as_array().map(Vec::len), Some(2));
-    // As FHIR writes codes, and as answers of the interface do.
+    // Both the FHIR token syntax and the API's product code syntax are accepted.
     for code in ["https://id.gs1.org/01%7C09504000059101", "1:09504000059101"] {
         let found =
             ward.get(&format!("/fhir/MedicationDispense?medication.lot-number=L1&medication.code={code}")).await;
@@ -418,7 +418,7 @@ async fn whoever_was_given_a_lot_is_found() {
     assert_eq!(ward.get("/fhir/Patient?lot-number=L1").await.code(), "request.parameter");
 }
 
-/// Some systems enter a medicine by itself, and name it in the record.
+/// Some systems create a separate `Medication` resource and reference it from the record.
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_was_given_a_medicine_that_is_entered_by_itself_is_found_by_its_lot() {
     let ward = Ward::new().await;

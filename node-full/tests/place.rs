@@ -1,4 +1,4 @@
-//! A data folder of its own with the real program on it, for tests that type commands.
+//! A fixture that runs the real binary on a temporary data directory, for CLI tests.
 
 use medproof_tests::calendar;
 use serde_json::Value;
@@ -12,12 +12,12 @@ use std::{
 
 pub(crate) const GTIN: &str = "09504000059101";
 
-/// A data folder with the program that works on it.
+/// A temporary data directory on which commands are run.
 pub(crate) struct Place {
     pub(crate) folder: tempfile::TempDir,
 }
 
-/// A node that runs, and is killed if the test ends early.
+/// A running node process. It is killed on drop.
 pub(crate) struct Running(pub(crate) Child);
 
 impl Place {
@@ -47,7 +47,7 @@ impl Place {
         self.command(arguments).output().expect("the program runs")
     }
 
-    /// The JSON of a command that succeeds.
+    /// Runs a command that must succeed and returns its JSON output.
     pub(crate) fn json(&self, arguments: &[&str]) -> Value {
         let output = self.command(arguments).arg("--json").output().expect("the program runs");
         let text = String::from_utf8_lossy(&output.stdout);
@@ -59,7 +59,7 @@ impl Place {
         self.run_with(|command| command.env("MALLOC_ARENA_MAX", "1").stderr(Stdio::null()))
     }
 
-    /// Runs the node by a command that `prepare` has changed.
+    /// Starts the node after `prepare` has adjusted the command.
     pub(crate) fn run_with(&self, prepare: impl FnOnce(&mut Command) -> &mut Command) -> Running {
         let mut child = prepare(&mut self.command(&["run"])).stdout(Stdio::piped()).spawn().expect("started");
         let mut line = String::new();
@@ -96,7 +96,7 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It has ended already where the test went well.
+        // The process has already exited if the test stopped it.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }

@@ -1,4 +1,4 @@
-//! What a validator proposes when nobody has agreed for a while.
+//! Block proposals and the event pool while consensus is stalled.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -35,7 +35,7 @@ async fn a_block_that_others_would_refuse_as_too_old_is_made_anew() {
     for later_ms in [0, 4_000, 11_000] {
         clock.set(UnixMillis(start.0 + later_ms));
         let header = ledger.propose(height, Round(0)).await.expect("a block").header;
-        // The bound of the others is ten seconds.
+        // Other validators accept a block time that is off by less than ten seconds.
         assert!(clock.now().0.abs_diff(header.time().0) < 10_000, "{later_ms}");
         proposed.push(header.hash());
     }
@@ -43,7 +43,7 @@ async fn a_block_that_others_would_refuse_as_too_old_is_made_anew() {
     assert_ne!(proposed[1], proposed[2]);
 }
 
-/// A clock that ran ahead was set right: blocks go on, each later than the one before.
+/// After a fast clock is corrected, blocks continue with strictly increasing times.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_clock_that_is_set_back_stops_no_chain() {
     let alone = Alone::made_before(48).await;
@@ -58,11 +58,11 @@ async fn a_clock_that_is_set_back_stops_no_chain() {
     assert!(times.is_sorted_by(|earlier, later| earlier < later), "{times:?}");
 }
 
-/// A node of a chain with two validators, of which none runs.
+/// Creates a node on a chain with two validators, neither of which is running.
 fn one_of_two() -> (Node, tempfile::TempDir) {
     let place = tempfile::tempdir().expect("a folder");
     let folder = Folder::new(place.path().join("data"));
-    // A clock that is set runs up to the present only.
+    // An injected clock cannot advance past the present.
     let now = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1);
     let (member, first) = node::founding_keys(&folder, ME).expect("keys");
     let mut file = GenesisFile::new("Region", now);
@@ -75,7 +75,7 @@ fn one_of_two() -> (Node, tempfile::TempDir) {
     (Node::open(folder, config, clock).expect("opened"), place)
 }
 
-/// Validators that are too slow for a block agree on a smaller one, and at last on an empty one.
+/// Validators that are too slow for a block agree on a smaller one, and eventually on an empty one.
 #[tokio::test(flavor = "multi_thread")]
 async fn blocks_become_smaller_from_round_to_round() {
     let (node, _place) = one_of_two();
@@ -88,7 +88,7 @@ async fn blocks_become_smaller_from_round_to_round() {
         ledger.gossiped(NodeName([0; 32]), join(&[event]).into()).await;
     }
     let (start, mut counts) = (clock.now(), Vec::new());
-    // Ten thousand events fit into a block, halved eleven times four, twelve times two.
+    // The limit of 10,000 events halves each round: it is 4 in round 11 and 2 in round 12.
     for (number, round) in [0, 11, 12, 20].into_iter().enumerate() {
         clock.set(UnixMillis(start.0 + 6_000 * number as u64));
         let block = ledger.propose(height, Round(round)).await.expect("a block");
@@ -97,7 +97,7 @@ async fn blocks_become_smaller_from_round_to_round() {
     assert_eq!(counts, [4, 4, 2, 0]);
 }
 
-/// Other nodes spread what they like. Only what a member signed, and what is not on the ledger yet, waits for a block.
+/// Peers can gossip anything. The pool accepts only events that a member signed and that are not on the ledger yet.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_no_member_signed_takes_no_room() {
     let mut alone = Alone::stocked(1).await;
@@ -119,7 +119,8 @@ async fn what_no_member_signed_takes_no_room() {
     assert_eq!((spread(&fresh).await, spread(&fresh).await), (1, 1));
 }
 
-/// Only the validators' approval makes a node ask for an upgrade: a peer that merely claims newer rules stops nobody.
+/// A node requires an upgrade only if the validators approved the new rules. A peer cannot halt it just by claiming
+/// them.
 #[tokio::test(flavor = "multi_thread")]
 async fn rules_that_this_program_does_not_know_ask_for_an_upgrade() {
     let mut alone = Alone::made_before(1).await;
@@ -153,7 +154,7 @@ async fn a_call_that_is_merely_slow_is_not_told_that_there_is_no_quorum() {
     let alone = Alone::made_before(1).await;
     for first in 1..100 {
         let body = Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
-        // A block may be quicker than even this.
+        // A block may be committed even before this zero timeout fires.
         let sent = Sent::default().send(&alone.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
         if let Some(code) = sent.err().map(|fault| fault.code().as_str()).filter(|code| *code != "node.busy") {
             return assert_eq!(code, "node.slow");
@@ -162,7 +163,7 @@ async fn a_call_that_is_merely_slow_is_not_told_that_there_is_no_quorum() {
     panic!("no call was slow");
 }
 
-/// A node that restarted signs the same call again, under another number and with another trade id.
+/// A restarted node signs the same request again, with a different counter and trade ID.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_order_that_was_signed_twice_counts_once() {
     let alone = Alone::region(&Default::default()).await;

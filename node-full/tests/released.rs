@@ -1,4 +1,4 @@
-//! What was released keeps working: the data, proofs, routes and commands in `tests/released`.
+//! Backward compatibility with the released data, proofs, routes and commands in `tests/released`.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -22,12 +22,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The folder of each release.
+/// Returns the directory of each release.
 fn releases() -> Vec<PathBuf> {
     folders(Path::new("../tests/released"))
 }
 
-/// Lists the further data of releases that lies beside the outside suites, or marks the test as skipped.
+/// Returns the additional release data stored next to the external suites, or marks the test as skipped.
 fn outside_releases() -> Vec<PathBuf> {
     medproof_tests::suites::find("../released").map_or_else(Vec::new, |folder| folders(&folder))
 }
@@ -39,7 +39,7 @@ fn folders(parent: &Path) -> Vec<PathBuf> {
     releases
 }
 
-/// The release whose files tests take pieces out of.
+/// Returns the first release, whose files the mutation tests modify.
 fn first() -> PathBuf {
     PathBuf::from("../tests/released/1e0e874")
 }

@@ -1,4 +1,4 @@
-//! A validator alone whose ledger is put back from a backup: it signs nothing twice, and says what to do.
+//! Restoring a sole validator from a backup: it never double-signs, and its errors say what to do next.
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
@@ -28,7 +28,7 @@ use std::{
 
 const ME: MemberId = MemberId(1);
 
-/// A validator that was backed up at one block and went on to a later one.
+/// A validator that was backed up and then produced more blocks.
 struct Before {
     place: tempfile::TempDir,
     /// `signing/` as it was when the backup was made.
@@ -49,7 +49,7 @@ impl Before {
         let mut backed_up = Height(0);
         for number in 0..6 {
             if number == 3 {
-                // While it runs, as people do it.
+                // Back up while the node is running, as operators do.
                 node.ledger().store().backup_to(&backup, &key(&data), &mut |_| {}).expect("copied");
                 copy(&data.signing(), &old_signing);
                 backed_up = height(&node);
@@ -66,7 +66,7 @@ impl Before {
         Folder::new(self.place.path().join("data"))
     }
 
-    /// A new folder with the backup and the keys, as on another machine, and no signing state.
+    /// Creates a new directory with the backup and the keys but no signing state, as on another machine.
     fn restored(&self, name: &str) -> Folder {
         let (from, to) = (self.data(), Folder::new(self.place.path().join(name)));
         to.create().expect("made");
@@ -84,7 +84,7 @@ async fn without_its_signing_state_it_refuses() {
     let before = Before::new().await;
     let restored = before.restored("restored");
     assert_refuses(&restored, "node.signing.lost").await;
-    // The mark of a used key may be lost with the disk: the chain says the same.
+    // The used-key marker may be lost with the disk, but the chain also shows that the key has signed.
     fs::remove_file(restored.keys().join("validator.used")).expect("removed");
     assert_refuses(&restored, "node.signing.lost").await;
     assert!(!restored.signing().join("signing.state").exists());
@@ -108,7 +108,7 @@ async fn in_its_own_folder_an_older_ledger_is_refused_twice() {
     write_newest(&data.newest(), &mark(&data)).expect("written");
     fs::remove_file(data.store()).expect("removed");
     Store::restore(&before.backup, &data.store(), &key(&data)).expect("restored");
-    // By the newest header that was seen, and, if somebody takes that away, by what was signed.
+    // The newest-header file detects the rollback. If that file is deleted, the signing state detects it.
     assert_refuses(&data, "store.rolled-back").await;
     fs::remove_file(data.newest()).expect("removed");
     let signed = votes(&data);
@@ -136,7 +136,7 @@ async fn the_newest_ledger_goes_on_where_it_was() {
     stop(node, consensus).await;
 }
 
-/// The node does not start to sign, and the fault says why in both languages.
+/// Asserts that the node refuses to start with `code`, and that the error has advice in both languages.
 async fn assert_refuses(data: &Folder, code: &str) {
     let fault = run(data).await.map(|_| ()).expect_err("refused");
     assert_eq!(fault.code().as_str(), code, "{fault:?}");
@@ -154,7 +154,7 @@ async fn run(data: &Folder) -> Result<(Node, Handle), Fault> {
     Ok((node, consensus))
 }
 
-/// Stops, and returns when the ledger is closed.
+/// Stops the node and waits until the ledger is closed.
 async fn stop(node: Node, consensus: Handle) {
     consensus.stop().await.expect("stopped");
     let data = node.folder().clone();
@@ -168,7 +168,7 @@ async fn stop(node: Node, consensus: Handle) {
     panic!("the ledger stays open");
 }
 
-/// What the key signed last: the height, and of each vote its round and the header.
+/// Returns the last signed height, and the round and header hash of each vote at that height.
 fn votes(data: &Folder) -> (Height, Vec<(u32, Digest)>) {
     let genesis = medproof_node::ledger::folder::read(&data.genesis()).expect("a file");
     let genesis: medproof_core::genesis::Genesis =

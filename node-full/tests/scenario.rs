@@ -1,5 +1,5 @@
-//! `medproof scenario hospital`: the story runs, each proof is verified offline by the program itself, and the guide
-//! shows what the program prints.
+//! Tests of `medproof scenario hospital`: the scenario runs, the binary verifies each proof offline, and the guide
+//! matches its output.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -12,7 +12,7 @@ use std::{
 
 fn medproof(language: &str, arguments: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_medproof"));
-    // No node's folder: what is verified here needs none.
+    // Offline verification needs no data directory.
     command.env("LANG", language).env("MEDPROOF_DATA", "/nonexistent").args(arguments).output().expect("it runs")
 }
 
@@ -60,7 +60,7 @@ fn each_proof_of_the_hospitals_story_is_verified_offline() {
         let verdict: Value = serde_json::from_slice(&verified.stdout).expect("JSON");
         assert_eq!((&verdict["overall"], &verdict["reasons"]), (&proof["overall"], &proof["reasons"]), "{proof}");
         assert_eq!((verified.status.code(), &verdict["axes"]["trust"]), (exit(&proof["overall"]), &json!("quorum")));
-        // The same proof says nothing about another pack.
+        // The same proof is not valid for another pack.
         assert_eq!(verify("(01)09504000000999(21)X").status.code(), Some(6), "{proof}");
     }
     let step = |name: &str| steps.iter().find(|step| step["step"] == name).expect("a step");
@@ -69,7 +69,7 @@ fn each_proof_of_the_hospitals_story_is_verified_offline() {
     });
     assert_eq!(step("discrepancy")["figures"], figures);
     assert_eq!(step("delivery")["refused"], json!([{ "code": "rules.holder.other", "emvs_alert": null }]));
-    // Scanned again where it was given out, and a copy of the code elsewhere.
+    // One repeated scan at the dispensing site, and one copied code elsewhere.
     let alerts: Vec<_> =
         step("dispense")["refused"].as_array().expect("a list").iter().map(|of| &of["emvs_alert"]).collect();
     assert_eq!(alerts, ["A10", "A7"]);
@@ -80,12 +80,12 @@ fn each_proof_of_the_hospitals_story_is_verified_offline() {
     };
     let found = [packs(13, "held"), packs(13, "dispensed"), packs(7, "held"), packs(13, "out")];
     assert_eq!(found, [Some(json!(496)), Some(json!(1)), Some(json!(1)), Some(json!(2))], "{stock:?}");
-    // Whoever tells the story a second time into the same folder is told that it is taken.
+    // A second run into the same directory fails because the directory is in use.
     let again = medproof("C.UTF-8", &["scenario", "hospital", "--out", &out.display().to_string()]);
     assert_eq!(again.status.code(), Some(1));
 }
 
-/// What stands in a guide: every step with its problem and what solved it, and the table as it is printed.
+/// Each guide must contain every step with its problem and solution, and the table exactly as printed.
 #[test]
 fn the_guides_show_what_the_program_prints() {
     for (language, guide) in [("C.UTF-8", "scenario.en.md"), ("zh_CN.UTF-8", "scenario.zh.md")] {

@@ -1,4 +1,4 @@
-//! The interface over real connections: where it listens, whom it cuts off, how it stops.
+//! HTTP server tests over real connections: listen addresses, timeouts, limits and shutdown.
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
@@ -16,19 +16,19 @@ use tokio::{
 };
 use tokio_rustls::{TlsConnector, rustls};
 
-/// Ends a test that hangs. It says nothing about speed.
+/// A guard against hanging tests, not a performance bound.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) fn api(listen: [u8; 4]) -> Api {
     Api { listen: SocketAddr::from((listen, 0)), ..Api::default() }
 }
 
-/// Sends bytes and reads until the other side closes.
+/// Sends `sent` and reads until the server closes the connection.
 pub(crate) async fn exchange(address: SocketAddr, sent: &str) -> String {
     let mut stream = TcpStream::connect(address).await.expect("connected");
     stream.write_all(sent.as_bytes()).await.expect("sent");
     let mut text = Vec::new();
-    // A server that cuts off may reset the connection.
+    // The server may reset the connection when it disconnects a client.
     let _ = stream.read_to_end(&mut text).await;
     String::from_utf8_lossy(&text).into_owned()
 }
@@ -77,7 +77,7 @@ async fn tls_is_spoken_with_the_certificate_that_is_configured() {
     serving.stop().await;
 }
 
-/// Opens 300 connections that never end their header and, last, one that never ends its body.
+/// Opens 300 connections that never finish their headers, then one that never finishes its body.
 async fn slow_callers(address: SocketAddr) -> Vec<JoinHandle<String>> {
     let body = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
     let requests = std::iter::repeat_n("GET /v1/anchor HT", 300).chain([body]);
@@ -86,7 +86,7 @@ async fn slow_callers(address: SocketAddr) -> Vec<JoinHandle<String>> {
     callers
 }
 
-/// Starts a node whose own timeouts end no wait of a test.
+/// Starts a node whose timeouts are too long to fire during a test.
 async fn serve_without_timeouts() -> (Alone, server::Serving) {
     let longest = 255.try_into().expect("seconds");
     let timeouts = Timeouts { header_s: longest, body_s: longest, ..Timeouts::default() };
@@ -114,7 +114,7 @@ async fn slow_callers_are_cut_off() {
     let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
     let mut slow = slow_callers(address).await;
-    // Nor does it help to send too much, bit by bit.
+    // A client that trickles an oversized body is also disconnected.
     let head =
         "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100000000\r\n\r\n";
     let (mut reader, mut writer) = TcpStream::connect(address).await.expect("connected").into_split();
@@ -172,14 +172,14 @@ async fn under_load_everybody_gets_one_of_three_answers_and_afterwards_all_is_we
     }
     assert!(statuses.iter().all(|status| ["200", "429", "503"].contains(&status.as_str())), "{statuses:?}");
     assert!(statuses.iter().any(|status| status == "429") && statuses.iter().any(|status| status == "200"));
-    // Twice the time in which the quota allows one more call.
+    // Wait twice as long as the quota needs to allow one more request.
     tokio::time::sleep(Duration::from_secs(2)).await;
     assert!(exchange(address, &get("/v1/anchor")).await.starts_with("HTTP/1.1 200"));
     serving.stop().await;
     assert!(TcpStream::connect(address).await.is_err());
 }
 
-/// Most programs send all of a body before they look at the answer.
+/// Most clients send the whole body before they read the response.
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_sends_far_too_much_is_told_so() {
     let alone = Alone::new(&Quotas::default()).await;

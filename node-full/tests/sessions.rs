@@ -22,7 +22,7 @@ use tokio::{sync::oneshot, time::timeout};
 use tokio_tungstenite::tungstenite::{Message, client::IntoClientRequest};
 use tower::ServiceExt;
 
-/// Only keeps a broken test from hanging. It is far below the hour after which a token expires by itself.
+/// A guard against hanging tests. It is far below the token lifetime of one hour.
 const TIMEOUT: Duration = Duration::from_secs(300);
 
 struct User {

@@ -1,10 +1,10 @@
-//! The HTTP status that belongs to each code: programs act on both, so neither changes.
+//! The HTTP status of each error code. Clients depend on both, so neither may change.
 
 use medproof_core::scan::ScanError;
 use medproof_epcis::fault::Rule;
 use medproof_node::api::{code::Code, problem::Problem};
 
-/// Status and code, one pair a line.
+/// One status and code per line.
 const STATUSES: &str = include_str!("statuses.txt");
 
 #[test]
@@ -19,7 +19,7 @@ fn every_code_keeps_its_status() {
     assert!(STATUSES.lines().count() > 300 && changed.is_empty(), "{changed:#?}");
 }
 
-/// Core's and the store's codes have one status for each family.
+/// Looks up a code. Core and store codes share one status per family.
 fn find(code: &'static str) -> Option<Code> {
     let epcis = || Rule::ALL.iter().find(|rule| rule.code() == code).map(|rule| Code::from(*rule));
     let other = || match code.split('.').next()? {

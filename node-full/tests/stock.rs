@@ -1,4 +1,4 @@
-//! What a member has: when it expires, which boxes are open, and what can be taken back.
+//! A member's inventory: expiry dates, opened boxes and undoable actions.
 
 use crate::http_alone::{Alone, GTIN};
 use medproof_node::{
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 const BOXES: &str = "09504000059118";
 
-/// A node with packs, and boxes of 24, and what somebody does there.
+/// A node stocked with single packs and boxes of 24, plus a staff token.
 struct House {
     alone: Alone,
     token: String,
@@ -89,14 +89,14 @@ async fn packs_are_counted_in_the_ward_to_which_they_were_issued() {
     assert_eq!(counts().await, [(Value::Null, json!(4))]);
     house.post(&format!("/v1/packs/ward-issue?site={site}"), json!([scan(0), scan(1), scan(2)])).await;
     assert_eq!(counts().await, [(site.clone(), json!(3)), (Value::Null, json!(1))]);
-    // Given out there, and taken back; back in the store.
+    // Dispense on the ward, undo it, then return the packs to the store.
     house.post("/v1/packs/dispense", json!([scan(0)])).await;
     assert_eq!(counts().await, [(site.clone(), json!(2)), (Value::Null, json!(1))]);
     house.post("/v1/packs/undo", json!([scan(0)])).await;
     assert_eq!(counts().await, [(site.clone(), json!(3)), (Value::Null, json!(1))]);
     house.post("/v1/packs/put-away", json!([scan(0), scan(1), scan(2)])).await;
     assert_eq!(counts().await, [(Value::Null, json!(4))]);
-    // What was given out and taken back counts in no month, and what was received in its own.
+    // An undone dispensing counts in no month. Receipts are counted separately.
     house.post("/v1/packs/ship?consignee=1", json!([scan(1), scan(2)])).await;
     house.post("/v1/packs/receive", json!([scan(1), scan(2)])).await;
     house.post("/v1/packs/dispense", json!([scan(3)])).await;
@@ -134,7 +134,7 @@ async fn a_box_is_open_from_its_first_portion_to_its_last() {
     assert_eq!(left, [(&json!("X1"), &json!(8)), (&json!("X2"), &json!(23))]);
     house.post("/v1/packs/dispense", json!([of_box("X1")])).await;
     assert_eq!(house.get("/v1/packs/opened").await["opened"].as_array().map(Vec::len), Some(1));
-    // What was taken back is there again.
+    // Undoing the dispensing reopens the box.
     house.post("/v1/packs/undo?kind=1000", json!([of_box("X1")])).await;
     assert_eq!(house.get("/v1/packs/opened").await["opened"].as_array().map(Vec::len), Some(2));
 }
@@ -174,7 +174,7 @@ async fn a_medicine_is_found_however_people_write_it() {
     let none = alone.call("GET", "/v1/medicines?q=ibuprofen", Some(&token), "").await.json();
     assert_eq!((&none["total"], &none["similar"]), (&json!(0), &json!(false)));
 
-    // By their codes; what is none is left out, and so are the lots.
+    // A search by codes skips unknown and invalid codes, and returns no lots.
     let by_codes =
         async |codes: &str| alone.call("GET", &format!("/v1/medicines?codes={codes}"), Some(&token), "").await;
     let found = by_codes(&format!("1:{GTIN},1:09504000059118,paper")).await.json();

@@ -1,4 +1,5 @@
-//! What a stranger learns who asks without a token: one pack at a time, hidden among others, and no serial by guessing.
+//! Privacy towards anonymous clients: they can query one pack at a time, hidden among others, and cannot enumerate
+//! serials.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -65,7 +66,7 @@ async fn of_many_packs_a_bucket_has_enough_to_hide_one() {
     let refused = alone.call("GET", &path(&client, 32), None, "").await;
     assert_eq!(refused.code(), "proof.bucket-size");
     let bits = refused.json()["bits"].as_u64().and_then(|bits| u8::try_from(bits).ok()).expect("bits");
-    // The second question is the last.
+    // One retry with the suggested prefix length is enough.
     let bucket = alone.call("GET", &path(&client, bits), None, "").await;
     let verdict = client.verify_bucket(&scan, &bucket.body, alone.now_ms(), &dispenser()).expect("a policy");
     assert_eq!(verdict.overall, "ok");
@@ -73,8 +74,8 @@ async fn of_many_packs_a_bucket_has_enough_to_hide_one() {
     assert!((16..=160).contains(&packs), "{packs}");
 }
 
-/// Who walks through all that anybody can read without knowing a pack learns no serial, and of no two packs that one
-/// member has them.
+/// Reading all public data without knowing a pack reveals no serial, and does not show that two packs have the same
+/// holder.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_public_names_no_pack_and_joins_no_two() {
     let alone = Alone::new(&Quotas::default()).await;
@@ -87,7 +88,7 @@ async fn what_is_public_names_no_pack_and_joins_no_two() {
     paths.extend((1..=height).map(|height| format!("/v1/headers/{height}")));
     let anchor = alone.call("GET", "/v1/anchor", None, "").await;
     let client = Client::new(&anchor.body).expect("an anchor");
-    // All packs of a product lie under the first 32 bits.
+    // All packs of a product share the first 32 bits.
     let prefix = client.bucket_prefix(&format!("]d201{RANDOM}21guessed"), 32).expect("a pack");
     paths.push(format!("/v1/buckets/32/{}?product=1:{RANDOM}&have=0", to_hex(&prefix)));
     let mut last = Vec::new();
@@ -129,9 +130,9 @@ async fn who_guesses_serials_is_stopped_and_learns_nothing() {
     }
     assert_eq!(statuses.pop(), Some(StatusCode::TOO_MANY_REQUESTS));
     assert!(statuses.iter().all(|status| *status == StatusCode::OK));
-    // The quota is 60 at once, and one more each second.
+    // The quota allows a burst of 60, then one request per second.
     assert!((60..=61 + start.elapsed().as_secs()).contains(&(statuses.len() as u64)), "{}", statuses.len());
-    // A patient who looks after many packs is not kept waiting for others behind the same address.
+    // A patient with a token is not throttled because of other clients at the same address.
     let token = alone.token(&[Staff::Patient], Purpose::Patrqt);
     let known = alone.call("GET", &format!("/v1/proofs?code=]d201{GTIN}21S00000"), Some(&token), "").await;
     assert_eq!(known.status, StatusCode::OK);

@@ -1,4 +1,4 @@
-//! Other systems are told of new events: each of them, in their order, however often they were not there.
+//! EPCIS subscriptions: subscribers receive every new event in order, even after outages.
 
 use crate::{
     capture::{document, object},
@@ -26,10 +26,10 @@ use std::{
 use tokio::{net::TcpListener, time::sleep};
 use tokio_tungstenite::tungstenite::{Message, client::IntoClientRequest};
 
-/// Another system: refuses the first calls, then keeps what it gets with the signature.
+/// A mock webhook receiver. It rejects the first requests, then stores each document with its signature.
 #[derive(Clone, Default)]
 struct Receiver {
-    /// The statuses of the first answers, the last one first.
+    /// The statuses of the first responses, in reverse order.
     refusals: Arc<Mutex<Vec<u16>>>,
     /// Larger bodies get 413.
     max_bytes: usize,
@@ -37,7 +37,7 @@ struct Receiver {
 }
 
 impl Receiver {
-    /// Listens on this machine; the answer has its address.
+    /// Starts a receiver on loopback and returns it with its URL.
     async fn listening(refusals: usize) -> (Self, String) {
         Self::start(vec![503; refusals], usize::MAX).await
     }
@@ -64,7 +64,7 @@ impl Receiver {
         StatusCode::OK.into_response()
     }
 
-    /// What it has, once there are so many documents.
+    /// Waits until `count` documents have arrived and returns all received documents.
     async fn documents(&self, count: usize) -> Vec<(String, Value)> {
         for _ in 0..2_400 {
             let got = self.got.lock().expect("unlocked").clone();
@@ -77,7 +77,7 @@ impl Receiver {
     }
 }
 
-/// The serials of the objects in a document, in its order.
+/// Returns the serials of the objects in a document, in order.
 fn serials(document: &Value) -> Vec<String> {
     let events = &document["epcisBody"]["queryResults"]["resultsBody"]["eventList"];
     let epcs = events.as_array().expect("a list").iter().map(|event| event["epcList"][0].as_str().expect("an object"));
@@ -90,7 +90,7 @@ struct Member {
 }
 
 impl Member {
-    /// With a query of the name `storing`.
+    /// Starts a node with a named query `storing`.
     async fn new() -> Self {
         let alone = Alone::new(&Quotas::default()).await;
         let member = Self { token: alone.token(&[Staff::Machine], Purpose::Hoperat), alone };
@@ -216,7 +216,7 @@ async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone(
     keeping.abort();
 }
 
-/// Rows as the program wrote them that did not count events.
+/// Rewrites the rows as an earlier version stored them, without arrival numbers.
 fn forget_arrivals(alone: &Alone) {
     let rows = |table| alone.app.rows.from(table, &[], usize::MAX).expect("read");
     let mut changes: Vec<Change> =

@@ -1,4 +1,5 @@
-//! Each call that changes something, sent three times under one key: one effect, one answer, no alert.
+//! Sends every mutating request three times with one idempotency key, and expects one effect, the same response and no
+//! alert.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -23,7 +24,7 @@ use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, time::Duration};
 
-/// A call: its row's path, the path with its query, the body, and the body's media type.
+/// A request with the path pattern of its route.
 struct Call {
     row: &'static str,
     uri: String,
@@ -39,7 +40,7 @@ fn scan(serial: &str) -> String {
     format!("]d201{GTIN}21{serial}")
 }
 
-/// The packs' calls, each on packs of its own or on those that the call before it left so.
+/// Builds the pack requests. Each uses its own packs or those that the previous request left in the right state.
 fn about_packs() -> Vec<Call> {
     let to_me = format!("?consignee={}", ME.0);
     let one = |row, query: &str, number: u32| call(row, query, json!([scan(&format!("S{number:05}"))]));
@@ -66,7 +67,7 @@ fn about_packs() -> Vec<Call> {
     ]
 }
 
-/// Another product from its entry to its recall.
+/// Builds the requests that take another product from registration to recall.
 fn about_a_product() -> Vec<Call> {
     let (product, alias) = (gtin(700), gtin(701));
     let entry = json!({
@@ -88,7 +89,7 @@ fn about_a_product() -> Vec<Call> {
     ]
 }
 
-/// A member from its admission on, and a trade with it.
+/// Builds the requests that admit a member, change roles and keys, and place an order.
 fn about_members(chain_id: &Digest) -> Vec<Call> {
     let key = |member, number| MemberKey::new(member, KeyNumber(number), &[number as u8; 32]);
     let signed = |key: &MemberKey| (to_hex(&key.public().0), to_hex(&key.register(chain_id).0));
@@ -114,7 +115,7 @@ fn about_members(chain_id: &Digest) -> Vec<Call> {
     ]
 }
 
-/// Other validators are asked for; what they approved is sent.
+/// Builds the requests that propose validator and parameter changes and submit an approval.
 async fn about_validators(alone: &Alone, token: &str) -> Vec<Call> {
     let validator = validator_key(alone.node.folder()).expect("a key").key;
     let set = |power: u32| json!({ "validators": [{ "key": to_hex(&public_key(&validator).0), "power": power }] });
@@ -129,7 +130,8 @@ async fn about_validators(alone: &Alone, token: &str) -> Vec<Call> {
     ]
 }
 
-/// Events, a query with a name, and systems that are told of what it finds. The name of what is ended is given by the node.
+/// Builds the EPCIS requests: captures, a named query and subscriptions. The subscription to delete is created first,
+/// because the node assigns its ID.
 async fn about_documents(alone: &Alone, token: &str) -> Vec<Call> {
     let event = |serial: &str| {
         json!({
@@ -162,7 +164,7 @@ async fn about_documents(alone: &Alone, token: &str) -> Vec<Call> {
     ]
 }
 
-/// What the node keeps of the member's house.
+/// Builds the requests for the member's wards and reorder levels.
 fn about_the_house() -> Vec<Call> {
     vec![
         call("/v1/wards", "", json!({ "name": "Ward 3" })),
@@ -170,7 +172,7 @@ fn about_the_house() -> Vec<Call> {
     ]
 }
 
-/// Somebody who logs in; what was made for them is in no answer that is kept.
+/// Builds the account and API key requests. Responses that contain secrets are never cached.
 fn about_accounts() -> Vec<Call> {
     let change = call("/v1/accounts/{name}", "", json!({ "new_badge": true }));
     vec![
@@ -182,7 +184,7 @@ fn about_accounts() -> Vec<Call> {
     ]
 }
 
-/// A patient is entered, another one changed, and that one erased: their names are given by the node.
+/// Builds the requests that create one patient, and update and erase another. The node assigns the IDs.
 async fn about_patients(alone: &Alone, token: &str) -> Vec<Call> {
     let patient = |name: &str| json!({ "resourceType": "Patient", "name": [{ "text": name }] });
     let entered = alone.call("POST", "/fhir/Patient", Some(token), &patient("Ada").to_string()).await;
@@ -200,7 +202,7 @@ async fn about_patients(alone: &Alone, token: &str) -> Vec<Call> {
     ]
 }
 
-/// One pack goes to a patient, and another comes back.
+/// Builds the requests that dispense one pack to a patient and undo another dispensing.
 async fn about_dispensings(alone: &Alone, token: &str) -> Vec<Call> {
     let patient = json!({ "resourceType": "Patient", "name": [{ "text": "Mei" }] });
     let entered = alone.call("POST", "/fhir/Patient", Some(token), &patient.to_string()).await;
@@ -213,20 +215,20 @@ async fn about_dispensings(alone: &Alone, token: &str) -> Vec<Call> {
     ]
 }
 
-/// A bundle that enters one resource.
+/// Builds a transaction bundle that creates one resource.
 fn together(resource: &Value) -> Value {
     let request = json!({ "method": "POST", "url": resource["resourceType"] });
     json!({ "resourceType": "Bundle", "type": "transaction", "entry": [{ "resource": resource, "request": request }] })
 }
 
-/// What a call may have changed: the log, the alerts, and the packs of the member.
+/// Returns the state that a request may change: the log size and the number of alerts.
 async fn state(alone: &Alone) -> (u64, usize) {
     let token = alone.token(&[Staff::Qa], Purpose::Hoperat);
     let alerts = alone.call("GET", "/v1/alerts", Some(&token), "").await.json();
     (alone.node.view().log_size().0, alerts["alerts"].as_array().expect("a list").len())
 }
 
-/// Waits until what an answer promised is done: documents are captured behind it.
+/// Waits for the capture job that a response points to, if any.
 async fn ended(alone: &Alone, answer: &Answer) {
     let Some(place) = answer.headers.get("location") else { return };
     let (place, token) = (place.to_str().expect("text"), alone.token(&[Staff::Machine], Purpose::Hoperat));
@@ -245,10 +247,10 @@ async fn ended(alone: &Alone, answer: &Answer) {
 #[tokio::test(flavor = "multi_thread")]
 async fn every_change_that_is_sent_three_times_counts_once() {
     let alone = Alone::stocked(17).await;
-    // Whoever is a patient, too, sees the own records alone.
+    // Omit the patient role, which would restrict the token to the patient's own records.
     let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
     let token = alone.token(&roles, Purpose::Treat);
-    // Somebody scans a pack that is not registered: an alert, which is settled below.
+    // Scan an unregistered pack to raise an alert, which is resolved below.
     alone.call("POST", "/v1/packs/dispense", Some(&token), &json!([scan("nobody")]).to_string()).await;
     let alerts = alone.call("GET", "/v1/alerts", Some(&token), "").await.json();
     let alert = alerts["alerts"][0]["id"].as_str().expect("an alert").to_owned();
@@ -315,11 +317,11 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         ended(&alone, &first).await;
         assert_eq!(state(&alone).await, after, "{}", call.uri);
         assert_eq!(after.1, alerts, "{}: no alert", call.uri);
-        // A list that comes again is answered with what is there already.
+        // A repeated import reports its rows as already known.
         if ["/v1/alerts/{id}", "/v1/import"].contains(&call.row) || call.row.starts_with("/epcis") {
             continue;
         }
-        // The answer was lost, or the call is made again at another node of the member: the ledger knows it.
+        // Simulate a lost response, or a retry at another node of the member. The ledger still knows the request.
         forget_answers(&alone);
         let again = alone.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
         assert_eq!((again.status, again.text()), (first.status, first.text()), "{}: found", call.uri);
@@ -333,12 +335,12 @@ fn forget_answers(alone: &Alone) {
     alone.app.rows.put(gone).expect("removed");
 }
 
-/// Two nodes of a member do not know each other's answers: another call under a key that was used is done, not answered
-/// with what the first call did.
+/// A member's nodes do not share cached responses. A different request with a used key must be executed, not answered
+/// with the first request's result.
 #[tokio::test(flavor = "multi_thread")]
 async fn another_call_under_the_same_key_is_another_call() {
     let alone = Alone::stocked(2).await;
-    // Whoever is a patient, too, sees the own records alone.
+    // Omit the patient role, which would restrict the token to the patient's own records.
     let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
     let token = alone.token(&roles, Purpose::Treat);
     let headers = [("authorization", token.as_str()), ("idempotency-key", "one")];
@@ -360,7 +362,7 @@ async fn another_call_under_the_same_key_is_another_call() {
     assert_eq!(events.len(), 6);
 }
 
-/// The member's next key is made by the node, signs at once, and the old one does not any more.
+/// The node generates the member's next key, which signs immediately and replaces the old one.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority() {
     let alone = Alone::stocked(2).await;
@@ -386,7 +388,7 @@ async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority(
         assert_eq!(done.status, StatusCode::CREATED, "{change} {}", done.text());
         assert_eq!(member(2).await["state"], state);
     }
-    // What is final nobody does alone to another.
+    // Irreversible changes to another member need the validators' approval.
     for (uri, change) in [
         ("/v1/members/2", json!({ "change": "exclude" })),
         ("/v1/members/2/keys", json!({ "change": "revoke", "number": 1 })),
@@ -395,7 +397,7 @@ async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority(
         let refused = send(uri, &authority, change).await;
         assert_eq!((refused.status, refused.code().as_str()), (StatusCode::CONFLICT, "rules.governance.approval"));
     }
-    // Nobody but the member has its next key made.
+    // Only the member itself can rotate its key.
     let other = send("/v1/members/2/keys", &admin, json!({ "change": "rotate" })).await;
     assert_eq!(other.code(), "access.member-other");
     let rotated = send("/v1/members/1/keys", &admin, json!({ "change": "rotate" })).await;
@@ -409,7 +411,7 @@ async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority(
     let marked = json!({ "change": "compromised", "number": 1, "since_ms": alone.now_ms() - 1 });
     assert_eq!(send("/v1/members/1/keys", &admin, marked).await.status, StatusCode::CREATED);
     assert!(member(1).await["keys"][0]["compromised_since_ms"].is_u64());
-    // Without a key of its own that counts, the node says so.
+    // The node reports an error if it has no valid member key.
     assert_eq!(send("/v1/members/1/keys", &admin, json!({ "change": "revoke", "number": 3 })).await.status, 201);
     let refused = send("/v1/packs/dispense", &nurse, json!([scan("S00001")])).await;
     assert_eq!((refused.status, refused.code().as_str()), (StatusCode::FORBIDDEN, "node.member.no-key"));

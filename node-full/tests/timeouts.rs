@@ -31,7 +31,8 @@ fn longer_than(default: Seconds) -> Seconds {
     (default.duration().as_secs().cast_signed() + 3).try_into().unwrap()
 }
 
-/// Awaits `wait`, which must end, but only after the default would have ended it. A slow machine cannot break a lower bound.
+/// Awaits `wait` and asserts that it finishes later than the default timeout would allow. A slow machine cannot break
+/// this lower bound.
 async fn after<T>(default: Seconds, start: Instant, wait: impl Future<Output = T>) -> T {
     let result = timeout(TIMEOUT, wait).await.expect("the wait does not end");
     assert!(start.elapsed() > default.duration() + Duration::from_secs(2), "the setting has no effect");

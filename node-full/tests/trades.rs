@@ -1,4 +1,4 @@
-//! Steps of trades over the real router: who sees them, and what waits for whom.
+//! Trade steps through the real router: who can see them, and which are still pending.
 
 use crate::http_alone::Alone;
 use axum::http::StatusCode;
@@ -25,7 +25,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     let newest = steps("?most=1").await;
     assert_eq!(newest, json!({ "steps": [all["steps"][0]], "next": all["steps"][0]["index"] }));
 
-    // Whoever is named has them, too, also those that came after the first question; others have none.
+    // The counterparty sees the steps too, including those added after its first query. Other members see none.
     let of = async |member| {
         let token = alone.token_of(MemberId(member), &[Staff::GoodsIn], Purpose::Hoperat);
         alone.call("GET", "/v1/orders", Some(&token), "").await.json()["steps"].clone()
@@ -39,7 +39,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     );
     assert_eq!(of(2).await.as_array().map(Vec::len), Some(3));
 
-    // What is on its way is awaited until a delivery follows it.
+    // A despatch advice is awaited until a delivery follows it.
     let take = async |member, step: &str, counterparty: u32, follows: &Value| {
         let token = alone.token_of(MemberId(member), &[Staff::GoodsIn], Purpose::Hoperat);
         let step =
@@ -55,7 +55,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     take(7, "delivery", 2, &sent[1]).await;
     assert_eq!(awaited().await, [sent[0].clone()]);
 
-    // An order waits for its seller until a despatch advice follows it, or the confirmation of it.
+    // An order is unsent until a despatch advice follows it or its confirmation.
     let ordered = [take(2, "order", 7, &Value::Null).await, take(2, "order", 7, &Value::Null).await];
     let confirmed = take(7, "confirmation", 2, &ordered[0]).await;
     let unsent = async || {
@@ -66,7 +66,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     take(7, "despatch-advice", 2, &confirmed).await;
     assert_eq!(unsent().await, [ordered[1].clone()]);
 
-    // Who sent goods first names the step as the goods do; no two steps have one name.
+    // A member that shipped the goods first can reuse the shipment's trade ID for the step. Trade IDs must be unique.
     let named = json!({ "step": "despatch-advice", "counterparty": 2, "follows": ordered[1], "trade": "ab".repeat(32), "document": {} });
     let first = alone.call("POST", "/v1/orders", Some(&token), &named.to_string()).await;
     assert_eq!((first.status, &first.json()["trade"]), (StatusCode::CREATED, &named["trade"]));

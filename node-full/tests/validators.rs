@@ -1,4 +1,4 @@
-//! Several nodes in one process: what one of them takes reaches those that propose.
+//! Several nodes in one process: an event submitted to one node reaches the proposers.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -42,14 +42,14 @@ struct Place {
     _place: tempfile::TempDir,
 }
 
-/// Three validators, and first a node that only follows and has the member's key.
+/// Starts a follower that holds the member's key (index 0) and three validators.
 async fn network() -> Vec<Place> {
     let places: Vec<_> = (0..4).map(|_| tempfile::tempdir().expect("a folder")).collect();
     let folders: Vec<_> = places.iter().map(|place| Folder::new(place.path().join("data"))).collect();
     let member = MemberKey::new(ME, KeyNumber(1), &[9; 32]);
     let mut file = GenesisFile::new("Region", jiff::Timestamp::now());
     file.members.push(MemberEntry::new(&member, &Role::ALL, "Hospital"));
-    // Held until all are chosen, so that all differ.
+    // Hold all listeners at once, so that the ports differ.
     let listeners: Vec<_> = folders.iter().map(|_| TcpListener::bind("127.0.0.1:0").expect("a port")).collect();
     let mut peers = Vec::new();
     for (number, folder) in folders.iter().enumerate() {
@@ -89,7 +89,7 @@ async fn started(
     Place { node, handle, _place: place }
 }
 
-/// A product, a lot of it, and packs of that.
+/// Builds the acts that register a product, a lot and its packs.
 fn goods(product: &ProductCode, lot: &Lot, serials: Vec<Serial>) -> [Act; 3] {
     let (product, lot, expiry) = (product.clone(), lot.clone(), calendar::expiry_day());
     [
@@ -99,7 +99,7 @@ fn goods(product: &ProductCode, lot: &Lot, serials: Vec<Serial>) -> [Act; 3] {
     ]
 }
 
-/// A node without a vote cannot put its event into a block: only those that it spread it to can.
+/// A follower cannot propose blocks, so its events must reach the validators by gossip.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_a_follower_takes_reaches_the_validators_and_counts_once() {
     let nodes = network().await;
@@ -114,7 +114,7 @@ async fn what_a_follower_takes_reaches_the_validators_and_counts_once() {
     let signed = |act| follower.sign(ME, Role::Manufacturer, &Body::new(Digest::ZERO, act)).expect("signed");
     let mut last = None;
     for act in goods(&product, &lot, vec![Serial::new("S1").expect("a serial")]) {
-        // Connections come up in their own time: what is spread before them is lost, and spread again.
+        // Events gossiped before the connections are up are lost, and are gossiped again later.
         let event = signed(act);
         let taken = tokio::time::timeout(PATIENCE, follower.submit(event.clone())).await.expect("in time");
         last = Some((event, taken.expect("accepted")));
@@ -136,8 +136,8 @@ async fn what_a_follower_takes_reaches_the_validators_and_counts_once() {
     })
     .await
     .expect("all have it");
-    // Played again at a validator it changes nothing: it is refused, or, where it is just being taken out of what waits,
-    // answered with what became of it.
+    // Resubmitting it to a validator changes nothing. It is rejected, or gets its receipt if it is still being removed
+    // from the pool.
     match tokio::time::timeout(PATIENCE, nodes[1].node.submit(event.clone())).await.expect("in time") {
         Ok(known) => assert_eq!(known.id, event.head().id()),
         Err(fault) => assert_eq!(fault.code().as_str(), "rules.event.number-used"),
@@ -145,7 +145,7 @@ async fn what_a_follower_takes_reaches_the_validators_and_counts_once() {
     assert_eq!(nodes[1].node.view().log_size(), size);
 }
 
-/// Nobody tells a node without a vote what was refused: where blocks come and none takes the event, it sees for itself.
+/// Followers are not notified of refusals. If blocks arrive without the event, the follower checks the event itself.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_the_validators_refuse_is_refused_at_a_follower() {
     let nodes = network().await;
@@ -157,7 +157,7 @@ async fn what_the_validators_refuse_is_refused_at_a_follower() {
     let refused = follower.deed(ME, Role::Manufacturer, act);
     let others = async {
         tokio::time::sleep(Duration::from_secs(3)).await;
-        // Blocks come all the same.
+        // Another event makes sure that a block is produced.
         let product = ProductCode::from_gtin14("09504000000011").expect("a GTIN");
         let act = Act::ProductRegister(ProductRegister { product, info: amoxicillin(), random_serials: false });
         let event = follower.sign(ME, Role::Manufacturer, &Body::new(Digest::ZERO, act)).expect("signed");
@@ -169,7 +169,7 @@ async fn what_the_validators_refuse_is_refused_at_a_follower() {
     assert_eq!(refused.expect_err("no such product").code().as_str(), "rules.product.absent");
 }
 
-/// Registers a pack; what gives it out.
+/// Registers a pack and returns it with the act that dispenses it.
 async fn stocked(node: &Node) -> (PackId, Act) {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     let (lot, serial) = (Lot::new("L1").expect("a lot"), Serial::new("S1").expect("a serial"));
@@ -182,7 +182,8 @@ async fn stocked(node: &Node) -> (PackId, Act) {
     (pack, Act::Dispense(AtSite { site: Site(1), items: named.items }))
 }
 
-/// Other validators may put into a block what a node sent before it fell. So it knows on disk what it sent, before they do.
+/// Other validators may commit an event that a node sent just before it crashed, so the node must persist the event
+/// before sending it.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_a_node_of_several_gives_out_is_kept_before_it_is_sent() {
     let nodes = network().await;
@@ -207,7 +208,7 @@ async fn what_a_node_of_several_gives_out_is_kept_before_it_is_sent() {
     assert_eq!(app.outbox.of_member(ME).expect("read"), []);
 }
 
-/// What was given out while a node without a vote heard of nobody, and is refused by then, does not wait for ever.
+/// A dispensing that was queued on a disconnected follower and has since become invalid does not stay queued forever.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waits_in_vain_at_a_follower_is_told() {
     let mut nodes = network().await;
@@ -222,7 +223,7 @@ async fn what_waits_in_vain_at_a_follower_is_told() {
     drop(held);
     let tend = async || app.outbox.tend(|_, _| Ok(Vec::new())).await.expect("tended");
     assert_eq!(tend().await, []);
-    // Where the ledger can be reached, somebody else was first.
+    // Meanwhile the pack is dispensed through a connected node.
     let other = follower.sign(ME, Role::Pharmacy, &Body::new(Digest([2; 32]), given)).expect("signed");
     tokio::time::timeout(PATIENCE, nodes[0].node.submit(other)).await.expect("in time").expect("accepted");
     let _handle = follower.start().await.expect("started");

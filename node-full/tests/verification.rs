@@ -1,4 +1,4 @@
-//! Verification requests as GS1's Lightweight Messaging Standard 1.1 has them.
+//! Verification requests as defined by the GS1 Lightweight Messaging Standard 1.1.
 
 use crate::http_alone::{Alone, GTIN};
 use medproof_node::{
@@ -45,7 +45,7 @@ async fn a_returned_pack_is_verified_by_what_is_printed_on_it() {
     assert_eq!(verify("L1", "S00000", &wrong).await, failed("No_match_GTIN_Serial_Expiry"));
     assert_eq!(verify("L2", "S00000", &wrong).await, failed("No_match_GTIN_Serial_Lot_Expiry"));
     assert_eq!(verify("L1", "nobody", &exp).await, failed("No_match_GTIN_Serial"));
-    // It matches, and may not be sold all the same.
+    // A recalled pack still matches, but the response flags the recall.
     let qa = alone.token(&[Staff::Qa], Purpose::Hoperat);
     let recall = json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1 }).to_string();
     assert_eq!(alone.call("POST", "/v1/recalls", Some(&qa), &recall).await.status, 201);
@@ -58,7 +58,7 @@ async fn only_the_literal_fields_of_a_request_are_verified() {
     let exp = calendar::expiry_yymmdd();
     let no_match = json!({ "verified": false, "verificationFailureReason": "No_match_GTIN_Serial" });
     for (gtin, lot, serial) in [
-        // From a scanner, these could be read in several ways.
+        // As scanner input, these would be ambiguous.
         ("04012345678901", "X", "A4012345678901"),
         (GTIN, "L1", "A4012345678901"),
         (GTIN, "L1", format!("S0000017{exp}").as_str()),
@@ -78,7 +78,7 @@ async fn a_node_with_an_old_state_does_not_verify() {
     alone.stock(GTIN, 1).await;
     let member = Member { site: 614_141_000_005, ..Member::default() };
     Config { member, ..Config::default() }.save(alone.node.folder()).expect("written");
-    // Without consensus, no newer block comes.
+    // Without consensus, no newer block is produced.
     let alone = alone.reopened().await;
     let exp = calendar::expiry_yymmdd();
     let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000?exp={exp}&{ASKS}&corrUUID={UUID}");
@@ -104,7 +104,7 @@ async fn a_request_that_lacks_something_is_told_what() {
     }
     let connected = asked(&alone, &format!("/checkConnectivity?gtin={GTIN}&{ASKS}")).await;
     assert_eq!(connected, (200, json!({ "responderGLN": "0614141000005" })));
-    // A node that has no GLN says what to do.
+    // A node without a GLN returns a specific error.
     let other = Alone::stocked(1).await;
     let (status, answer) = asked(&other, &format!("/checkConnectivity?gtin={GTIN}&{ASKS}")).await;
     assert_eq!((status, answer["type"].as_str()), (404, Some("node.member.gln")));

@@ -1,6 +1,6 @@
-//! The log before other people's programs: the witness `litewitness` cosigns it, and Go's `tlog` reads it.
+//! Interoperability of the log with third-party tools: `litewitness` cosigns it, and Go's `tlog` reads it.
 //!
-//! `cargo xtask test witness` builds them and names their folder here.
+//! `cargo xtask test witness` builds these tools and passes their directory in `MEDPROOF_TLOG_PROGRAMS`.
 
 use crate::{
     place::Running,
@@ -14,7 +14,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-/// A line for the shell, in `place`, with the programs at hand.
+/// Builds a shell command that runs in `dir` with the tools on `PATH`.
 fn shell(place: &Path, line: &str) -> Command {
     let mut shell = Command::new("sh");
     shell
@@ -30,13 +30,14 @@ fn printed(place: &Path, line: &str) -> String {
     String::from_utf8(output.stdout).unwrap().trim().to_owned()
 }
 
-/// The witness with the agent that holds its key; its address; its verifier key.
+/// Starts the witness and the SSH agent that holds its key. Returns both processes, the witness's URL and its verifier
+/// key.
 fn witness(place: &Path) -> ([Running; 2], String, String) {
     let agent = Running(shell(place, "exec ssh-agent -D -a litewitness.sock > agent.log").spawn().unwrap());
     until("the agent listens", || fs::read(place.join("agent.log")).is_ok_and(|log| !log.is_empty()));
     let print =
         printed(place, "ssh-keygen -q -t ed25519 -N '' -f key && ssh-add -q key && ssh-keygen -lf key | cut -d' ' -f2");
-    // It does not say which port it got.
+    // The witness does not report its port, so choose one for it.
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let line = format!("exec litewitness -name witness.example -key {print} -listen {address} 2> witness.log");
     let witness = Running(shell(place, &line).spawn().unwrap());
@@ -84,7 +85,7 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
         "api.listen = '127.0.0.1:0'\nconsensus.listen = '127.0.0.1:0'\n[[witness]]\nurl = '{url}'\nkey = '{witness_key}'\n"
     );
     fs::write(node.data.join("config.toml"), config).unwrap();
-    // The same validator a second time: it will show some people another log.
+    // Clone the validator, so that the twin serves a conflicting log.
     printed(place, "cp -a node-1 node-2");
     let _nodes = [run(&node), run(&twin)];
     let [key, twin_key] = [&node, &twin].map(|node| {

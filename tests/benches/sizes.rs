@@ -1,7 +1,7 @@
-//! Bytes of proofs: not a benchmark of time, but run with them.
+//! Proof sizes in bytes. This measures no time, but runs with the benchmarks.
 //!
-//! QR forms come from simulated ledgers of 2^33 packs (see `medproof_tests::world` for what is assumed);
-//! proofs about many packs from there and from a real tree.
+//! QR forms come from simulated ledgers of 2^33 packs (see `medproof_tests::world` for the assumptions). Multi-pack
+//! proofs come from those and from a real tree.
 
 use medproof_core::{
     client::Client,
@@ -21,7 +21,7 @@ use medproof_tests::{
 
 const SAMPLES: usize = 2_000;
 
-/// What base45 puts into version 40-L: 4,296 letters, four of them the prefix.
+/// The base45 capacity of a version 40-L QR code: 4,296 characters, four of which are the prefix.
 const BOUND_BYTES: usize = 2_860;
 
 fn main() {
@@ -33,7 +33,7 @@ fn main() {
     }
 }
 
-/// The table of QR forms; whether the first row keeps the bound.
+/// Prints the table of QR sizes. Returns true if the first row is within the bound.
 fn qr_forms() -> bool {
     let long = World { text_len: 20, ..LARGE };
     let many_products = World { products: 65_536.0, ..LARGE };
@@ -63,7 +63,7 @@ fn qr_forms() -> bool {
     first <= BOUND_BYTES
 }
 
-/// Sizes in ascending order. A few of the proofs are verified, so that no nonsense is weighed.
+/// Returns the sizes in ascending order. A few proofs are verified, to make sure that valid proofs are measured.
 fn qr_sizes(chain: &Chain, world: &World, depth: u64) -> Vec<usize> {
     let mut rng = Rng(33);
     let mut client = Client::new(chain.anchor());
@@ -84,7 +84,7 @@ fn qr_sizes(chain: &Chain, world: &World, depth: u64) -> Vec<usize> {
     sizes
 }
 
-/// Full proofs about many packs of one product, in a real tree and in a simulated one.
+/// Prints the sizes of full proofs for many packs of one product, in a real and a simulated tree.
 fn multiproofs() {
     let mut ledger = crowded(1 << 20, Quorum::new("sizes", &[1; 10]));
     let block = ledger.seal(1_000);

@@ -1,4 +1,4 @@
-//! Times of the verifier, natively.
+//! Native benchmarks of the verifier.
 
 use criterion::{BatchSize, Criterion, criterion_group, criterion_main};
 use medproof_core::{
@@ -15,7 +15,7 @@ use medproof_tests::{
 };
 use std::{hint::black_box, time::Duration};
 
-/// Scans with the proof that answers them, and when.
+/// Scans, their proof and the time of verification.
 struct Question {
     client: Client,
     scans: Vec<Scan>,
@@ -40,7 +40,8 @@ impl Question {
     }
 }
 
-/// First verdicts of clients that check 1, 7 and 67 signatures, and the next one of each kind.
+/// Measures the first verdict of a client with 1, 7 and 67 signatures to check, and a later verdict under the same
+/// header.
 fn verdicts(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("verdict");
     for validators in [1, 10, 100] {
@@ -63,7 +64,7 @@ fn verdicts(criterion: &mut Criterion) {
     group.finish();
 }
 
-/// A pallet and the 1,000 packs in it, in one proof.
+/// Measures one proof for a pallet and its 1,000 packs.
 fn pallet(criterion: &mut Criterion) {
     let mut ledger = crowded(1 << 16, Quorum::new("bench", &[1; 10]));
     let client = Client::new(ledger.anchor());
@@ -80,7 +81,7 @@ fn pallet(criterion: &mut Criterion) {
     group.finish();
 }
 
-/// A client that was away while ten validators handed over 24 times.
+/// Measures a client that catches up over 24 hand-overs of ten validators.
 fn hand_overs(criterion: &mut Criterion) {
     let mut ledger = Ledger::new("bench", Quorum::new("set 0", &[1; 10]));
     let client = Client::new(ledger.anchor());
@@ -99,7 +100,7 @@ fn hand_overs(criterion: &mut Criterion) {
     });
 }
 
-/// Scans as they come, and as a broken scanner sends them.
+/// Measures parsing of well-formed scans and of scans from a misconfigured scanner.
 fn scans(criterion: &mut Criterion) {
     let serial = &loose_serials(1)[0];
     let whole = pack_scan(1, serial);

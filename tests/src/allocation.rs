@@ -1,4 +1,4 @@
-//! A counting allocator: what a thread holds, and the most that it held.
+//! A counting allocator that tracks each thread's current and peak heap usage.
 //!
 //! A test file declares it as its global allocator and measures with [`peak_of`]:
 //!
@@ -12,7 +12,7 @@ use std::{
     cell::Cell,
 };
 
-/// The system's allocator, counted per thread.
+/// The system allocator with per-thread counters.
 #[derive(Debug)]
 pub struct Counting;
 
@@ -28,9 +28,9 @@ fn count(change: isize) {
     });
 }
 
-// Growing in place is not counted as such: the default `realloc` holds old and new together, which
-// is the most that any allocator does.
-#[expect(unsafe_code, reason = "a global allocator can be counted in no other way")]
+// The default `realloc` holds the old and the new block at once, so growth is counted as the worst case for any
+// allocator.
+#[expect(unsafe_code, reason = "implementing `GlobalAlloc` requires unsafe code")]
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         count(layout.size() as isize);
@@ -43,7 +43,7 @@ unsafe impl GlobalAlloc for Counting {
     }
 }
 
-/// What `work` gives, and the most bytes that it held at one time.
+/// Runs `work` and returns its result and its peak heap usage in bytes.
 pub fn peak_of<T>(work: impl FnOnce() -> T) -> (T, usize) {
     let before = HELD.with(Cell::get);
     PEAK.with(|peak| peak.set(before));
@@ -52,7 +52,7 @@ pub fn peak_of<T>(work: impl FnOnce() -> T) -> (T, usize) {
     (result, usize::try_from(peak).unwrap_or(0))
 }
 
-/// What a decoder may hold for an input of `len_bytes`: four times the input, and 64 KiB.
+/// Returns the memory limit for decoding an input of `len_bytes`: four times the input plus 64 KiB.
 pub const fn bound(len_bytes: usize) -> usize {
     4 * len_bytes + 64 * 1024
 }

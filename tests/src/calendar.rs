@@ -1,9 +1,9 @@
-//! Dates for fixtures that meet the real clock. A fixed date would expire one day.
+//! Dates for fixtures that run against the real clock, where a fixed date would eventually expire.
 
 use medproof_core::identity::Day;
 use std::{sync::LazyLock, time::UNIX_EPOCH};
 
-/// Returns the day (UTC) on which this process first asked, so that fixtures do not change at midnight.
+/// Returns the UTC day of the first call in this process, so that fixtures do not change at midnight.
 pub fn today() -> Day {
     static TODAY: LazyLock<Day> = LazyLock::new(|| {
         let seconds = UNIX_EPOCH.elapsed().expect("a clock after 1970").as_secs();

@@ -1,4 +1,4 @@
-//! A product with many packs among others, so that proofs have the depth that they have in use.
+//! A large synthetic ledger, so that proofs have a realistic depth.
 
 use crate::{
     ledger::{Ledger, Quorum},
@@ -10,15 +10,15 @@ use medproof_core::{
     leaf::{Leaf, Place, UnitPlace},
 };
 
-/// How many packs one lot holds.
+/// The number of packs in one lot.
 pub const LOT_PACKS: u32 = 10_000;
 
-/// The serials of the packs that are asked about: as many as one pallet holds.
+/// The number of packs on the pallet that the benchmarks query.
 pub const ASKED: usize = 1_000;
 
-/// A ledger in which product 1 has `packs` packs, and ten other products have as many together.
+/// Builds a ledger in which product 1 has `packs` packs, and ten other products have the same number in total.
 ///
-/// The first [`ASKED`] packs of product 1 lie in one pallet, number 1; the others are loose.
+/// The first [`ASKED`] packs of product 1 are on pallet 1. The others are loose.
 pub fn crowded(packs: u32, quorum: Quorum) -> Ledger {
     let mut ledger = Ledger::new("crowd", quorum);
     let mut rng = Rng(20_260_101);
@@ -36,19 +36,19 @@ pub fn crowded(packs: u32, quorum: Quorum) -> Ledger {
     ledger
 }
 
-/// The serials of product 1 that lie in the pallet.
+/// Returns the serials of product 1 that are on the pallet.
 pub fn asked_serials() -> Vec<String> {
     let mut rng = Rng(1);
     (0..ASKED).map(|_| rng.serial()).collect()
 }
 
-/// The serials of product 1 after those, which are loose.
+/// Returns the next `count` serials of product 1, which belong to loose packs.
 pub fn loose_serials(count: usize) -> Vec<String> {
     let mut rng = Rng(1);
     (0..ASKED + count).map(|_| rng.serial()).skip(ASKED).collect()
 }
 
-/// Product `n` with `packs` packs and their lots.
+/// Adds product `n` with `packs` packs and their lots.
 fn fill(ledger: &mut Ledger, n: u32, packs: u32, rng: &mut Rng) {
     let code = product_code(n);
     let paths = ledger.paths();
@@ -65,7 +65,7 @@ fn fill(ledger: &mut Ledger, n: u32, packs: u32, rng: &mut Rng) {
     ledger.tree.update(changes).expect("leaves are short");
 }
 
-/// The first lot is the one on every box.
+/// Builds the lot with the given index. Lot 0 is the default lot that all scans name.
 fn lot_number(index: u32) -> medproof_core::leaf::Lot {
     let name = if index == 0 { crate::stock::LOT.to_string() } else { format!("LOT-{index}") };
     medproof_core::leaf::Lot { lot: identity::Lot::new(&name).expect("a lot"), ..lot() }

@@ -1,4 +1,4 @@
-//! The worked examples of `docs/FORMAT.md` section 15: every message, cut into its fields.
+//! The worked examples of `docs/FORMAT.md` section 15: every message, split into its fields.
 
 use crate::{
     ledger::{GENESIS_MS, Ledger, Quorum, public_key, read, signing_key},
@@ -26,7 +26,7 @@ use medproof_core::{
 };
 use std::fmt::Write;
 
-/// The section, as it stands in the page.
+/// Renders the section as it appears in the document.
 pub fn section() -> String {
     let mut out = String::new();
     for (title, fields) in examples() {
@@ -47,7 +47,7 @@ pub fn section() -> String {
 
 type Example = (&'static str, Vec<(String, Vec<u8>)>);
 
-/// Cuts `bytes` into fields of the stated lengths; what is left over is the last field.
+/// Splits `bytes` into fields of the given lengths. Any remaining bytes form the field `last`.
 fn cut(bytes: &[u8], fields: &[(&str, usize)], last: &str) -> Vec<(String, Vec<u8>)> {
     let mut rest = bytes;
     let mut cut = Vec::new();
@@ -79,7 +79,7 @@ const CERTIFICATE: [(&str, usize); 6] =
     [("height", 8), ("round", 4), ("header hash", 32), ("set length", 2), ("bitmap", 1), ("signature", 64)];
 const SET: [(&str, usize); 3] = [("one validator", 2), ("key", 32), ("power", 4)];
 
-/// All examples: one validator, one product, one pack, one event.
+/// Builds all examples from one validator, one product, one pack and one event.
 fn examples() -> Vec<Example> {
     let mut ledger = Ledger::new("example", Quorum::new("example", &[1]));
     let event = event(&ledger);
@@ -302,7 +302,7 @@ fn event(ledger: &Ledger) -> Event {
     event
 }
 
-/// A proof with no names, and a chain of two events of which one came through a unit.
+/// Builds the bundle example: a proof without names, and a custody chain of two events, one of them through a unit.
 fn bundle(proof: &[u8]) -> Vec<(String, Vec<u8>)> {
     let entry =
         |kind| LogEntry { kind: EventKind(kind), day: Day(20_454), role: MemberRole(2), envelope: Digest([7; 32]) };

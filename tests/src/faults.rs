@@ -1,4 +1,4 @@
-//! Codes of packs, with what happens to them on the way from a scanner.
+//! Pack codes and the ways in which scanners and keyboards corrupt them.
 
 use crate::rng::Rng;
 use medproof_core::{identity::is_cset82, scan::write::with_check_digit};
@@ -6,23 +6,23 @@ use medproof_core::{identity::is_cset82, scan::write::with_check_digit};
 const GS: char = '\u{1d}';
 const CAPITALS: &str = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/// What scanners send for a separator.
+/// Strings that scanners send in place of the group separator.
 const SEPARATORS: [&str; 16] = [
     "<gs>", "{GS}", "[Gs]", "(GS)", "<FNC1>", "[fnc1]", "%1D", "\\x1d", "&#29;", "029", "_", "|", "^", "~", " ",
     "\u{fffd}",
 ];
 
-/// What stands on a pack.
+/// The data printed on a pack.
 #[derive(Clone, Debug)]
 pub struct Printed {
     pub serial: String,
     pub lot: String,
-    /// Identifiers and values in the order of the code.
+    /// Application identifiers and their values, in code order.
     elements: Vec<(&'static str, String)>,
 }
 
 impl Printed {
-    /// A pack with this GTIN, in one of the usual orders; `expiry` is `YYMMDD`.
+    /// Creates a label with its elements in one of the common orders. `expiry` is `YYMMDD`.
     pub fn new(gtin: &str, serial: &str, lot: &str, expiry: &str, rng: &mut Rng) -> Self {
         let mut elements = vec![("21", serial.to_owned()), ("17", expiry.to_owned()), ("10", lot.to_owned())];
         elements.rotate_left(rng.below(3) as usize);
@@ -33,7 +33,7 @@ impl Printed {
         Self { serial: serial.to_owned(), lot: lot.to_owned(), elements }
     }
 
-    /// Any pack.
+    /// Creates a random label.
     pub fn any(rng: &mut Rng) -> Self {
         let all: String = (b'!'..=b'z').filter(|c| is_cset82(*c)).map(char::from).collect();
         let letters = [CAPITALS, CAPITALS, &CAPITALS[..10], &all][rng.below(4) as usize];
@@ -43,12 +43,12 @@ impl Printed {
         Self::new(&gtin, &serial, &lot, &date, rng)
     }
 
-    /// The code as it stands on the pack.
+    /// Returns the code as a correctly configured scanner sends it.
     pub fn whole(&self) -> String {
         format!("]d2{}", self.code("\u{1d}"))
     }
 
-    /// The code with `separator` behind lot and serial.
+    /// Returns the code with `separator` after the lot and the serial.
     fn code(&self, separator: &str) -> String {
         let mut out = String::new();
         for (at, (ai, value)) in self.elements.iter().enumerate() {
@@ -62,7 +62,7 @@ impl Printed {
         self.elements.iter().map(|(ai, value)| format!("{open}{ai}{close}{blank}{value}{blank}")).collect()
     }
 
-    /// The code as it arrives with each fault.
+    /// Returns one corrupted variant of the code for each kind of fault, with the fault's name.
     pub fn with_faults(&self, layouts: &[String], rng: &mut Rng) -> Vec<(&'static str, String)> {
         let symbology = ["", "]d2"][rng.below(2) as usize];
         let [whole, lost] = ["\u{1d}", ""].map(|separator| format!("{symbology}{}", self.code(separator)));
@@ -82,7 +82,7 @@ impl Printed {
             ("an EAN before", format!("{gtin}{whole}")),
             ("twice", format!("{whole}{whole}")),
         ];
-        // If all letters were small, nothing shows that they were swapped.
+        // Caps Lock cannot be detected if all letters were lower case.
         if whole.contains(|c: char| c.is_ascii_uppercase()) {
             let swapped =
                 |c: char| if c.is_ascii_uppercase() { c.to_ascii_lowercase() } else { c.to_ascii_uppercase() };
@@ -97,12 +97,12 @@ fn text(rng: &mut Rng, letters: &str, max: u64) -> String {
     (0..=rng.below(max)).map(|_| letter(rng)).collect()
 }
 
-/// What a computer with another keyboard shows for `text`.
+/// Returns `text` as it arrives on a computer with another keyboard layout.
 fn typed(text: &str, layout: &str) -> String {
     text.chars().map(|c| if c == GS { c } else { layout.chars().nth(c as usize - 0x20).expect("a key") }).collect()
 }
 
-/// The keyboards of `docs/FORMAT.md`: what each shows for the American characters from space to `~`.
+/// Returns the keyboard layouts of `docs/FORMAT.md`. Each maps the US characters from space to `~`.
 pub fn layouts() -> Vec<String> {
     let page = include_str!("../../docs/FORMAT.md");
     let american: String = (' '..='~').collect();

@@ -1,7 +1,7 @@
-//! What each fuzz target does with its input, and the seeds that it starts from.
+//! The checks and seeds of each fuzz target.
 //!
-//! The targets in `core/fuzz` call [`run`] and nothing else, so that the same checks run on a stable
-//! compiler over all seeds, those of former findings among them.
+//! The targets in `core/fuzz` only call [`run`], so the same checks can run on stable Rust over all seeds, including
+//! earlier findings.
 
 use crate::{
     honest::Honest,
@@ -20,16 +20,16 @@ use medproof_core::{
 };
 use std::sync::LazyLock;
 
-/// What a target does.
+/// The kind of check that a target performs.
 #[derive(Clone, Copy, Debug)]
 pub enum Work {
-    /// Decodes and encodes again: nothing, or the same bytes.
+    /// Decodes the input and, if that succeeds, checks that it encodes to the same bytes.
     Decode,
-    /// Panics where an input shows a fault; starts from seeds of its own.
+    /// A custom check that panics on a bug, and a function that returns its seeds.
     Own(fn(&[u8]), fn() -> Vec<Vec<u8>>),
 }
 
-/// Every fuzz target. One that decodes has the name of its wire type.
+/// All fuzz targets. Decoding targets are named after their wire type.
 pub const TARGETS: &[(&str, Work)] = &[
     ("genesis", Work::Decode),
     ("header", Work::Decode),
@@ -59,12 +59,12 @@ pub const TARGETS: &[(&str, Work)] = &[
     ("plain", Work::Own(check_plain, plain_seeds)),
 ];
 
-/// The longest seed.
+/// The maximum length of a seed.
 const MAX_SEED_BYTES: usize = 2_500;
 
 static HONEST: LazyLock<Honest> = LazyLock::new(Honest::default);
 
-/// Gives `input` to the target.
+/// Runs `target` on `input`.
 pub fn run(target: &str, input: &[u8]) {
     match work(target) {
         Work::Decode => _ = seeded::named(target).accepts(input),
@@ -72,7 +72,7 @@ pub fn run(target: &str, input: &[u8]) {
     }
 }
 
-/// The inputs that the target starts from, always the same.
+/// Returns the target's seed inputs, which are deterministic.
 pub fn seeds(target: &str) -> Vec<Vec<u8>> {
     match work(target) {
         Work::Decode => {
@@ -94,7 +94,7 @@ fn leaf_seeds() -> Vec<Vec<u8>> {
     seeded::LEAVES.into_iter().flat_map(seeds).collect()
 }
 
-/// Both text forms: one spelling for each message.
+/// Checks that both text forms have exactly one encoding for each message.
 fn check_text(data: &[u8]) {
     assert_eq!(from_qr_text(&to_qr_text(data)).as_deref(), Some(data));
     assert_eq!(from_fragment(&to_fragment(data)).as_deref(), Some(data));
@@ -129,12 +129,12 @@ fn check_scan(data: &[u8]) {
     if let (Scan::Read(strict), Scan::Read(tolerant)) = (&strict, &tolerant) {
         assert_eq!(strict, tolerant, "what is readable as it stands was changed");
     }
-    // A separator that is written out may stand before a patient's identifier.
+    // A spelled-out separator may precede a patient identifier, which tolerant mode then rejects.
     let is_refused = matches!(tolerant, Scan::Unreadable(error) if error != ScanError::PatientData);
     assert!(!(is_refused && matches!(strict, Scan::Read(_))), "tolerant reads less than strict");
 }
 
-/// A reading is bounded, and its keys are identities that the ledger can hold.
+/// Checks that a reading is bounded and that its keys are valid ledger identities.
 fn check_reading(reading: &Reading) {
     assert!(reading.elements.len() <= 64);
     let keys = scan_keys(reading);
@@ -163,7 +163,7 @@ fn scan_seeds() -> Vec<Vec<u8>> {
     scans.into_iter().map(String::into_bytes).collect()
 }
 
-/// A bucket is told from a proof by its type.
+/// Checks a bucket or a proof, depending on the message type byte.
 fn check_verify(message: &[u8]) {
     match message.get(4) {
         Some(7) => HONEST.check_bucket(message),
@@ -178,7 +178,7 @@ fn proof_seeds() -> Vec<Vec<u8>> {
     full.chain(short).chain(buckets).collect()
 }
 
-/// What bindings call: the first byte says what, the rest is its argument.
+/// Exercises the API that the bindings call. The first byte selects the function, and the rest is its argument.
 fn check_plain(data: &[u8]) {
     let Some((what, data)) = data.split_first() else { return };
     let anchor = HONEST.anchor.to_bytes();

@@ -1,4 +1,4 @@
-//! Honest proofs and updates with the client that takes them, and whether something else was taken as well.
+//! Honest proofs and updates, with checks that a client accepts nothing else.
 
 use crate::{
     ledger::{Ledger, Quorum},
@@ -21,29 +21,29 @@ use medproof_core::{
     verdict::{Mode, Policy, Purpose, Trust, Verdict},
 };
 
-/// A chain with proofs of several shapes and an update, and the anchor before all of them.
+/// A chain with proofs of several shapes, an update, and an anchor that precedes them all.
 #[derive(Debug)]
 pub struct Honest {
     pub anchor: Anchor,
-    /// A moment at which everything is fresh.
+    /// A time at which all proofs are fresh.
     pub now: UnixMillis,
-    /// A name, the text of the scan, and the proof.
+    /// The proofs, each with a name and its scan.
     pub proofs: Vec<(&'static str, String, Proof)>,
-    /// A name, the text of the scan, and a bucket that answers it.
+    /// The buckets, each with a name and a scan that it answers.
     pub buckets: Vec<(&'static str, String, Bucket)>,
-    /// From the anchor over two hand-overs, with history.
+    /// An update from the anchor over two hand-overs, with a consistency proof.
     pub update: Update,
     hand_overs: Vec<HandOver>,
-    /// A client that checked all proofs.
+    /// A client that has already verified all proofs.
     experienced: Client,
 }
 
-/// The policy of every check here.
+/// The policy used for every check in this module.
 pub const POLICY: Policy = Policy::new(Purpose::Dispenser, Mode::Online);
 
 impl Default for Honest {
-    /// The validators' keys follow from everything that they sign: what a corpus keeps of another
-    /// edition of this chain is not signed by them.
+    /// Derives the validators' keys from everything that they sign, so corpus entries from another version of this
+    /// chain never carry valid signatures.
     fn default() -> Self {
         let draft = Self::signed_by("draft");
         let proofs = draft.proofs.iter().flat_map(|(_, _, proof)| proof.to_bytes());
@@ -101,45 +101,45 @@ impl Honest {
         honest
     }
 
-    /// A client that knows the anchor and nothing else.
+    /// Creates a client that knows only the anchor.
     pub fn client(&self) -> Client {
         Client::new(self.anchor.clone())
     }
 
-    /// What `client` says about the scan.
+    /// Returns the verdict of `client` for the scan.
     pub fn verify(&self, client: &mut Client, scan: &str, proof: &[u8]) -> Verdict {
         client.verify(&parse(scan, Reading::Tolerant), proof, self.now, &POLICY)
     }
 
-    /// Whether a fresh client trusts the proof.
+    /// Returns true if a fresh client trusts the proof.
     pub fn trusts(&self, scan: &str, proof: &[u8]) -> bool {
         is_trusted(&self.verify(&mut self.client(), scan, proof))
     }
 
-    /// Whether a fresh client trusts the bucket.
+    /// Returns true if a fresh client trusts the bucket.
     pub fn trusts_bucket(&self, scan: &str, bucket: &[u8]) -> bool {
         is_trusted(&self.client().verify_bucket(&parse(scan, Reading::Tolerant), bucket, self.now, &POLICY))
     }
 
-    /// Whether a fresh client takes the update.
+    /// Returns true if a fresh client accepts the update.
     pub fn takes(&self, update: &[u8]) -> bool {
         Update::from_bytes(update).is_ok_and(|update| self.client().advance(&update, self.now).is_ok())
     }
 
-    /// Panics if a client trusts something under one of the scans that is not one of the honest proofs.
+    /// Panics if a client trusts `bytes` for any of the scans although they are not an honest proof.
     pub fn check_proof(&self, bytes: &[u8]) {
         for (name, scan, _) in &self.proofs {
             if self.trusts(scan, bytes) {
                 assert!(self.is_known(bytes, true), "{name}: a proof that nobody made is trusted");
             }
-            // Where the certificate was checked before, it is not looked at again.
+            // A client does not check the certificate of a header that it has already verified.
             if is_trusted(&self.verify(&mut self.experienced.clone(), scan, bytes)) {
                 assert!(self.is_known(bytes, false), "{name}: leaves that nobody proved are trusted");
             }
         }
     }
 
-    /// Panics if a client trusts a bucket under one of the scans that does not say what an honest one says.
+    /// Panics if a client trusts a bucket for any of the scans although it differs from the honest ones.
     pub fn check_bucket(&self, bytes: &[u8]) {
         for (name, scan, _) in &self.buckets {
             if self.trusts_bucket(scan, bytes) {
@@ -148,8 +148,8 @@ impl Honest {
         }
     }
 
-    /// Whether the bytes are an honest bucket. Where one leaf or none lies under a prefix, the same
-    /// leaves answer for a longer or shorter one.
+    /// Returns true if the bytes are an honest bucket. If a prefix covers at most one leaf, the same leaves are also
+    /// valid for a longer or shorter prefix.
     pub fn is_known_bucket(&self, bytes: &[u8]) -> bool {
         let Ok(found) = Bucket::from_bytes(bytes) else { return false };
         let is_same = |honest: &Bucket| {
@@ -163,7 +163,7 @@ impl Honest {
         self.buckets.iter().any(|(_, _, honest)| is_same(honest)) && found.hand_overs.iter().all(is_handed_over)
     }
 
-    /// Panics if a client goes forward to a header that no quorum signed, or forgets what it stored.
+    /// Panics if a client advances to a header that no quorum signed, or if its stored state does not round-trip.
     pub fn check_update(&self, bytes: &[u8]) {
         let Ok(update) = Update::from_bytes(bytes) else { return };
         let mut client = self.client();
@@ -177,7 +177,7 @@ impl Honest {
         assert_eq!(Client::from_bytes(&stored).map(|again| again.to_bytes()), Ok(stored));
     }
 
-    /// Whether the bytes say what one of the honest proofs says, with its certificate or any.
+    /// Returns true if the bytes match an honest proof. The certificate is compared only if `with_certificate` is set.
     fn is_known(&self, bytes: &[u8], with_certificate: bool) -> bool {
         let Some(found) = self.decode(bytes) else { return false };
         self.proofs.iter().any(|(_, _, honest)| {

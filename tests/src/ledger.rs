@@ -1,4 +1,4 @@
-//! A chain made on the spot: state, log, validators, headers and certificates.
+//! A synthetic in-memory chain: state, log, validators, headers and certificates.
 
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_core::{
@@ -23,10 +23,10 @@ use medproof_core::{
 };
 use std::collections::BTreeMap;
 
-/// 2026-01-01 00:00 UTC, the time of genesis, in ms.
+/// The genesis time in Unix ms: 2026-01-01 00:00 UTC.
 pub const GENESIS_MS: u64 = 1_767_225_600_000;
 
-/// The trusting period of the chains made here, in ms: 90 days.
+/// The trusting period of synthetic chains, in ms: 90 days.
 pub const TRUSTING_PERIOD_MS: u64 = 90 * 86_400_000;
 
 /// A header with its certificate.
@@ -36,7 +36,7 @@ pub struct Block {
     pub certificate: Certificate,
 }
 
-/// A set of validators with their keys, ascending by public key.
+/// A validator set with its signing keys, sorted by public key.
 #[derive(Clone, Debug)]
 pub struct Quorum {
     pub keys: Vec<SigningKey>,
@@ -44,7 +44,7 @@ pub struct Quorum {
 }
 
 impl Quorum {
-    /// Validators named `label` 0, 1, … with the given powers.
+    /// Creates validators with the given powers. Their keys are derived from `label` and their index.
     pub fn new(label: &str, powers: &[u32]) -> Self {
         let mut keys: Vec<(SigningKey, u32)> =
             powers.iter().enumerate().map(|(i, power)| (signing_key(&format!("{label}/{i}")), *power)).collect();
@@ -54,7 +54,7 @@ impl Quorum {
         Self { keys: keys.into_iter().map(|(key, _)| key).collect(), set }
     }
 
-    /// The first validators that make a quorum.
+    /// Returns the indices of a smallest set of validators that forms a quorum.
     pub fn fewest(&self) -> Vec<u16> {
         let mut by_power: Vec<(u32, u16)> = self.set.validators().iter().map(|v| v.power).zip(0..).collect();
         by_power.sort_by_key(|(power, place)| (std::cmp::Reverse(*power), *place));
@@ -71,7 +71,7 @@ impl Quorum {
         signers
     }
 
-    /// The certificate of `signers` over `header`.
+    /// Builds a certificate for `header` signed by `signers`.
     pub fn certify(&self, header: &Header, signers: &[u16]) -> Certificate {
         let (height, hash) = (header.height(), header.hash());
         let message = precommit_message(header.chain_id(), height, 0, &hash);
@@ -82,13 +82,13 @@ impl Quorum {
     }
 }
 
-/// The chain.
+/// A synthetic chain.
 #[derive(Clone, Debug)]
 pub struct Ledger {
     pub genesis: Genesis,
     pub chain_id: Digest,
     pub tree: MemoryTree,
-    /// The same leaves, for provers that know nothing of the tree.
+    /// The tree's leaves as a plain map, for provers that do not use the tree.
     pub values: BTreeMap<Path, Vec<u8>>,
     pub log: MemoryLog,
     pub quorum: Quorum,
@@ -96,7 +96,7 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// A chain named `name`, signed by `quorum`, with members 1 to 5 in the roles 1 to 5.
+    /// Creates a chain signed by `quorum`, with members 1 to 5 in roles 1 to 5.
     pub fn new(name: &str, quorum: Quorum) -> Self {
         let member = |number: u32| {
             let (member, key) = (MemberId(number), signing_key(&format!("member/{number}")));
@@ -125,7 +125,7 @@ impl Ledger {
         Self { chain_id: genesis.chain_id(), genesis, tree, values, log: MemoryLog::new(), quorum, newest }
     }
 
-    /// The paths of this chain.
+    /// Returns the state path builder for this chain.
     pub fn paths(&self) -> Paths<'_> {
         Paths::new(&self.chain_id)
     }
@@ -135,7 +135,7 @@ impl Ledger {
         self.put_value(path, leaf.to_value());
     }
 
-    /// Writes a value, leaf or not, into the next block's state.
+    /// Writes a raw value, which need not be a valid leaf, into the next block's state.
     pub fn put_value(&mut self, path: Path, value: Vec<u8>) {
         self.values.insert(path, value.clone());
         self.tree.insert(path, value).expect("values are short");
@@ -152,7 +152,7 @@ impl Ledger {
         self.log.append(LogHash::leaf(&entry.to_wire()));
     }
 
-    /// The next header, `after_ms` after the newest, naming `next_set_hash`.
+    /// Builds the fields of the next header, `after_ms` after the newest one.
     pub fn next_fields(&self, after_ms: u64, next_set_hash: Digest) -> HeaderFields {
         HeaderFields {
             chain_id: self.chain_id,
@@ -168,7 +168,7 @@ impl Ledger {
         }
     }
 
-    /// Makes the next block, `after_ms` after the newest, with the fewest signatures.
+    /// Seals the next block, `after_ms` after the newest one, with a minimal quorum of signatures.
     pub fn seal(&mut self, after_ms: u64) -> Block {
         let header = Header::from(&self.next_fields(after_ms, *self.quorum.set.hash()));
         let certificate = self.quorum.certify(&header, &self.quorum.fewest());
@@ -187,7 +187,7 @@ impl Ledger {
         HandOver { header, certificate, new_set: self.quorum.set.clone() }
     }
 
-    /// An anchor at the newest header.
+    /// Returns an anchor at the newest header.
     pub fn anchor(&self) -> Anchor {
         let genesis = &self.genesis;
         let period = genesis.parameters.trusting_period_ms;
@@ -195,18 +195,18 @@ impl Ledger {
             .expect("the anchor's parts belong together")
     }
 
-    /// The full proof for `scans` in `block`, whose state is the present one.
+    /// Builds the full proof for `scans` at `block`, which must have the current state.
     pub fn prove(&self, block: &Block, scans: &[&str]) -> Proof {
         self.prove_after(Vec::new(), block, scans)
     }
 
-    /// As [`Ledger::prove`], with hand-overs before it.
+    /// Builds a proof like [`Ledger::prove`], preceded by `hand_overs`.
     pub fn prove_after(&self, hand_overs: Vec<HandOver>, block: &Block, scans: &[&str]) -> Proof {
         let keys: Vec<_> = scans.iter().map(|scan| scan_keys(&read(scan))).collect();
         prove(&self.tree, &keys, hand_overs, &block.header, &block.certificate).expect("the leaves hang together")
     }
 
-    /// The update from a log of `first_size` entries to `block`.
+    /// Builds the update from a log of `first_size` entries to `block`.
     pub fn update(&self, hand_overs: Vec<HandOver>, block: &Block, first_size: Option<u64>) -> Update {
         let consistency = first_size.map(|size| {
             let first_size = medproof_core::log::TreeSize(size);
@@ -217,7 +217,7 @@ impl Ledger {
     }
 }
 
-/// The only reading of a scan.
+/// Parses a scan that must have exactly one reading.
 pub fn read(scan: &str) -> medproof_core::scan::Reading {
     match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => reading,
@@ -225,12 +225,12 @@ pub fn read(scan: &str) -> medproof_core::scan::Reading {
     }
 }
 
-/// A signing key that follows from its label.
+/// Derives a signing key from `label`.
 pub fn signing_key(label: &str) -> SigningKey {
     SigningKey::from_bytes(&sha256(format!("medproof test key {label}").as_bytes()).0)
 }
 
-/// The public half of a key.
+/// Returns the public key of a signing key.
 pub fn public_key(key: &SigningKey) -> PublicKey {
     PublicKey(key.verifying_key().to_bytes())
 }

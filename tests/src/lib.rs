@@ -1,4 +1,4 @@
-//! A synthetic ledger, and what the tests, vectors, benches and the story make from it.
+//! A synthetic ledger and the fixtures that tests, vectors, benchmarks and the demo build from it.
 
 pub mod allocation;
 pub mod calendar;
@@ -19,7 +19,7 @@ pub mod suites;
 pub mod vectors;
 pub mod world;
 
-/// The English guide, whose examples compile here.
+/// The English guide, included so that its examples are compiled.
 #[cfg(doctest)]
 #[doc = include_str!("../../docs/guide.en.md")]
 mod guide_en {}

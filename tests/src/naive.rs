@@ -1,4 +1,4 @@
-//! A state tree as DESIGN defines it, with pointers and recursion, and a prover for it.
+//! A naive, recursive state tree as DESIGN defines it, and a prover for it.
 
 use medproof_core::state::Path;
 use sha2::{Digest, Sha256};
@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 pub use crate::rng::Rng;
 
 impl Rng {
-    /// A path that shares a random number of leading bits with one of a few stems.
+    /// Returns a path that shares a random number of leading bits with one of a few stems.
     ///
-    /// At least 37 bits are its own, so that no two part at the last bit, where leaves have no proof.
+    /// At least 37 bits are random, so that no two paths diverge only at the last bit, where leaves have no proof.
     pub fn path(&mut self) -> Path {
         let mut stem = Rng(self.below(4)).bytes32();
         let noise = self.bytes32();
@@ -25,7 +25,7 @@ impl Rng {
         Path::new(stem)
     }
 
-    /// A value of 1 to 1,024 bytes.
+    /// Returns a value of 1 to 1,024 bytes.
     pub fn value(&mut self) -> Vec<u8> {
         let len = match self.below(20) {
             0 => 1024,
@@ -42,7 +42,7 @@ pub fn random_leaves(rng: &mut Rng, count: u64) -> Leaves {
     (0..count).map(|_| (rng.path(), rng.value())).collect()
 }
 
-/// Half present paths, half random ones.
+/// Returns paths to query, about half of them present and the rest random.
 pub fn random_asked(rng: &mut Rng, leaves: &Leaves, count: u64) -> Vec<Path> {
     let present: Vec<Path> = leaves.keys().copied().collect();
     (0..count)
@@ -80,7 +80,7 @@ impl Naive {
         Self::of(&leaves, 0)
     }
 
-    /// The root by `combine`.
+    /// Computes the root hash with `combine`.
     pub fn root(&self) -> [u8; 32] {
         match self {
             Self::Empty => [0; 32],
@@ -93,7 +93,7 @@ impl Naive {
         }
     }
 
-    /// The node at the end of the path, with its depth.
+    /// Returns the node at the end of the path, and its depth.
     pub fn find(&mut self, path: &Path) -> (&mut Self, usize) {
         let mut node = self;
         let mut depth = 0;
@@ -105,7 +105,7 @@ impl Naive {
         (node, depth)
     }
 
-    /// The full form of a proof about `asked`, which must be sorted.
+    /// Builds the full form of a proof for `queried`, which must be sorted.
     pub fn prove(&self, asked: &[Path]) -> Vec<u8> {
         let mut parts = Parts::default();
         self.visit(0, asked, &mut parts);

@@ -7,7 +7,7 @@ use std::{
     thread,
 };
 
-/// Notes that `count` cases of `suite` ran.
+/// Records that `count` cases of `suite` ran.
 pub fn ran(suite: &str, count: usize) {
     append(&format!("suite\t{suite}\t{count}\n"));
 }

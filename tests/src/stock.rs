@@ -1,4 +1,4 @@
-//! Products, lots, packs and units for a synthetic ledger, with defaults that a test changes.
+//! Products, lots, packs and units for a synthetic ledger, with defaults that tests can override.
 
 use crate::ledger::Ledger;
 use medproof_core::{
@@ -12,55 +12,55 @@ use medproof_core::{
     state::Path,
 };
 
-/// A lot's last day of use unless a test says otherwise: 2028-05-31.
+/// The default expiry date of a lot: 2028-05-31.
 pub const EXPIRY: (u32, u32, u32) = (2028, 5, 31);
 
-/// The lot of every pack unless a test says otherwise.
+/// The default lot of every pack.
 pub const LOT: &str = "LOT-7A";
 
-/// The member that makes everything here.
+/// The manufacturer of all products.
 pub const MANUFACTURER: MemberId = MemberId(2);
 
-/// The product number `n`, as a GTIN-14.
+/// Returns the GTIN-14 of product `n`.
 pub fn gtin(n: u32) -> String {
     let digits = format!("0950400{n:06}");
     let sum: u32 = digits.bytes().rev().zip([3, 1].into_iter().cycle()).map(|(d, w)| u32::from(d - b'0') * w).sum();
     format!("{digits}{}", (10 - sum % 10) % 10)
 }
 
-/// The product code number `n`.
+/// Returns the product code of product `n`.
 pub fn product_code(n: u32) -> ProductCode {
     ProductCode::from_gtin14(&gtin(n)).expect("a right check digit")
 }
 
-/// A pack of product `n`.
+/// Returns the ID of a pack of product `n`.
 pub fn pack_id(n: u32, serial: &str) -> PackId {
     PackId { product: product_code(n), serial: Serial::new(serial).expect("a serial") }
 }
 
-/// The SSCC number `n`.
+/// Returns the SSCC of unit `n`.
 pub fn sscc(n: u64) -> Sscc {
     let digits = format!("0950400{n:010}");
     let sum: u32 = digits.bytes().rev().zip([3, 1].into_iter().cycle()).map(|(d, w)| u32::from(d - b'0') * w).sum();
     Sscc::new(&format!("{digits}{}", (10 - sum % 10) % 10)).expect("a right check digit")
 }
 
-/// The scan of a pack with lot and expiry as on a box.
+/// Returns the scan of a pack, including lot and expiry date as printed on a box.
 pub fn pack_scan(n: u32, serial: &str) -> String {
     format!("]d201{}21{serial}\u{1d}10{LOT}\u{1d}17280531", gtin(n))
 }
 
-/// The scan of an SSCC.
+/// Returns the scan of unit `n`.
 pub fn unit_scan(n: u64) -> String {
     format!("]C100{}", sscc(n).digits())
 }
 
-/// The day of a date.
+/// Converts a date to a [`Day`].
 pub fn day((year, month, day): (u32, u32, u32)) -> Day {
     Day::from_date(year, month, day).expect("a date")
 }
 
-/// An active product.
+/// Returns an active product.
 pub fn product() -> Product {
     Product {
         state: State::Active.into(),
@@ -71,7 +71,7 @@ pub fn product() -> Product {
     }
 }
 
-/// Product information as a manufacturer gives it, without storage limits.
+/// Returns realistic product information without storage limits.
 pub fn amoxicillin() -> ProductInfo {
     let text = str::to_string;
     ProductInfo {
@@ -87,7 +87,7 @@ pub fn amoxicillin() -> ProductInfo {
     }
 }
 
-/// An active lot.
+/// Returns an active lot.
 pub fn lot() -> leaf::Lot {
     leaf::Lot {
         state: State::Active.into(),
@@ -100,7 +100,7 @@ pub fn lot() -> leaf::Lot {
     }
 }
 
-/// An active loose pack of product `n`, held by `holder`.
+/// Returns an active loose pack of product `n`, held by `holder`.
 pub fn pack(ledger: &Ledger, n: u32, holder: MemberId) -> Pack {
     let lot = identity::Lot::new(LOT).expect("a lot");
     Pack {
@@ -117,7 +117,7 @@ pub fn pack(ledger: &Ledger, n: u32, holder: MemberId) -> Pack {
     }
 }
 
-/// An active unit with `children`, at `place`.
+/// Returns an active unit with `children` items at `place`.
 pub fn unit(children: u32, place: UnitPlace) -> Unit {
     Unit {
         state: State::Active.into(),
@@ -132,18 +132,18 @@ pub fn unit(children: u32, place: UnitPlace) -> Unit {
     }
 }
 
-/// A holder commitment.
+/// Returns the holder commitment of `member`.
 pub fn commitment(member: MemberId) -> Digest {
     custody::holder(&custody::holder_salt(&[7; 32], &Path::new([0; 32])), member)
 }
 
-/// Generation `generation` of the SSCC number `n`.
+/// Returns the given generation of unit `n`.
 pub fn parent(n: u64, generation: u32) -> Parent {
     Parent { sscc: sscc(n), generation }
 }
 
 impl Ledger {
-    /// Registers product `n` with its lot, as [`product`] and [`lot`] give them.
+    /// Registers product `n` and its lot with the defaults of [`product`] and [`lot`].
     pub fn add_product(&mut self, n: u32) {
         self.put_product(n, product());
         self.put_lot(n, lot());
@@ -161,7 +161,7 @@ impl Ledger {
         self.put(path, &Leaf::Lot(lot));
     }
 
-    /// Registers a pack as [`pack`] gives it, held by the hospital.
+    /// Registers a default [`pack`] held by the hospital.
     pub fn add_pack(&mut self, n: u32, serial: &str) {
         let leaf = pack(self, n, MemberId(4));
         self.put_pack(n, serial, leaf);
@@ -179,14 +179,14 @@ impl Ledger {
         self.put(path, &Leaf::Pack(leaf));
     }
 
-    /// Writes head and leaf of a unit.
+    /// Writes a unit's head and leaf.
     pub fn put_unit(&mut self, n: u64, generation: u32, unit: Unit) {
         let (head, path) = (self.paths().unit_head(sscc(n)), self.paths().unit(parent(n, generation)));
         self.put(head, &Leaf::UnitHead(generation));
         self.put(path, &Leaf::Unit(unit));
     }
 
-    /// Registers packs of product `n` inside one unit with head.
+    /// Registers a unit that contains packs of product `n`.
     pub fn add_pallet(&mut self, n: u32, unit_number: u64, serials: &[String]) {
         let place = UnitPlace::Holder(commitment(MemberId(3)));
         self.put_unit(unit_number, 1, unit(serials.len() as u32, place));
@@ -196,7 +196,7 @@ impl Ledger {
         }
     }
 
-    /// Registers a pack inside units nested `depth` deep, numbered upward from `first`; the topmost is loose.
+    /// Registers a pack inside `depth` nested units, numbered upward from `first`. The outermost unit is loose.
     pub fn add_nested(&mut self, n: u32, serial: &str, first: u64, depth: u64) {
         let leaf = Pack { place: Place::Inside(parent(first, 1)), ..pack(self, n, MemberId(3)) };
         self.put_pack(n, serial, leaf);

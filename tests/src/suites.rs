@@ -1,4 +1,5 @@
-//! Where the external suites lie: `MEDPROOF_SUITES`, else `../shared/suites` beside the checkout.
+//! Lookup of the external test suites: in `MEDPROOF_SUITES` if set, otherwise in `../shared/suites` next to the
+//! checkout.
 
 use crate::report;
 use std::{env, path::PathBuf};
@@ -14,11 +15,11 @@ pub fn find(name: &str) -> Option<PathBuf> {
     None
 }
 
-/// The bytes that hexadecimal digits stand for.
+/// Decodes hexadecimal digits.
 pub fn from_hex(digits: &str) -> Vec<u8> {
     assert!(digits.len().is_multiple_of(2), "an odd number of digits: {digits}");
     (0..digits.len()).step_by(2).map(|at| u8::from_str_radix(&digits[at..at + 2], 16).expect("digits")).collect()
 }
 
-/// Seen from this crate: tests run in the folders of theirs.
+/// The default location. It is absolute because each crate's tests run in that crate's directory.
 const BESIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/suites");

@@ -1,8 +1,8 @@
-//! Proofs from a ledger of 2^33 packs, too large to be built: see `medproof_core::state::simulate`.
+//! Proofs from a simulated ledger of 2^33 packs, which is too large to build. See `medproof_core::state::simulate`.
 //!
-//! What is assumed: packs of every product fill lots of 10,000, cases of 50 and pallets of 40 cases, each with
-//! head and leaf; 256 members with two keys each; 2^30 patients' records; of the rest a few leaves.
-//! Two products whose owners' 24 bits meet are left out: one in 2,000 for each 8,192 products.
+//! Assumptions: each product's packs fill lots of 10,000, cases of 50 and pallets of 40 cases, and each unit has a head
+//! and a leaf. There are 256 members with two keys each, 2^30 patient records, and only a few other leaves. Collisions
+//! of two products' 24-bit owner prefixes are ignored (one in 2,000 with 8,192 products).
 
 use crate::{
     ledger::{GENESIS_MS, Quorum, public_key, signing_key},
@@ -22,20 +22,20 @@ use medproof_core::{
     state::{NodeHash, Path, StateProof, simulate},
 };
 
-/// How large the ledger is.
+/// The size parameters of the simulated ledger.
 #[derive(Clone, Copy, Debug)]
 pub struct World {
-    /// Products with packs.
+    /// The number of products that have packs.
     pub products: f64,
-    /// Packs of the product that is asked about.
+    /// The number of packs of the queried product.
     pub packs: f64,
-    /// Packs of all products.
+    /// The number of packs of all products.
     pub all_packs: f64,
-    /// Characters of the serial and of the lot.
+    /// The length of serials and lot numbers, in characters.
     pub text_len: usize,
 }
 
-/// The conditions under which a proof has to fit one QR code.
+/// The ledger size at which a proof must still fit in one QR code.
 pub const LARGE: World =
     World { products: 8_192.0, packs: (1_u64 << 20) as f64, all_packs: (1_u64 << 33) as f64, text_len: 13 };
 
@@ -46,21 +46,21 @@ const MEMBERS: f64 = 256.0;
 const KEYS_PER_MEMBER: f64 = 2.0;
 const RECORDS: f64 = (1_u64 << 30) as f64;
 
-/// A chain of which only one block is ever proved.
+/// A simulated chain with a single provable block.
 pub struct Chain {
     chain_id: Digest,
     quorum: Quorum,
 }
 
 impl Chain {
-    /// A chain with so many validators of one power.
+    /// Creates a chain with the given number of validators, all of equal power.
     pub fn new(validators: usize) -> Self {
         Self { chain_id: sha256(b"a large world"), quorum: Quorum::new("world", &vec![1; validators]) }
     }
 
-    /// The proof about `count` packs of one product, each `depth` units deep in units of their own.
+    /// Builds the proof for `count` packs of one product, nested `depth` units deep.
     ///
-    /// With `depth` 1 and `count` above 1 all packs lie in one unit.
+    /// With `depth` 1 and `count` above 1, all packs are in one unit.
     pub fn prove(&self, world: &World, count: usize, depth: u64, rng: &mut Rng) -> (Proof, Vec<Scan>) {
         let paths = Paths::new(&self.chain_id);
         let n = rng.below(1_000_000) as u32;
@@ -96,7 +96,7 @@ impl Chain {
         (self.seal(keys, state, rng), scans)
     }
 
-    /// The anchor of a client that accepts these proofs.
+    /// Returns the anchor with which a client accepts these proofs.
     pub fn anchor(&self) -> Anchor {
         let header = self.header(Height(0), NodeHash::EMPTY, &mut Rng(0));
         Anchor::new("world", true, header, self.quorum.set.clone(), 1 << 30).expect("the anchor's parts fit")
@@ -131,17 +131,17 @@ impl World {
             .expect("few and short leaves")
     }
 
-    /// How many leaves nobody asked for share the first `depth_bits` bits of `path`.
+    /// Returns the expected number of unqueried leaves that share the first `depth_bits` bits of `path`.
     ///
-    /// Down to the owner's 28 bits an owner counts as one leaf, since its leaves lie together; below,
-    /// the owner is one that was asked about.
+    /// Within the owner's 28 bits, each owner counts as one leaf, because its leaves are grouped together. Below that,
+    /// the owner is one of the queried ones.
     fn population(&self, path: &Path, depth_bits: usize) -> f64 {
         let halved = |leaves: f64, from: usize| leaves * 0.5_f64.powi(depth_bits.saturating_sub(from) as i32);
         let family = path.as_bytes()[0] >> 4;
         let kind = path.as_bytes()[3] & 15;
         let units = self.all_packs / CASE_PACKS * (1.0 + 1.0 / PALLET_CASES);
         if depth_bits < 4 {
-            // Some family that has leaves; which ones does not matter here.
+            // Any family that has leaves is large enough; the exact number does not matter here.
             return if family < 5 { 1e9 } else { 0.0 };
         }
         let is_below_owner = depth_bits > 28;
@@ -152,7 +152,7 @@ impl World {
                 _ => 0.0,
             },
             f if f == Family::TradeItems as u8 => halved(self.products, 4),
-            // More SSCCs than owners: each prefix of 28 bits holds several.
+            // There are more SSCCs than owner prefixes, so each 28-bit prefix holds several.
             f if f == Family::Units as u8 && depth_bits >= 32 => match kind {
                 0 => halved(units / (1 << 24) as f64 + 1.0, 32),
                 1 => halved(units / (1 << 24) as f64, 32),

@@ -1,4 +1,4 @@
-//! Tests over the whole of `medproof-core`, as one program: linked once, and run side by side.
+//! Integration tests of `medproof-core`, built as one binary so that they link once and run in parallel.
 
 mod api;
 mod client_absence;
@@ -46,6 +46,6 @@ mod suite_merkle;
 
 use medproof_tests::allocation::Counting;
 
-/// Counts for each thread, so that tests side by side do not disturb each other.
+/// Counts per thread, so that parallel tests do not affect each other.
 #[global_allocator]
 static ALLOCATOR: Counting = Counting;

@@ -1,4 +1,4 @@
-//! Every public type of core, named once, so that a rename is seen.
+//! Names every public type of core once, so that a rename breaks the build.
 
 use medproof_core::{
     anchor, bucket, bundle, certificate, client, custody, disclosure, encoding, event, facts, fork, genesis, handover,
@@ -187,7 +187,7 @@ fn errors_can_be_compared() {
 
 #[test]
 fn records_of_the_bindings_go_through_json() {
-    /// Policies come in; everything else goes out.
+    /// Policies are inputs; all other records are outputs.
     fn input<T: serde::de::DeserializeOwned>() {}
     input::<plain::Policy>();
     records::<plain::Advanced>();
@@ -223,13 +223,13 @@ fn traits_are_implemented_by_name() {
     source::<&state::StateProof>();
     fn log_nodes<T: log::LogNodes>() {}
     log_nodes::<log::MemoryLog>();
-    #[expect(dead_code, reason = "core keeps to itself what implements the trait")]
+    #[expect(dead_code, reason = "the trait's implementors are private to core")]
     fn subtree<T: state::Subtree>() -> Option<state::Fork<T>> {
         None
     }
 }
 
-/// A type that is public in core and missing above fails here.
+/// Fails if a public type of core is missing from this file.
 #[test]
 fn no_public_type_is_left_out() {
     let here = include_str!("api.rs");
@@ -247,7 +247,7 @@ fn no_public_type_is_left_out() {
             }
         }
     }
-    // `Found` is another name for an option, `Wire`, `Message` and `Source` stand above as bounds.
+    // `Found` is only an alias for an `Option`. `Wire`, `Message` and `Source` appear above as bounds.
     let known: BTreeSet<String> = ["Found"].map(String::from).into();
     assert_eq!(missing, known);
 }

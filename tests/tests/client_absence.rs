@@ -1,4 +1,4 @@
-//! Proofs that something is not there: true ones, and forged ones.
+//! Proofs of absence, both honest and forged.
 
 use crate::client_support::{
     Scene, ask, assert_refused, assert_says,
@@ -47,7 +47,7 @@ fn absence_is_proved_for_each_level_in_both_forms() {
     ran("client: absence proved", cases.len() * 8);
 }
 
-/// A proof about `paths` whose last end is forged away, for the scan that would believe it.
+/// Builds a proof for `paths` whose last end is forged into an absence, keyed for the scan `text`.
 fn forged(scene: &Scene, text: &str, paths: &[Path]) -> Proof {
     let honest = scene.prove_paths(text, paths);
     let mut parts = Parts::of(honest.state());
@@ -56,7 +56,7 @@ fn forged(scene: &Scene, text: &str, paths: &[Path]) -> Proof {
     Proof::new(honest.keys().to_vec(), Vec::new(), header, certificate, parts.to_proof()).expect("sorted keys")
 }
 
-/// Refused in both forms; the client learns nothing from it.
+/// Asserts that both forms of the forged proof are rejected and leave the client unchanged.
 fn refuse(scene: &Scene, text: &str, paths: &[Path]) {
     let proof = forged(scene, text, paths);
     let client = scene.warm_client();
@@ -68,7 +68,7 @@ fn refuse(scene: &Scene, text: &str, paths: &[Path]) {
     }
 }
 
-/// A chain with `count` random packs.
+/// Builds a chain with `count` random packs.
 fn crowd(count: usize) -> (Scene, Vec<String>) {
     let mut rng = Rng(9);
     let serials: Vec<String> = (0..count).map(|_| rng.serial()).collect();
@@ -107,7 +107,7 @@ fn absence_forged_for_products_lots_and_units_is_refused() {
     ran("client: forged absence of products, lots and units, two forms", 1_500);
 }
 
-/// Everything else that could make a registered pack look absent.
+/// Covers the other ways to make a registered pack look absent.
 #[test]
 fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     let scene = shapes::scene();
@@ -131,8 +131,8 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     };
     let What::Leaf(value) = parts.ends[at].what.clone() else { panic!("the pack is present") };
     let hash = *ValueHash::of(&value).as_bytes();
-    // Nothing in its place; its own leaf without the value; its value under another path.
-    // (Nothing beside the leaf that is the pack's sibling is a shape that no tree has.)
+    // Replace the leaf with an empty end, with its hash only, and with its value under another path. (No real tree has
+    // an empty end next to the pack's sibling leaf.)
     assert_refused(&with(&|parts| parts.ends[at].what = What::Nothing), FORGED);
     assert_refused(&with(&|parts| parts.ends[at].what = What::Other(hash)), "trust.proof.incomplete");
     for byte in [8, 31] {
@@ -144,7 +144,7 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
         let leaf = |parts: &mut Parts| parts.ends[at].path = neighbour(byte);
         assert_refused(&with(&leaf), "trust.state.root");
     }
-    // Absence of a neighbour, proved truly, under this pack's key.
+    // A valid proof of a neighbour's absence, presented under this pack's key.
     let beside = prove_paths(&scene.ledger.tree, &scene.block, &text, &[product, neighbour(8)]);
     assert_refused(&scene.ask(&text, &beside.to_bytes()), "trust.proof.incomplete");
     let absent = scene.prove(&pack_scan(1, "NONE"));
@@ -159,7 +159,7 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     ran("client: absent answers for a registered pack", 9);
 }
 
-/// A proof from before the registration is true, and says of when it is.
+/// A proof of absence from before the registration is valid, and the verdict notes that its header is older.
 #[test]
 fn absence_from_before_the_registration_is_old_news() {
     let mut scene = Scene::new(|ledger| ledger.add_product(1));

@@ -1,4 +1,4 @@
-//! What a client says of a scan from a proof, bucket or bundle about the scan as it stands, which is what people have kept.
+//! Verdicts from a proof, bucket or bundle that covers only the literal reading of a scan, as saved proofs do.
 
 use crate::client_support::{Scene, policy};
 use medproof_core::{
@@ -11,7 +11,7 @@ use medproof_core::{
 };
 use medproof_tests::stock::{gtin, pack_id, product_code};
 
-/// The verdicts from a proof, a bucket and a bundle about one pack.
+/// Returns the verdicts from a proof, a bucket and a bundle for one pack.
 fn verdicts(scene: &Scene, scan: &str, serial: &str) -> [Verdict; 3] {
     let proof = scene.prove(&format!("]d201{}21{serial}", gtin(1))).to_bytes();
     let prefix = Prefix::new(&scene.ledger.paths().pack(&pack_id(1, serial)), 40);
@@ -37,7 +37,7 @@ fn one_reading_never_calls_a_scan_with_others_or_a_typed_one_bad() {
     for (scan, serial, reason) in [
         (keyboard("KZ47UM"), "KZ47UM", "state.active"),
         (keyboard("KY47UM"), "KY47UM", "identifier.scan.ambiguous"),
-        // The pack that is registered is another reading's.
+        // The registered pack belongs to another reading.
         (keyboard("KY47UM"), "KZ47UM", "identifier.scan.ambiguous"),
         (typed("4711"), "4711", "state.active"),
         (format!("]d201{}214712", gtin(1)), "4712", "identifier.absent-pack"),

@@ -1,4 +1,4 @@
-//! A client from an anchor to verdicts.
+//! A basic client test, from an anchor to a verdict.
 
 use medproof_core::{
     client::Client,

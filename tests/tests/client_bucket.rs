@@ -1,4 +1,4 @@
-//! What a client says to buckets: whole, of another product, with guessable serials, with more or less in them.
+//! Bucket verification: complete buckets, wrong products, guessable serials, and missing or extra leaves.
 
 use medproof_core::{
     bucket::Bucket,
@@ -17,7 +17,8 @@ use medproof_tests::{
     stock::{gtin, lot, pack, pack_id, pack_scan, product, product_code},
 };
 
-/// Product 1 with 100 packs and an alias, product 2 with guessable serials, product 3 as another code of 1.
+/// A ledger where product 1 has 100 packs and an alias, product 2 has guessable serials, and product 3 is an alias of
+/// product 1.
 struct Shop {
     ledger: Ledger,
     client: Client,
@@ -93,7 +94,7 @@ fn a_bucket_answers_for_one_pack_of_its_product() {
 fn live_serials_are_not_given_away() {
     let shop = Shop::new();
     assert_eq!(shop.ask(&pack_scan(2, "S0"), &shop.bucket(2, "S0", 40)), cannot_tell("trust.bucket.refused"));
-    // Under another code of product 1 the pack itself would be missing.
+    // A bucket under an alias of product 1 would lack the pack itself.
     assert_eq!(shop.ask(&pack_scan(3, "S0"), &shop.bucket(3, "S0", 40)), cannot_tell("trust.proof.incomplete"));
 }
 

@@ -1,4 +1,4 @@
-//! Certificates: who signed, with what power, over what.
+//! Certificate checks: the signers, their voting power and the signed message.
 
 use crate::client_support::{Scene, assert_refused, assert_says, rival};
 use ed25519_dalek::Signer;
@@ -22,7 +22,7 @@ use medproof_tests::{
 const SHORT: &str = "trust.certificate.power-short";
 const BAD: &str = "trust.certificate.signature";
 
-/// Weighs votes as a teller would: those for it against twice those not for it.
+/// Checks the quorum independently: the signers' power must exceed twice the power of the others.
 fn is_enough(powers: &[u32], signers: u16) -> bool {
     let mut balance = 0_i128;
     for (place, power) in powers.iter().enumerate() {
@@ -31,14 +31,14 @@ fn is_enough(powers: &[u32], signers: u16) -> bool {
     balance > 0
 }
 
-/// A block of a chain that a set with these powers signs.
+/// Builds a block signed by a validator set with these powers.
 fn block(powers: &[u32]) -> (Quorum, Block) {
     let mut ledger = Ledger::new("certificate", Quorum::new("c", powers));
     let block = ledger.seal(1_000);
     (ledger.quorum, block)
 }
 
-/// Every signature that the set can give over the block.
+/// Returns every validator's signature over the block.
 fn signatures(quorum: &Quorum, block: &Block) -> Vec<Signature> {
     let header = &block.header;
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
@@ -83,7 +83,7 @@ fn every_set_of_signers_up_to_twelve_validators() {
     ran("client: signer bitmaps, exhaustive to 12 validators", cases);
 }
 
-/// Each signer's signature in turn is another validator's, flipped, or over nothing.
+/// Replaces each signature in turn with a bit-flipped one, another validator's, or zeros.
 #[test]
 fn one_bad_signature_among_enough_good_ones_refuses() {
     let mut cases = 0;
@@ -111,16 +111,16 @@ fn one_bad_signature_among_enough_good_ones_refuses() {
 fn a_repeated_signature_counts_once() {
     let (quorum, block) = block(&[1; 4]);
     let all = signatures(&quorum, &block);
-    // Under every place: it is the signature of one.
+    // The same signature at every index is valid for only one validator.
     let everywhere: Vec<_> = (0..4).map(|place| (place, all[0])).collect();
     let found = certificate(&block, 4, &everywhere).verify(&block.header, &quorum.set);
     assert_eq!(found, Err(CertificateError::Signature { validator: 1 }));
-    // Twice under its own place: there is no such list.
+    // A signer list cannot repeat an index.
     for places in [[0, 0], [1, 0]] {
         let twice = places.map(|place| (place, all[0]));
         assert_eq!(Signers::new(4, &twice), Err(DecodeError::Order));
     }
-    // One validator twice in a set, with the same or another power: there is no such set.
+    // A set cannot contain a validator twice, with the same or another power.
     let validator = quorum.set.validators()[0];
     for power in [1, 2] {
         let twice = vec![validator, Validator { power, ..validator }];
@@ -154,14 +154,14 @@ fn bitmaps_of_another_length_and_padding_are_refused() {
             assert_eq!(found, Err(CertificateError::SetLength { expected: count, found: other }));
             cases += 1;
         }
-        // One bit more than validators, in the padding.
+        // Set a padding bit beyond the last validator.
         for bit in usize::from(count)..usize::from(count).div_ceil(8) * 8 {
             let mut padded = wire.clone();
             padded[46 + bit / 8] |= 0x80 >> (bit % 8);
             assert_eq!(Certificate::from_wire(&padded), Err(DecodeError::Padding));
             cases += 1;
         }
-        // One bit less or more than signatures.
+        // Make the bitmap and the number of signatures disagree.
         let mut fewer = wire.clone();
         fewer[46] &= 0x7f;
         assert_eq!(Certificate::from_wire(&fewer), Err(DecodeError::Trailing));
@@ -193,7 +193,7 @@ fn powers_at_the_limits_do_not_overflow() {
         .map(|n| Validator { key: public_key(&signing_key(&format!("many/{n}"))), power: 1 })
         .collect::<Vec<_>>();
     assert_eq!(ValidatorSet::new(too_many), Err(DecodeError::Bounds));
-    // One giant and one dwarf: exactly two thirds is not enough, one more is.
+    // With one large and one small validator, exactly two thirds is not enough, but one more is.
     for (powers, signer_power, is_enough) in [
         ([u32::MAX - 1, (u32::MAX - 1) / 2], u32::MAX - 1, false),
         ([u32::MAX, u32::MAX / 2], u32::MAX, true),
@@ -206,7 +206,7 @@ fn powers_at_the_limits_do_not_overflow() {
     ran("client: powers at the limits", 11);
 }
 
-/// Signatures over everything that is not this header's precommit on this chain.
+/// Signatures over anything other than this header's precommit on this chain are rejected.
 #[test]
 fn a_signature_over_anything_else_is_refused() {
     let scene = Scene::signed_by(Quorum::new("v", &[1; 4]), |ledger| {
@@ -234,7 +234,7 @@ fn a_signature_over_anything_else_is_refused() {
     let honest = scene.prove(&text);
     assert_says(&scene.ask(&text, &honest.to_bytes()), Overall::Ok, &["state.active"]);
     for (name, message) in &messages {
-        // All four signed it; then only one of four, among three good signatures.
+        // First all four validators sign the wrong message, then only one of them.
         for bad in [0..4, 2..3] {
             let sign = |place: u16| {
                 let key = &quorum.keys[usize::from(place)];

@@ -1,4 +1,4 @@
-//! Two certified headers of one height: seen, kept, and never seen where there are none.
+//! Fork detection: two certified headers of one height are detected and remembered, with no false alarms.
 
 use crate::client_support;
 use crate::client_support::{after, ask, assert_refused, certified, policy, qr, rival};
@@ -22,7 +22,7 @@ use medproof_tests::{
 };
 use proptest::prelude::*;
 
-/// A chain of a few blocks, and another branch of it.
+/// A chain of a few blocks, from which conflicting blocks can be derived.
 struct Split {
     ledger: Ledger,
     client: Client,
@@ -43,12 +43,12 @@ impl Split {
         after(&self.blocks[3].header, 1_000)
     }
 
-    /// The block at the same place of another branch.
+    /// Returns a conflicting block at the same height.
     fn other(&self, place: usize) -> Block {
         rival(&self.ledger.quorum, &self.blocks[place].header, |fields| fields.parent_hash = sha256(b"branch"))
     }
 
-    /// Shows a block to the client as an update, a full proof or a QR proof.
+    /// Presents a block to the client as an update, a full proof or a QR proof.
     fn show(&self, client: &mut Client, block: &Block, how: How) -> Result<(), &'static str> {
         let text = pack_scan(1, "S");
         let proof = self.ledger.prove(block, &[&text]);
@@ -64,7 +64,7 @@ impl Split {
         if verdict.reasons.contains(&"state.active") { Ok(()) } else { Err(verdict.reasons[0]) }
     }
 
-    /// Everything that the client says from now on, and after a restart, is that there was a fork.
+    /// Asserts that the client now reports the fork for every input, also after a restart.
     #[track_caller]
     fn assert_forked(&self, client: &Client, height: Height, has_evidence: bool) {
         let resumed = Client::resume(client.anchor().clone(), &client.to_bytes()).expect("its own memory");
@@ -112,7 +112,7 @@ fn two_certified_headers_of_one_height() {
     let mut cases = 0;
     for first in HOW {
         for second in HOW {
-            // At the newest height, either branch first.
+            // Fork at the newest height, with either branch first.
             for (one, two) in [(split.blocks[3].clone(), split.other(3)), (split.other(3), split.blocks[3].clone())] {
                 let mut client = split.client.clone();
                 assert_eq!(split.show(&mut client, &one, first), Ok(()));
@@ -121,7 +121,7 @@ fn two_certified_headers_of_one_height() {
                 split.assert_forked(&client, one.header.height(), true);
                 cases += 1;
             }
-            // At an older height that was seen.
+            // Fork at an older height that the client has seen.
             let mut client = split.client.clone();
             assert_eq!(split.show(&mut client, &split.blocks[1], first), Ok(()));
             assert_eq!(split.show(&mut client, &split.blocks[3], first), Ok(()));
@@ -161,7 +161,7 @@ fn a_header_that_is_not_certified_is_no_fork() {
         }
         assert_eq!(split.show(&mut client, &split.blocks[3], How::Proof), Ok(()));
     }
-    // The same header in another round, by other signers.
+    // The same header, certified in another round by other signers, is not a fork.
     let header = &split.blocks[3].header;
     let message = precommit_message(header.chain_id(), header.height(), 7, &header.hash());
     let sign = |place: &u16| {
@@ -201,7 +201,7 @@ fn a_fork_against_the_anchor_has_no_evidence_but_counts() {
     ran("client: forks against the anchor", 3);
 }
 
-/// A branch that changes the set at a height where the client knows another header.
+/// A branch changes the validator set at a height where the client knows another header.
 #[test]
 fn a_fork_by_a_hand_over() {
     let split = Split::new();
@@ -236,7 +236,7 @@ fn a_fork_by_a_hand_over() {
     ran("client: forks by a hand-over", cases);
 }
 
-/// The header of a change that was only proved against, and then another change at that height.
+/// The client sees one hand-over's header in a proof, and then a different hand-over at that height.
 #[test]
 fn two_changes_of_one_height() {
     let (a, b, c) = (Quorum::new("a", &[1; 3]), Quorum::new("b", &[1; 3]), Quorum::new("c", &[1; 3]));
@@ -259,7 +259,7 @@ fn two_changes_of_one_height() {
         assert_eq!((client.forked_at(), client.fork().is_some()), (Some(height), has_evidence));
     };
 
-    // Proved against, so certified and remembered; its set is not taken over.
+    // A proof makes the client remember the header as certified, but not adopt its new set.
     let mut known = client.clone();
     let proof = ledger.prove(&as_block(&first), &[&text]).to_bytes();
     assert_eq!(ask(&mut known, &text, &proof, now, &policy(Purpose::Buyer)).reasons, ["state.active"]);
@@ -269,7 +269,7 @@ fn two_changes_of_one_height() {
     assert_eq!(updated.advance(&update, now), Err(TrustError::Fork { height }));
     is_forked(&updated, true);
 
-    // Taken over by an update that went on: the boundary is known by its hash alone.
+    // After an update past the hand-over, the client knows the boundary only by its hash.
     let beyond = ledger.seal(1_000);
     let mut client = client;
     client.advance(&ledger.update(vec![first], &beyond, None), now).expect("in order");
@@ -323,7 +323,7 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
     let mixed = (two.header, one.certificate.clone());
     let found = Fork::new(set.clone(), [side(&one), mixed]).expect("well-formed").verify();
     assert_eq!(found, Err(CertificateError::HeaderHash));
-    // Every byte flipped: another fork that does not check, or none; never the same.
+    // Flipping any byte gives evidence that fails to decode or to verify.
     for place in 0..bytes.len() {
         let mut flipped = bytes.clone();
         flipped[place] ^= 1;
@@ -335,7 +335,7 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Honest chains with changes of the set, shown in any order, in any form and round: never a fork.
+    /// An honest chain with set changes never causes a fork, whatever the order, form and round of its headers.
     #[test]
     fn honest_headers_never_give_a_fork(seed in any::<u64>()) {
         let mut rng = Rng(seed);

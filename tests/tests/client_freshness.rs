@@ -1,4 +1,4 @@
-//! Age, to the millisecond, and what it does to an answer.
+//! Freshness limits to the millisecond, and their effect on the verdict.
 
 use crate::client_support;
 use crate::client_support::{Scene, after, ask, assert_refused, assert_says};
@@ -12,13 +12,13 @@ use medproof_tests::{ledger::Ledger, report::ran, stock::pack_scan};
 
 const STATES: [State; 12] = State::ALL;
 
-/// A chain with a pack in each state.
+/// Adds a pack in each state.
 fn fill(ledger: &mut Ledger) {
     ledger.add_product(1);
     STATES.iter().for_each(|state| ledger.add_pack_in(1, state.name(), *state));
 }
 
-/// The whole rule, written as prose has it: who may do what with a pack in which state.
+/// Returns the expected verdict for a fresh proof, written out independently of core's table.
 fn current_answer(state: State, purpose: Purpose) -> Overall {
     use Purpose::{Buyer, Dispenser, Holder, Receiver};
     match (state, purpose) {
@@ -132,12 +132,12 @@ fn the_callers_own_limits_count() {
     policy.mode = Mode::Carried;
     let carried = ["freshness.carried", "state.active"];
     assert_says(&at(UnixMillis(time.0 + 80 * 86_400_000), &policy), Overall::Ok, &carried);
-    // No limit of the caller's reaches beyond the trusting period.
+    // A custom limit cannot extend the trusting period.
     assert_refused(&at(UnixMillis(u64::MAX), &policy), "trust.needs-new-anchor");
     ran("client: the caller's limits", 7);
 }
 
-/// A pack whose news came later: the older header never gives the better answer back.
+/// Once the client has seen a newer state of a pack, an older proof cannot restore the better verdict.
 #[test]
 fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
     let mut scene = Scene::new(fill);
@@ -152,11 +152,11 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
         for mode in [Mode::Online, Mode::Carried] {
             let policy = Policy::new(purpose, mode);
             let mut client = scene.warm_client();
-            // The newest header is known, this pack's news is not: noted, no more.
+            // The client knows the newest header but not this pack's new state, so it only notes the older header.
             let verdict = ask(&mut client, &text, &older, scene.now(), &policy);
             assert_eq!(verdict.overall, current_answer(State::Active, purpose));
             assert_eq!(verdict.reasons[0], "trust.older-header");
-            // An old header gains no longer limit: one millisecond more and it is stale.
+            // An older header has the same age limit: one millisecond more and it is stale.
             let time = scene.block.header.time().0 - 1_000;
             let late = UnixMillis(time + policy.max_age_ms() + 1);
             let verdict = ask(&mut client.clone(), &text, &older, late, &policy);
@@ -166,7 +166,7 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
             );
             let verdict = ask(&mut client, &text, &newer, scene.now(), &policy);
             assert_eq!(verdict.overall, Overall::DoNotUse);
-            // From now on the older header is superseded for this pack, and for no other.
+            // From now on the older header is superseded, but only for this pack.
             for now in [scene.now(), UnixMillis(time), late] {
                 let verdict = ask(&mut client.clone(), &text, &older, now, &policy);
                 let reasons = ["trust.older-header", "freshness.superseded", "state.active"];
@@ -184,7 +184,7 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
     ran("client: older headers and superseded packs", cases);
 }
 
-/// Under another of its codes it is the same pack.
+/// A pack is the same pack under any of its codes.
 #[test]
 fn a_pack_is_superseded_under_each_of_its_codes() {
     let mut scene = client_support::shapes::scene();
@@ -203,7 +203,7 @@ fn a_pack_is_superseded_under_each_of_its_codes() {
     ran("client: superseded under another code", 2);
 }
 
-/// A device whose clock is set back: newer headers lie in its future; nothing becomes `ok` by it.
+/// If the device clock is set back, newer headers appear to be in the future, and nothing becomes `ok` as a result.
 #[test]
 fn a_clock_set_back() {
     let mut scene = Scene::new(fill);
@@ -218,7 +218,7 @@ fn a_clock_set_back() {
             assert_eq!((verdict.overall, verdict.reasons[0]), (Overall::CannotTell, "freshness.future"));
         }
     }
-    // The trusting period is not longer for it, and the newest header stays.
+    // The trusting period is not extended, and the newest header is unchanged.
     assert_eq!(client.newest(), &scene.block.header);
     let update = scene.ledger.update(Vec::new(), &scene.block, None);
     assert!(client.advance(&update, back).is_ok_and(|step| !step.is_newer));

@@ -1,4 +1,4 @@
-//! Changes of the validator set: taken in order, one by one, from the set in force.
+//! Validator set changes: accepted only in order, one at a time, and from the current set.
 
 use crate::client_support;
 use crate::client_support::{after, ask, assert_refused, assert_says, certified, policy, rival};
@@ -21,11 +21,11 @@ use std::cmp::Ordering;
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// A chain whose set changed several times, with a pack, and everything that was signed.
+/// A chain with one pack and several validator set changes, and everything that was signed.
 struct Chain {
     ledger: Ledger,
     anchor: Anchor,
-    /// The sets, oldest first; hand-over i goes from set i to set i + 1.
+    /// The sets, oldest first. Hand-over i goes from set i to set i + 1.
     quorums: Vec<Quorum>,
     hand_overs: Vec<HandOver>,
     /// The block after each hand-over.
@@ -34,7 +34,7 @@ struct Chain {
 }
 
 impl Chain {
-    /// `changes` changes, an hour between blocks, sets of `len` validators.
+    /// Builds a chain with `changes` hand-overs between sets of `len` validators, with an hour between blocks.
     fn new(changes: usize, len: usize) -> Self {
         let quorum = |n: usize| Quorum::new(&format!("set {n}"), &vec![1; len]);
         let mut ledger = Ledger::new("hand-over", quorum(0));
@@ -64,14 +64,14 @@ impl Chain {
         self.ledger.update(hand_overs.to_vec(), &self.newest, None)
     }
 
-    /// A client that has come all the way.
+    /// Returns a client that has advanced to the newest block.
     fn advanced(&self) -> Client {
         let mut client = self.client();
         client.advance(&self.update(&self.hand_overs), self.now()).expect("every change is there");
         client
     }
 
-    /// What `client` says to hand-overs, in an update and in a proof: the same.
+    /// Asserts that `client` rejects the hand-overs with `code`, both in an update and in a proof.
     #[track_caller]
     fn refuse(&self, client: &Client, hand_overs: &[HandOver], block: &Block, code: &str) {
         let update = self.ledger.update(hand_overs.to_vec(), block, None);
@@ -108,7 +108,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
         assert_says(&verdict, Overall::Ok, &["state.active"]);
         assert_eq!(client.newest(), &chain.newest.header);
     }
-    // One at a time, and in pieces of every size.
+    // Apply them one at a time, and in chunks of several sizes.
     for piece in [1, 5, 23] {
         let mut client = chain.client();
         for hand_overs in chain.hand_overs.chunks(piece) {
@@ -118,7 +118,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
             assert_eq!(client.advance(&update, chain.now()).map(|step| step.height), Ok(last.header.height()));
         }
         assert!(client.advance(&chain.update(&[]), chain.now()).is_ok());
-        // Those already known are compared and passed over.
+        // Known hand-overs are compared and then skipped.
         assert!(client.advance(&chain.update(&chain.hand_overs), chain.now()).is_ok());
     }
     ran("client: 24 hand-overs", 6);
@@ -155,7 +155,7 @@ fn hand_overs_left_out_out_of_order_or_twice() {
     ran("client: hand-overs left out, reordered, repeated", cases + 2);
 }
 
-/// The first hand-over of a chain, made again with other contents by whoever signs.
+/// Re-signs the first hand-over with various changes and signers.
 #[test]
 fn a_wrong_hand_over_says_what_is_wrong() {
     let chain = Chain::new(2, 4);
@@ -171,7 +171,7 @@ fn a_wrong_hand_over_says_what_is_wrong() {
     chain.refuse(&client, &with(of(idle, old.set.clone())), &chain.newest, "trust.hand-over.idle");
     let other_chain = rival(&old, &first.header, |fields| fields.chain_id = sha256(b"another chain"));
     chain.refuse(&client, &with(of(other_chain, new.set.clone())), &chain.newest, "trust.header.other-chain");
-    // Signed by the new set alone, under the old set's name and under its own; by too few of the old.
+    // Signed only by the new set, claiming to be the old set or itself, or by too few of the old set.
     let by_new = of(certified(&new, first.header.clone()), new.set.clone());
     chain.refuse(&client, &with(by_new), &chain.newest, "trust.certificate.signature");
     let as_new = rival(&new, &first.header, |fields| {
@@ -180,22 +180,22 @@ fn a_wrong_hand_over_says_what_is_wrong() {
     chain.refuse(&client, &with(of(as_new, third.set.clone())), &chain.newest, "trust.header.set-unknown");
     let few = HandOver { certificate: old.certify(&first.header, &[0, 1]), ..first.clone() };
     chain.refuse(&client, &with(few), &chain.newest, "trust.certificate.power-short");
-    // Not later than what is trusted.
+    // The time is not later than the trusted header's.
     for earlier_ms in [0, 1, HOUR_MS] {
         let time = UnixMillis(chain.anchor.header().time().0 - earlier_ms);
         let early = rival(&old, &first.header, |fields| fields.time = time);
         chain.refuse(&client, &with(of(early, new.set.clone())), &chain.newest, "trust.header.time-order");
     }
-    // Later than the next hand-over, or at the same time.
+    // The time is not earlier than the next hand-over's.
     for later_ms in [0, 1] {
         let time = after(&chain.hand_overs[1].header, later_ms);
         let late = rival(&old, &first.header, |fields| fields.time = time);
         chain.refuse(&client, &with(of(late, new.set.clone())), &chain.newest, "trust.header.time-order");
     }
-    // Another header at the anchor's own height, by the anchor's set, is more than out of order.
+    // A different header at the anchor's height, signed by the anchor's set, is a fork rather than an ordering error.
     let low = rival(&old, &first.header, |fields| fields.height = chain.anchor.header().height());
     chain.refuse(&client, &with(of(low, new.set.clone())), &chain.newest, "trust.fork");
-    // Below the newest header: only the changes that this client knows.
+    // Below its newest header, a client accepts only the hand-overs that it already knows.
     let client = chain.advanced();
     let known = [first.clone(), chain.hand_overs[1].clone()];
     assert!(client.clone().advance(&chain.update(&known), chain.now()).is_ok());
@@ -215,7 +215,7 @@ fn a_wrong_hand_over_says_what_is_wrong() {
     ran("client: wrong hand-overs", 35);
 }
 
-/// Every set signs under its own name at every height: only the one in force there is believed.
+/// Every set signs a header at every height. Only the set that is active at that height is trusted.
 #[test]
 fn a_set_signs_only_where_it_is_in_force() {
     let chain = Chain::new(4, 3);
@@ -226,7 +226,7 @@ fn a_set_signs_only_where_it_is_in_force() {
         let in_force = chain.hand_overs.iter().filter(|hand_over| hand_over.header.height().0 < height).count();
         let next = chain.quorums[chain.hand_overs.iter().filter(|h| h.header.height().0 <= height).count()].set.hash();
         for (number, quorum) in chain.quorums.iter().enumerate() {
-            // An honest time for this height, and contents that nobody has seen there.
+            // Use a plausible time for this height, with contents that the client has not seen.
             let time = UnixMillis(chain.anchor.header().time().0 + height * HOUR_MS);
             let block = rival(quorum, &chain.newest.header, |fields| {
                 (fields.height, fields.time, fields.set_hash) = (Height(height), time, *quorum.set.hash());
@@ -242,7 +242,7 @@ fn a_set_signs_only_where_it_is_in_force() {
                 Ordering::Greater => assert_refused(&verdict, "trust.header.set-early"),
                 Ordering::Equal if is_known => assert_refused(&verdict, "trust.fork"),
                 Ordering::Equal => {
-                    // Heights of this set that the client has not seen: old ones are never good news.
+                    // The client has not seen this height. An old height must never give a positive verdict.
                     assert_eq!(verdict.trust, Trust::Quorum);
                     assert!(height > last || verdict.overall == Overall::CannotTell);
                     accepted += 1;
@@ -255,7 +255,7 @@ fn a_set_signs_only_where_it_is_in_force() {
     ran("client: every set at every height", cases);
 }
 
-/// All keys of the first set, long retired, build another history from the first block on.
+/// The long-retired first set builds another history, starting at the first block.
 #[test]
 fn keys_of_a_forgotten_set_say_nothing_at_the_anchors_height() {
     let chain = Chain::new(3, 3);
@@ -294,7 +294,7 @@ fn retired_keys_rewrite_nothing() {
     let text = pack_scan(1, "S");
     let honest = chain.ledger.prove(&chain.newest, &[&text]);
     for number in 0..3_334_u64 {
-        // Header after header of another branch, from the first change on; every tenth names new keys.
+        // Build headers of another branch from the first change onward. Every tenth names a new set.
         let height = Height(first_change + number % 1_000);
         let time = UnixMillis(chain.anchor.header().time().0 + height.0 * HOUR_MS + number);
         let new_set = if number % 10 == 0 { &thieves.set } else { &old.set };
@@ -358,7 +358,7 @@ fn the_trusting_period_ends_to_the_millisecond() {
         assert_refused(&verdict, "trust.needs-new-anchor");
         assert_eq!(verdict.trust.name(), "needs-new-anchor");
     }
-    // A newer header moves the end; the last moment counts from it.
+    // A newer header extends the period, which then counts from that header's time.
     let mut client = chain.client();
     client.advance(&update, UnixMillis(client.newest().time().0 + period)).expect("in time");
     let until = UnixMillis(chain.newest.header.time().0 + period);
@@ -368,7 +368,7 @@ fn the_trusting_period_ends_to_the_millisecond() {
     ran("client: trusting period, to the millisecond", 10);
 }
 
-/// Retired keys date 24 hand-overs so that each lies within the period of the one before.
+/// Retired keys backdate 24 hand-overs, so that each falls within the trusting period of the previous one.
 #[test]
 fn backdated_hand_overs_do_not_extend_the_period() {
     let mut ledger = Ledger::new("backdated", Quorum::new("v", &[1; 4]));
@@ -392,7 +392,7 @@ fn backdated_hand_overs_do_not_extend_the_period() {
         assert_eq!(error.code(), "trust.needs-new-anchor");
         assert_eq!(client.to_bytes(), before);
     }
-    // The same hand-overs are fine for one who follows them in time.
+    // The same hand-overs are valid for a client that receives each in time.
     let mut client = Client::new(anchor);
     for hand_over in &hand_overs {
         let block = Block { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
@@ -412,7 +412,7 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
         let (newest, found) = (client.newest().height(), block.header.height());
         assert_eq!(client.clone().advance(&update, chain.now()), Err(TrustError::OlderHeader { newest, found }));
     }
-    // Times that do not fit the heights, signed by the right set: its range, then the newest header.
+    // The correct set signs times that do not fit their heights, relative to its range or to the newest header.
     let at = |hours: u64| chain.anchor.header().time().0 + hours * HOUR_MS;
     let times =
         [(1, at(0)), (1, at(2) + 1), (3, at(2)), (3, at(5) + 1), (6, at(7)), (6, at(8)), (8, at(7)), (8, at(6))];
@@ -425,7 +425,7 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
         });
         chain.refuse_proof(&client, &[], &block, "trust.header.time-order");
     }
-    // A client that began later knows nothing of before.
+    // A client with a later anchor cannot verify earlier headers.
     let header = chain.between[0].header.clone();
     let period = chain.anchor.trusting_period_ms();
     let anchor = Anchor::new("later", true, header, chain.quorums[1].set.clone(), period).expect("belong together");
@@ -445,7 +445,7 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
     ran("client: older headers and headers before the anchor", 13);
 }
 
-/// The anchor's own header may be proved against where the anchor's set signed it too.
+/// A proof may use the anchor's own header if the anchor's set also signed that header.
 #[test]
 fn a_proof_against_the_anchors_own_header() {
     let mut ledger = Ledger::new("own", Quorum::new("v", &[1; 3]));
@@ -463,7 +463,7 @@ fn a_proof_against_the_anchors_own_header() {
     let other = rival(&ledger.quorum, &block.header, |fields| fields.parent_hash = sha256(b"other"));
     let proof = ledger.prove(&other, &[&text]).to_bytes();
     assert_refused(&ask(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
-    // An anchor at a hand-over names the next set; the set that signed its header is not known.
+    // An anchor at a hand-over names the next set, so the set that signed its header is unknown.
     let old = ledger.quorum.clone();
     let hand_over = ledger.hand_over(1_000, Quorum::new("w", &[1; 3]));
     let mut client = Client::new(ledger.anchor());
@@ -479,12 +479,12 @@ fn a_proof_against_the_anchors_own_header() {
     ran("client: the anchor's own header", 6);
 }
 
-/// What a client may say to one change and one header after it, from the rules alone.
+/// Returns the expected result for one hand-over and one later header, computed independently of core.
 fn reference(old: &[u32], old_signed: u16, new: &[u32], new_signed: u16) -> Result<(), &'static str> {
     for (powers, signed) in [(old, old_signed), (new, new_signed)] {
         let total: u32 = powers.iter().sum();
         let missing: u32 = powers.iter().zip(0..).filter(|(_, i)| signed >> i & 1 == 0).map(|(power, _)| power).sum();
-        // More than two thirds signed: less than one third is missing.
+        // More than two thirds signed if and only if less than one third is missing.
         if missing * 3 >= total {
             return Err("trust.certificate.power-short");
         }
@@ -506,7 +506,7 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
         let powers = |quorum: &Quorum| quorum.set.validators().iter().map(|v| v.power).collect::<Vec<u32>>();
         let (old_powers, new_powers) = (powers(&old), powers(&new));
         for old_signed in 0..16 {
-            // All of the new set, and in turn each subset of it that the old one's subset selects.
+            // Sign with the whole new set, with the complement of the old subset, and with the same subset.
             for new_signed in [15, 15 ^ old_signed, old_signed] {
                 let certificate = old.certify(&hand_over.header, &subset(old_signed));
                 let hand_over = HandOver { certificate, ..hand_over.clone() };
@@ -523,7 +523,7 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
     ran("client: four validators, all powers and signers", cases);
 }
 
-/// A set that comes back is known by its place, not by its name.
+/// A set that returns is identified by its height range, not just by its hash.
 #[test]
 fn a_set_that_returns() {
     let (a, b) = (Quorum::new("a", &[1; 3]), Quorum::new("b", &[1; 3]));
@@ -536,7 +536,7 @@ fn a_set_that_returns() {
     let now = after(&block.header, 1);
     let mut client = Client::new(anchor.clone());
     client.advance(&ledger.update(hand_overs.clone(), &block, None), now).expect("in order");
-    // Height 2 is b's, though a is in force before and after.
+    // Height 2 belongs to set b, although set a is active before and after it.
     let middle: Header = hand_overs[1].header.clone();
     let by_a = rival(&a, &middle, |fields| {
         (fields.set_hash, fields.next_set_hash) = (*a.set.hash(), *a.set.hash());
@@ -544,7 +544,7 @@ fn a_set_that_returns() {
     let text = pack_scan(1, "S");
     let proof = ledger.prove(&by_a, &[&text]).to_bytes();
     assert_refused(&ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.header.set-early");
-    // Without the hand-overs, a's later header looks like one of the first range, and its time is no matter.
+    // Without the hand-overs, a's later header looks like part of the first range and is accepted.
     let mut behind = Client::new(anchor);
     assert!(behind.advance(&ledger.update(Vec::new(), &block, None), now).is_ok());
     ran("client: a set that returns", 3);

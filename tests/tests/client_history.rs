@@ -1,4 +1,4 @@
-//! That the event log has only grown: shown, not shown, or refused.
+//! Log consistency: proved, not proved, or rejected.
 
 use crate::client_support::{after, rival};
 use medproof_core::{
@@ -14,12 +14,12 @@ use medproof_tests::{
     report::ran,
 };
 
-/// The entry number `n`.
+/// Returns log entry number `n`.
 fn entry(n: u64) -> LogEntry {
     LogEntry { kind: EventKind(1), day: Day(20_000), role: MemberRole(2), envelope: sha256(&n.to_be_bytes()) }
 }
 
-/// A chain whose log has `first` entries at the anchor and grows by `steps` after it.
+/// Builds a chain whose log has `first` entries at the anchor and then grows by each of `steps`.
 fn chain(first: u64, steps: &[u64]) -> (Ledger, Client, Vec<Block>) {
     let mut ledger = Ledger::new("history", Quorum::new("v", &[1]));
     (0..first).for_each(|n| ledger.append(&entry(n)));
@@ -35,7 +35,7 @@ fn chain(first: u64, steps: &[u64]) -> (Ledger, Client, Vec<Block>) {
     (ledger, client, blocks)
 }
 
-/// The consistency proof between two sizes of the ledger's log.
+/// Returns the consistency proof between two sizes of the ledger's log.
 fn consistency(ledger: &Ledger, first: u64, second: u64) -> Consistency {
     let proof = ledger.log.consistency_proof(TreeSize(first), TreeSize(second)).expect("the log has grown");
     Consistency { first_size: TreeSize(first), proof }
@@ -54,12 +54,12 @@ fn growth_that_is_shown_and_growth_that_is_not() {
                 update.consistency = from.map(|from| consistency(&ledger, from, sizes[which]));
                 client.advance(&update, now).map(|step| step.is_history_shown)
             };
-            // Shown at each step.
+            // Each update has a consistency proof.
             let mut shown = client.clone();
             assert_eq!(step(&mut shown, 0, Some(first)), Ok(true));
             assert_eq!(shown.history_size(), TreeSize(sizes[0]));
             assert_eq!(step(&mut shown, 1, Some(sizes[0])), Ok(true));
-            // Not shown at the first: the second has to bridge both, and nothing is forgotten between.
+            // The first update has no proof, so the second must cover both steps.
             let mut later = client.clone();
             assert_eq!(step(&mut later, 0, None), Ok(false));
             assert_eq!(later.history_size(), TreeSize(first));
@@ -71,7 +71,7 @@ fn growth_that_is_shown_and_growth_that_is_not() {
             }
             assert_eq!(step(&mut later, 1, Some(first)), Ok(true));
             assert_eq!(later.history_size(), TreeSize(sizes[1]));
-            // At the newest header again, afterwards.
+            // A proof may also come later, in a second update to the same header.
             let mut again = client;
             assert_eq!(step(&mut again, 1, None), Ok(false));
             assert_eq!(step(&mut again, 1, Some(first)), Ok(true));
@@ -82,7 +82,7 @@ fn growth_that_is_shown_and_growth_that_is_not() {
     ran("client: history shown and not shown", cases);
 }
 
-/// Every log contains the empty one: a client that began at genesis needs no proof the first time.
+/// Every log extends the empty log, so a client that starts at genesis needs no proof the first time.
 #[test]
 fn from_an_empty_log() {
     for steps in [[0, 2], [3, 4]] {
@@ -107,7 +107,7 @@ fn from_an_empty_log() {
     ran("client: history from an empty log", 10);
 }
 
-/// The quorum itself signs a log that lost, changed or gained an entry in the past.
+/// The quorum itself signs a log in which a past entry was removed, changed or inserted.
 #[test]
 fn a_rewritten_log_is_refused() {
     let mut cases = 0;
@@ -121,7 +121,7 @@ fn a_rewritten_log_is_refused() {
             |n: u64| (0..first + 6).flat_map(|i| [Some(entry(i)), (i == n).then(|| entry(1_000))]).flatten().collect();
         for n in 0..first {
             let rewritten: [Vec<LogEntry>; 3] = [changed(n), lost(n), gained(n)];
-            // To have lost the last entry and gained others is to have changed it.
+            // Removing the last known entry and appending others is the same as changing it.
             for entries in rewritten {
                 let mut log = MemoryLog::new();
                 for entry in &entries {
@@ -150,7 +150,7 @@ fn a_rewritten_log_is_refused() {
     ran("client: rewritten logs", cases);
 }
 
-/// True proofs with one hash flipped, lost, or one more; a log that became shorter.
+/// Valid proofs with one hash flipped, removed or duplicated, and a log that shrank.
 #[test]
 fn a_damaged_consistency_proof_is_refused() {
     let mut cases = 0;

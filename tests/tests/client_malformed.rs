@@ -1,5 +1,5 @@
-//! State trees that no honest chain has, signed by the real quorum: leaves of the wrong type, names
-//! of nothing, aliases of aliases, units too deep or in a circle.
+//! Malformed state trees signed by the real quorum: leaves of the wrong type, dangling references, aliases of aliases,
+//! and units that are nested too deeply or in a cycle.
 
 use crate::client_support::{Scene, assert_refused, assert_says, shapes};
 use medproof_core::{
@@ -24,7 +24,7 @@ const LEAF_TYPE: &str = "trust.proof.leaf-type";
 const DANGLING: &str = "trust.proof.dangling";
 const TOO_DEEP: &str = "trust.proof.too-deep";
 
-/// Changes the tree of all shapes, has the quorum sign it, and asks with a proof about `asked`.
+/// Modifies the scene's tree, has the quorum sign it, and verifies a proof for `queried`.
 fn ask(scene: &Scene, text: &str, asked: &[Path], change: impl FnOnce(&mut Ledger)) -> Verdict {
     let mut ledger = scene.ledger.clone();
     change(&mut ledger);
@@ -33,7 +33,7 @@ fn ask(scene: &Scene, text: &str, asked: &[Path], change: impl FnOnce(&mut Ledge
     changed.ask(text, &changed.prove_paths(text, asked).to_bytes())
 }
 
-/// One leaf of each type, by its number.
+/// Returns one leaf of each type, with its type number.
 fn samples(ledger: &Ledger) -> [(u8, Leaf); 16] {
     let other = PackId { product: product_code(2), serial: Serial::new("S").expect("a serial") };
     let member = |path| medproof_core::leaf::Leaf::from_value(ledger.tree.get(&path).expect("present"));
@@ -59,7 +59,7 @@ fn samples(ledger: &Ledger) -> [(u8, Leaf); 16] {
     ]
 }
 
-/// The types that may lie at a path of the family and kind that `path` has.
+/// Returns the leaf types that are allowed for the family and kind of `path`.
 fn allowed(path: &Path) -> &'static [u8] {
     match (path.as_bytes()[0] >> 4, path.as_bytes()[3] & 15) {
         (0, 0) => &[1, 2],
@@ -93,7 +93,7 @@ fn a_leaf_of_another_type_is_refused_wherever_it_lies() {
     ran("client: leaves of the wrong type", cases);
 }
 
-/// A value cut short, too long, or with a field that its definition excludes.
+/// Covers values that are truncated, too long or otherwise invalid.
 #[test]
 fn a_leaf_that_does_not_decode_is_refused() {
     let mut cases = 0;
@@ -148,7 +148,7 @@ fn a_name_of_nothing_is_dangling() {
     ran("client: dangling names", cases);
 }
 
-/// What is looked up, not named, may be absent: then that is the answer.
+/// A leaf that is scanned directly, rather than referenced, may be missing. The verdict is then "absent".
 #[test]
 fn what_was_scanned_and_taken_away_is_absent() {
     let scene = shapes::scene();
@@ -186,7 +186,7 @@ fn an_alias_of_an_alias_is_refused() {
     let to_itself = Leaf::ProductAlias(alias.clone());
     assert_refused(&ask(&scene, &alias_scan, &asked, |ledger| ledger.put(product_path, &to_itself)), LEAF_TYPE);
 
-    // A pack alias that names another pack alias; one that names itself; one under an alias product.
+    // Pack aliases that point to another alias, to themselves, or to a pack under an alias product.
     let scanned = pack(1, "CHAIN");
     let scan = pack_scan(1, "CHAIN");
     for target in [pack(1, "CHAIN2"), pack(1, "CHAIN")] {
@@ -238,7 +238,7 @@ fn five_units_deep_and_circles_are_too_deep() {
     ran("client: units too deep or in a circle", cases);
 }
 
-/// A pack that names a lot of another product, or another member's key, names nothing.
+/// A reference to another product's lot or another member's key is dangling.
 #[test]
 fn names_do_not_reach_into_other_products_and_members() {
     let scene = shapes::scene();

@@ -1,4 +1,4 @@
-//! Many scans, one proof: pallets, nested ones, mixed lists.
+//! Verification of many scans with one proof: pallets, nested units and mixed lists.
 
 use crate::client_support;
 use crate::client_support::{Scene, assert_refused, assert_says, policy, scan};
@@ -16,7 +16,7 @@ use medproof_tests::{
     stock::{MANUFACTURER, commitment, gtin, pack, pack_scan, parent, unit, unit_scan},
 };
 
-/// What a receiver is told about `texts`, from the honest proof for `proved`.
+/// Returns a receiver's verdicts for `texts`, using the honest proof for `proved`.
 fn receive(scene: &Scene, texts: &[&str], proved: &[&str]) -> Many {
     let proof = scene.ledger.prove(&scene.block, proved).to_bytes();
     verify(scene, texts, &proof)
@@ -27,7 +27,7 @@ fn verify(scene: &Scene, texts: &[&str], proof: &[u8]) -> Many {
     scene.client().verify_many(&scans, proof, scene.now(), &policy(Purpose::Receiver))
 }
 
-/// Unit, children and how many of them were seen, for each scanned unit.
+/// Returns, for each scanned unit, its ID, its number of children, how many were seen, and whether it is complete.
 fn counts(many: &Many) -> Vec<(Parent, u32, u32, bool)> {
     many.contents.iter().map(|of| (of.unit, of.children, of.seen, of.is_complete())).collect()
 }
@@ -58,7 +58,7 @@ fn a_pallet_of_a_thousand_packs() {
     assert_says(&many.verdicts[0], Overall::Ok, &["identifier.unit-only"]);
     many.verdicts[1..].iter().for_each(|verdict| assert_says(verdict, Overall::Ok, &["state.active"]));
 
-    // One missing from the list; one twice; one that stands loose, or on another pallet.
+    // One pack is missing from the list, scanned twice, or replaced by a loose pack or one from another pallet.
     let fewer = [&all[..500], &all[501..]].concat();
     assert_eq!(counts(&receive(&scene, &fewer, &fewer)), [(unit, 1_000, 999, false)]);
     let twice = [fewer.as_slice(), &[all[1], &pallet]].concat();
@@ -73,13 +73,13 @@ fn a_pallet_of_a_thousand_packs() {
         let more = [all.as_slice(), &[&foreign]].concat();
         assert_eq!(counts(&receive(&scene, &more, &more)), [(unit, 1_000, 1_000, true)]);
     }
-    // A proof for one pack less or more than was scanned answers nothing.
+    // A proof for one pack fewer or more than was scanned is rejected for all scans.
     for (scanned, proved) in [(&all, &fewer), (&fewer, &all)] {
         let many = receive(&scene, scanned, proved);
         many.verdicts.iter().for_each(|verdict| assert_refused(verdict, "trust.proof.other-scan"));
         assert_eq!((many.verdicts.len(), many.contents.len()), (scanned.len(), 0));
     }
-    // Of all that is required, one leaf left out refuses the whole.
+    // Omitting a single required leaf invalidates the whole proof.
     let keys: Vec<_> = all.iter().map(|text| medproof_core::client::scan_keys(&read(text))).collect();
     let paths = scene.ledger.paths();
     let required = medproof_core::prove::required_paths(&paths, &scene.ledger.tree, &keys).expect("hang together");
@@ -96,7 +96,7 @@ fn a_pallet_of_a_thousand_packs() {
     ran("client: a pallet of 1,000 packs", 9 + required.len().div_ceil(40));
 }
 
-/// A pallet of cases of packs: a case is seen by its own code, or by those of all that is in it.
+/// On a pallet of cases, a case counts as seen if its own code or all of its packs were scanned.
 #[test]
 fn a_pallet_of_cases() {
     let (cases, packs_each) = (10_u64, 5);
@@ -127,16 +127,16 @@ fn a_pallet_of_cases() {
     for (case, of) in (1..=cases).zip(&found[1..]) {
         assert_eq!(*of, (parent(100 + case, 1), packs_each, packs_each, true));
     }
-    // Codes of pallet and cases only: the pallet is complete, no case is.
+    // With only the pallet and case codes, the pallet is complete but no case is.
     let found = ask(&[&[pallet.as_str()], all_cases.as_slice()].concat());
     assert_eq!(found[0], (parent(100, 1), 10, 10, true));
     assert!(found[1..].iter().all(|(_, children, seen, complete)| (*children, *seen, *complete) == (5, 0, false)));
-    // The packs of a case make up for its code only if none is missing.
+    // A case's packs substitute for its code only if none is missing.
     let one_of_each: Vec<&str> = all_packs.iter().copied().step_by(packs_each as usize).collect();
     assert_eq!(ask(&[&[pallet.as_str()], one_of_each.as_slice()].concat()), [(parent(100, 1), 10, 0, false)]);
     assert_eq!(ask(&[&[pallet.as_str()], all_packs.as_slice()].concat()), [(parent(100, 1), 10, 10, true)]);
     assert_eq!(ask(&[&[pallet.as_str()], &all_packs[1..]].concat()), [(parent(100, 1), 10, 9, false)]);
-    // One case not scanned, with its packs there; with all but one of them there; one pack not there.
+    // An unscanned case with all its packs, then with one pack missing, then a scanned case with one pack missing.
     let found = ask(&[&[pallet.as_str()], &all_cases[1..], all_packs.as_slice()].concat());
     assert_eq!(found[0], (parent(100, 1), 10, 10, true));
     let found = ask(&[&[pallet.as_str()], &all_cases[1..], &all_packs[1..]].concat());
@@ -144,19 +144,19 @@ fn a_pallet_of_cases() {
     let found = ask(&[&[pallet.as_str()], all_cases.as_slice(), &all_packs[1..]].concat());
     assert_eq!((found[0].3, found[1]), (true, (parent(101, 1), 5, 4, false)));
     assert!(found[2..].iter().all(|(.., complete)| *complete));
-    // Without the pallet's own code there is nothing to be complete.
+    // Completeness is reported only for scanned units.
     assert_eq!(ask(&all_packs), []);
     ran("client: a pallet of cases", 9);
 }
 
-/// Units as deep as they may stand, of which none but the outermost is scanned.
+/// Units are nested to the maximum depth, and only the outermost is scanned.
 #[test]
 fn everything_in_units_in_units() {
     let outermost = 4;
     let serials = serials(6);
     let scene = Scene::new(|ledger| {
         ledger.add_product(1);
-        // Unit 1 holds three packs; each unit above it holds the one below and a pack of its own.
+        // Unit 1 holds three packs. Each outer unit holds the previous unit and one pack.
         for sscc in 1..=outermost {
             let place = match sscc {
                 4 => UnitPlace::Holder(commitment(MANUFACTURER)),
@@ -183,7 +183,7 @@ fn everything_in_units_in_units() {
     ran("client: units in units", packs.len() + 1);
 }
 
-/// What happens to a pallet happens to every pack on it, and to no other in the same answer.
+/// A pallet's state applies to every pack on it, and to no other pack in the same proof.
 #[test]
 fn a_stolen_pallet_among_others() {
     let scene = Scene::new(|ledger| {
@@ -204,7 +204,7 @@ fn a_stolen_pallet_among_others() {
     ran("client: a stolen pallet", 21);
 }
 
-/// Scans of every kind, and such as cannot be read, in every rotation.
+/// Tests every rotation of a list with scans of each kind, including unreadable ones.
 #[test]
 fn unreadable_scans_keep_their_place() {
     let scene = Scene::new(|ledger| {
@@ -251,7 +251,7 @@ fn unreadable_scans_keep_their_place() {
             assert_eq!(counts(&many), counted);
         }
     }
-    // Nothing readable: the proof is not looked at, and the client stays as it is.
+    // If no scan is readable, the proof is ignored and the client is unchanged.
     let mut client: Client = scene.client();
     let many = client.verify_many(&scans[6..], &proof, scene.now(), &policy(Purpose::Receiver));
     let identifiers: Vec<Identifier> = many.verdicts.iter().map(|verdict| verdict.identifier).collect();
@@ -261,7 +261,7 @@ fn unreadable_scans_keep_their_place() {
     ran("client: unreadable scans among others", 2 * scans.len() * scans.len() + 3);
 }
 
-/// The keys are those of all scans, each once; more, fewer or others are another question.
+/// A proof's keys must be exactly the deduplicated keys of all scans.
 #[test]
 fn keys_are_the_union_of_all_scans() {
     let scene = client_support::shapes::scene();

@@ -1,4 +1,4 @@
-//! What a client keeps between runs: it goes on as if it had not stopped.
+//! Client state that persists between runs: a resumed client behaves as if it had never stopped.
 
 use crate::client_support::{Scene, after, ask, assert_refused, assert_says, policy, rival, scan};
 use medproof_core::{
@@ -25,7 +25,7 @@ use proptest::prelude::*;
 proptest! {
     #![proptest_config(ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// A client that is stored and resumed before every step, and one that never stops.
+    /// Compares a client that is saved and resumed before every step with one that keeps running.
     #[test]
     fn stopping_changes_nothing(seed in any::<u64>()) {
         let mut rng = Rng(seed);
@@ -104,7 +104,7 @@ fn memory_of_another_anchor_starts_anew() {
     ran("client: memory of another anchor", 5);
 }
 
-/// A client that remembers a bit of everything.
+/// Builds a client that has an entry in every part of its memory.
 fn full_client() -> (Scene, Client) {
     let mut scene = Scene::new(|ledger| {
         ledger.add_product(1);
@@ -123,7 +123,7 @@ fn full_client() -> (Scene, Client) {
     (scene, client)
 }
 
-/// Where the parts of a memory begin: newest header, ranges, history, certified, seen, fork, end.
+/// Returns the offsets of the memory's sections: newest header, ranges, history, certified, seen, fork and end.
 fn places(bytes: &[u8]) -> [usize; 7] {
     let mut reader = Reader::new(&bytes[7..]);
     let at = |reader: &Reader<'_>| bytes.len() - reader.rest().len();
@@ -169,7 +169,7 @@ fn corrupted_memory_is_refused() {
         refuse(&newer, error);
     }
     let [newest, ranges, _, certified, seen, fork, _] = places(&bytes);
-    // The newest header of another chain, below the anchor, or one whose next set is not known.
+    // The newest header belongs to another chain, or its next set is unknown.
     let with_newest = |change: &dyn Fn(&mut medproof_core::header::HeaderFields)| {
         let mut fields = client.newest().fields().expect("this version");
         change(&mut fields);
@@ -177,7 +177,7 @@ fn corrupted_memory_is_refused() {
     };
     refuse(&with_newest(&|fields| fields.chain_id = sha256(b"other")), DecodeError::Value);
     refuse(&with_newest(&|fields| fields.next_set_hash = sha256(b"other")), DecodeError::Value);
-    // No range; a header or pack remembered twice; counts out of bounds; an unknown flag.
+    // No ranges, a duplicate header or pack, counts out of bounds, and an unknown flag.
     let with = |from: usize, to: usize, part: &[u8]| [&bytes[..from], part, &bytes[to..]].concat();
     refuse(&with(ranges, ranges + 2, &[0, 0]), DecodeError::Bounds);
     let count = |at: usize| u16::from_be_bytes([bytes[at], bytes[at + 1]]);
@@ -204,7 +204,7 @@ fn corrupted_memory_is_refused() {
         assert!(Client::from_bytes(&bytes[..end]).is_err(), "cut at {end}");
         cases += 1;
     }
-    // A flipped bit is refused, or is another memory with the one encoding that it has.
+    // A flipped bit is either rejected or gives the canonical encoding of another memory.
     for place in 0..bytes.len() {
         for bit in 0..8 {
             let mut flipped = bytes.clone();
@@ -218,7 +218,7 @@ fn corrupted_memory_is_refused() {
     ran("client: corrupted memory", cases);
 }
 
-/// A header's certificate is checked once; after sixteen others it is checked again.
+/// A header's certificate is checked once, and again only after sixteen other headers have evicted it.
 #[test]
 fn sixteen_certified_headers_are_remembered() {
     let mut scene = Scene::new(|ledger| {
@@ -229,7 +229,7 @@ fn sixteen_certified_headers_are_remembered() {
     let mut blocks = vec![scene.block.clone()];
     blocks.extend((0..20).map(|_| scene.ledger.seal(1_000)));
     let now = after(&blocks[20].header, 1);
-    // With a signature that no one gave.
+    // Builds a proof with an invalid signature.
     let spoilt = |block: &Block| {
         let signers = medproof_core::certificate::Signers::new(1, &[(0, Signature([1; 64]))]).expect("one");
         let header = &block.header;
@@ -280,7 +280,7 @@ fn one_thousand_and_twenty_four_packs_are_remembered() {
     let [.., seen, fork, end] = places(&bytes);
     assert_eq!((fork - seen, end - fork), (2 + 1_024 * 40, 1));
     println!("client\tlargest memory of 1,024 packs: {} bytes", bytes.len());
-    // The oldest six are forgotten; the others are all still known, though asking reminds of those six first.
+    // The six oldest packs are evicted. All others are still known, even though the query mentions those six first.
     for mut client in [client, Client::from_bytes(&bytes).expect("its own memory")] {
         let many = client.verify_many(&scans, &older, scene.now(), &policy(Purpose::Buyer));
         for (number, verdict) in many.verdicts.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Each required leaf left out, replaced, or joined by one more: the proof is refused, and says why.
+//! A proof with a required leaf omitted, replaced or added is rejected with the right reason.
 
 use crate::client_support::{
     Scene, ask, assert_refused, assert_says,
@@ -16,9 +16,10 @@ use medproof_tests::report::ran;
 const INCOMPLETE: &str = "trust.proof.incomplete";
 const SUPERFLUOUS: &str = "trust.proof.superfluous";
 
-/// A proof about `paths` where `left_out` was not asked for: refused as incomplete.
+/// Checks that a proof for `paths`, which exclude `left_out`, is rejected. Returns true if it was rejected as
+/// incomplete.
 ///
-/// Nothing at `left_out` may still be answered by an end that another path needs.
+/// If there is no leaf at `left_out`, an end that another path needs may still prove its absence.
 fn check(scene: &Scene, text: &str, paths: &[Path], left_out: &Path, ask: &mut impl FnMut(&Proof) -> Verdict) -> bool {
     let proof = scene.prove_paths(text, paths);
     let is_answered = proof.state().lookup(left_out) != Lookup::Missing;
@@ -107,7 +108,7 @@ fn a_leaf_too_many_is_superfluous() {
     ran("client: a leaf too many", cases);
 }
 
-/// The value of each required leaf is exchanged for that of another leaf, the header stays.
+/// Replaces the value of each required leaf with another leaf's value, under the same header.
 #[test]
 fn a_value_exchanged_does_not_fold_to_the_root() {
     let scene = shapes::scene();
@@ -138,7 +139,7 @@ fn a_value_exchanged_does_not_fold_to_the_root() {
     ran("client: a leaf's value exchanged", cases);
 }
 
-/// A proof for one scan does not answer for another, whatever its leaves.
+/// A proof for one scan is not valid for another, whatever leaves it contains.
 #[test]
 fn a_proof_for_another_scan_is_refused() {
     let scene = shapes::scene();

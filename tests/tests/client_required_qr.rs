@@ -1,4 +1,4 @@
-//! The QR form under attack: answers dropped, added, exchanged, emptied.
+//! Tampered QR proofs: answers dropped, added, swapped or emptied.
 
 use crate::client_support::{Scene, ask, assert_refused, assert_says, parts::QrParts, policy, qr, shapes};
 use medproof_core::{
@@ -8,12 +8,12 @@ use medproof_core::{
 use medproof_tests::report::ran;
 use std::collections::BTreeMap;
 
-/// How often each reason was given.
+/// The number of rejections for each reason.
 #[derive(Default)]
 struct Tally(BTreeMap<&'static str, usize>);
 
 impl Tally {
-    /// Notes a refusal; anything else is a hole.
+    /// Records a rejection. Panics if the proof was accepted.
     #[track_caller]
     fn note(&mut self, verdict: &Verdict) {
         let code = verdict.reasons[0];
@@ -21,7 +21,7 @@ impl Tally {
         *self.0.entry(code).or_default() += 1;
     }
 
-    /// Asserts that these were the reasons, each at least once.
+    /// Asserts that exactly the `expected` reasons occurred.
     #[track_caller]
     fn assert(&self, suite: &str, expected: &[&str]) {
         println!("{suite}: {:?}", self.0);
@@ -31,7 +31,7 @@ impl Tally {
     }
 }
 
-/// Asks about each shape with its QR form, changed in each way that `changes` gives.
+/// Verifies each shape's QR proof with every modification that `changes` returns.
 fn attack(changes: impl Fn(&QrParts) -> Vec<QrParts>) -> Tally {
     let scene = shapes::scene();
     let mut tally = Tally::default();
@@ -176,7 +176,7 @@ fn an_answer_emptied_is_refused() {
     );
 }
 
-/// Answers of one scan under the keys of another.
+/// Combines the answers for one scan with the keys of another.
 #[test]
 fn answers_of_another_scan_are_refused() {
     let scene = shapes::scene();

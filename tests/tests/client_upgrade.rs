@@ -1,4 +1,4 @@
-//! Headers, messages, leaves and state codes that a newer client would understand.
+//! Headers, messages, leaves and state codes that only a newer client understands.
 
 use crate::client_support;
 use crate::client_support::{Scene, after, ask, assert_refused, certified, keys, policy, qr, shapes};
@@ -24,7 +24,7 @@ use medproof_tests::{
 const NEWER_LEAF: &str = "trust.newer-client.leaf";
 const NEWER_HEADER: &str = "trust.newer-client.header";
 
-/// The header as a later version might write it: other version or suite, more or fewer bytes behind.
+/// Returns the header as later versions might encode it, with another version or suite and a tail of varying length.
 fn newer_headers(header: &Header) -> Vec<Header> {
     let mut all = Vec::new();
     for (version, suite) in [(1, 1), (255, 1), (0, 0), (0, 2), (7, 9)] {
@@ -71,7 +71,7 @@ fn a_header_of_an_unknown_version() {
     ran("client: newer headers", cases);
 }
 
-/// The set may change in a block whose header this client cannot read; it follows all the same.
+/// The client follows a set change even if it cannot fully read that block's header.
 #[test]
 fn a_change_of_the_set_in_a_newer_header() {
     let mut ledger = Ledger::new("newer", Quorum::new("a", &[1; 3]));
@@ -96,7 +96,7 @@ fn a_change_of_the_set_in_a_newer_header() {
         let mut client = Client::new(anchor.clone());
         let verdict = ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
         assert_eq!((verdict.overall, verdict.trust), (Overall::Ok, Trust::Quorum));
-        // The newer header itself as the goal cannot be gone to.
+        // The client cannot advance to the newer header itself.
         let update = Update { hand_overs: vec![change], header, certificate, consistency: None };
         let error = Client::new(anchor.clone()).advance(&update, now).expect_err("cannot be read");
         assert_eq!(error.code(), NEWER_HEADER);
@@ -146,7 +146,7 @@ fn messages_of_an_unknown_version_or_suite() {
     ran("client: messages of newer versions and suites", cases);
 }
 
-/// The scene with one more block in which `change` was made.
+/// Returns the scene with one more block that contains `change`.
 fn changed(scene: &Scene, change: impl FnOnce(&mut Ledger)) -> Scene {
     let mut ledger = scene.ledger.clone();
     change(&mut ledger);
@@ -154,7 +154,7 @@ fn changed(scene: &Scene, change: impl FnOnce(&mut Ledger)) -> Scene {
     Scene { ledger, anchor: scene.anchor.clone(), block }
 }
 
-/// The QR form as a newer prover writes it: answers for `order`, whatever this client makes of them.
+/// Encodes a QR proof as a newer prover would, with answers for all of `order` even if this client cannot read them.
 fn newer_qr(scene: &Scene, text: &str, order: &[Path]) -> Vec<u8> {
     let fields = scene.block.header.fields().expect("this version");
     let mut out = b"MPRF\x06\x00\x01".to_vec();
@@ -178,7 +178,7 @@ fn newer_qr(scene: &Scene, text: &str, order: &[Path]) -> Vec<u8> {
     out
 }
 
-/// The paths of a scan in the order of derivation.
+/// Returns the paths of a scan in derivation order.
 fn order(scene: &Scene, text: &str) -> Vec<Path> {
     use medproof_core::facts::{Found, Gap, Source, derive};
     struct Asked<'a>(&'a Scene, Vec<Path>);
@@ -195,7 +195,8 @@ fn order(scene: &Scene, text: &str) -> Vec<Path> {
     asked.1
 }
 
-/// Not green, not invalid, and says what is missing; bad news that is understood may stand beside it.
+/// Asserts that the verdict requires a newer client. With `may_be_bad`, it may also be "do not use" because of a
+/// readable leaf.
 #[track_caller]
 fn assert_newer(verdict: &Verdict, may_be_bad: bool) {
     assert_eq!(verdict.trust.name(), "needs-newer-client", "{verdict:?}");
@@ -204,7 +205,7 @@ fn assert_newer(verdict: &Verdict, may_be_bad: bool) {
     assert!(bad || verdict.overall == Overall::CannotTell, "{verdict:?}");
 }
 
-/// Each required leaf of each shape in turn has another version or type.
+/// Gives each required leaf of each shape another version or type in turn.
 #[test]
 fn a_leaf_of_an_unknown_version_or_type() {
     let scene = shapes::scene();
@@ -233,7 +234,7 @@ fn a_leaf_of_an_unknown_version_or_type() {
     ran("client: newer leaves, two forms", cases);
 }
 
-/// The form that this crate's own prover makes, which asks no further than a newer leaf.
+/// This crate's own prover stops at a leaf that it cannot read.
 #[test]
 fn a_newer_leaf_in_a_proof_of_this_version() {
     let scene = shapes::scene();
@@ -255,7 +256,7 @@ fn a_newer_leaf_in_a_proof_of_this_version() {
     ran("client: newer leaves, this version's prover", cases);
 }
 
-/// Where a state is, and how to write it.
+/// The name of a leaf, and a function that writes the state into it.
 type Change<'a> = (&'static str, &'a dyn Fn(&mut Ledger));
 
 #[test]
@@ -300,7 +301,7 @@ fn unknown_state_codes() {
                     cases += 1;
                 }
             }
-            // Bad news on another leaf stays bad news, with its reason.
+            // A bad state on another leaf is still reported, with its reason.
             let recalled = medproof_core::leaf::State::Recalled.into();
             let (scene, reason) = if name == "upper unit" {
                 let lower = Unit { state: recalled, ..unit(1, inside) };
@@ -324,7 +325,7 @@ fn unknown_state_codes() {
     ran("client: unknown state codes", cases);
 }
 
-/// A recalled lot is understood beside a pack leaf, a product or an issuer that is not.
+/// A recalled lot is still reported if another leaf, such as the product or the issuer, is unreadable.
 #[test]
 fn bad_news_beside_a_newer_leaf() {
     let scene = shapes::scene();
@@ -339,7 +340,7 @@ fn bad_news_beside_a_newer_leaf() {
         let scene = changed(&recalled, |ledger| ledger.tree.insert(*path, vec![1, 1]).expect("short"));
         let verdict = scene.ask(&text, &scene.prove_paths(&text, &order).to_bytes());
         assert_newer(&verdict, true);
-        // Below a pack leaf that cannot be read, nothing can: neither good nor bad.
+        // If the pack leaf is unreadable, its lot is unknown too.
         let expected = if *path == pack_path { Overall::CannotTell } else { Overall::DoNotUse };
         assert_eq!(verdict.overall, expected);
         assert_eq!(verdict.reasons.contains(&"state.recalled-lot"), expected == Overall::DoNotUse);
@@ -348,7 +349,7 @@ fn bad_news_beside_a_newer_leaf() {
     ran("client: bad news beside a newer leaf", cases);
 }
 
-/// A key that was compromised before the release says so beside a member or another key that cannot be read.
+/// A key that was compromised before the release is reported even if the member or another key is unreadable.
 #[test]
 fn a_compromised_key_beside_a_newer_leaf() {
     let scene = shapes::scene();

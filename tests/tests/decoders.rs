@@ -1,4 +1,4 @@
-//! What decoders do with bytes that nobody wrote: flipped, cut, lengthened, and with hostile counts.
+//! Decoder behaviour on malformed input: flipped, truncated or extended bytes, and malicious counts.
 
 use medproof_core::{
     anchor::Anchor,
@@ -17,10 +17,10 @@ use medproof_tests::{
     stock::gtin,
 };
 
-/// Up to this length every byte takes all 255 other values, above it three of them.
+/// Up to this input length, each byte is set to all 255 other values. Longer inputs get three values per byte.
 const SMALL_BYTES: usize = 160;
 
-/// Longer samples show nothing that shorter ones do not.
+/// The maximum sample length. Longer samples add no coverage.
 const LARGE_BYTES: usize = 3_000;
 
 #[test]
@@ -59,7 +59,7 @@ fn a_message_is_of_one_type_version_and_suite() {
         for place in 0..7 {
             let mut other = bytes.clone();
             other[place] ^= 0x40;
-            // A header of a later version is understood as far as its place in the chain.
+            // For a header of a later version, the fields that place it in the chain can still be read.
             assert_eq!(of.accepts(&other), of.name == "header" && place > 4, "{} at {place}", of.name);
         }
     }
@@ -130,7 +130,7 @@ fn an_unchanged_next_set_has_one_spelling_in_a_qr_proof() {
     let (_, scan, proof) = &honest.proofs[0];
     let bytes = QrProof::from_proof(proof).expect("has a short form").to_bytes();
     let keys_len: usize = proof.keys().iter().map(|key| key.to_wire().len()).sum();
-    // Behind prelude, count, keys, height, time, parent hash, log size, log root and rules version.
+    // The flag follows the prelude, count, keys, height, time, parent hash, log size, log root and rules version.
     let flag = 7 + 1 + keys_len + 8 + 8 + 32 + 8 + 32 + 4;
     assert_eq!(bytes[flag], 0);
     let set_hash = &honest.anchor.set().hash().0[..];
@@ -147,7 +147,7 @@ fn client_memory_names_nothing_twice() {
     honest.verify(&mut client, scan, &proof.to_bytes());
     let bytes = client.to_bytes();
     assert!(seeded::named("memory").accepts(&bytes));
-    // At the end: no fork, one pack seen, and before it one certified header with its certificate.
+    // The memory ends with one certified header and its certificate, one seen pack, and no fork.
     let seen_at = bytes.len() - 1 - 40;
     let mut certified = proof.header().to_wire();
     proof.certificate().put(&mut certified);
@@ -194,7 +194,7 @@ fn hostile_lengths_and_counts_allocate_nothing_unpaid() {
         for filler in [0x00, 0x01, 0x20, 0xff] {
             for len in [1, 10, 1_000, 65_536, 1 << 20] {
                 bounded(&of, &vec![filler; len]);
-                // The fields' first bytes stay, so that the filler is read as counts and entries.
+                // Keep the first bytes, so that the filler is parsed as counts and entries.
                 for kept in [7, 8, 40, 72, 128, 160] {
                     let mut input = vec![filler; len.max(kept)];
                     input[..kept.min(bytes.len())].copy_from_slice(&bytes[..kept.min(bytes.len())]);
@@ -232,7 +232,7 @@ fn the_smallest_entries_are_paid_for() {
     proof.extend([0, 1, 0, 0]);
     assert!(bounded(&seeded::named("proof"), &proof));
 
-    // 1,000 hand-overs with nothing in them.
+    // 1,000 minimal hand-overs.
     let unknown = [&b"MPRF\x02\x01\x01"[..], &[0; 112]].concat();
     let mut hand_over = Vec::new();
     put_bytes16(&mut hand_over, &unknown);
@@ -320,7 +320,8 @@ fn text_and_scans_are_within_the_bound() {
     }
 }
 
-/// Calls `check` with flips of every byte, all of them up to a length, and says how many there were.
+/// Calls `check` with each byte modified in turn, exhaustively for inputs up to `small_bytes`. Returns the number of
+/// calls.
 fn each_flip(bytes: &[u8], small_bytes: usize, mut check: impl FnMut(&[u8])) -> usize {
     let mut flipped = bytes.to_vec();
     let mut flips = 0;
@@ -336,7 +337,7 @@ fn each_flip(bytes: &[u8], small_bytes: usize, mut check: impl FnMut(&[u8])) -> 
     flips
 }
 
-/// Decodes within the bound on memory; whether the bytes were accepted.
+/// Decodes `bytes` and asserts the memory bound. Returns true if the bytes were accepted.
 fn bounded(of: &WireType, bytes: &[u8]) -> bool {
     let (accepted, peak) = peak_of(|| (of.decode)(bytes));
     assert!(peak <= bound(bytes.len()), "{}: {peak} for {}", of.name, bytes.len());

@@ -1,4 +1,4 @@
-//! `docs/FORMAT.md` prints what core does: worked examples, the verdict table, the pairing rules.
+//! Checks that `docs/FORMAT.md` matches core: the worked examples, the verdict table and the pairing rules.
 
 use medproof_core::verdict::{Overall, table::TABLE};
 use medproof_tests::{examples, report};

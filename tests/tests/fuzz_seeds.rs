@@ -1,4 +1,4 @@
-//! The fuzz targets over their seeds and former findings, on a stable compiler.
+//! Runs the fuzz targets over their seeds and earlier findings on stable Rust.
 
 use medproof_tests::{
     fuzz::{TARGETS, Work, run, seeds},
@@ -11,10 +11,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// All committed seeds together.
+/// The maximum total size of all committed seeds.
 const BOUND_BYTES: usize = 300_000;
 
-/// Mutated inputs for each target; `cargo xtask fuzz` makes the many.
+/// The number of mutated inputs per target. `cargo xtask fuzz` runs far more.
 const MUTATIONS: usize = 300;
 
 #[test]

@@ -1,4 +1,4 @@
-//! The network flow against every behaviour of the lying node, without a network.
+//! The client's request flow against every behaviour of the lying node, without a network.
 
 use medproof_core::{
     encoding::Message,
@@ -13,7 +13,7 @@ use serde_json::Value;
 const NOW_MS: u64 = 1_795_000_000_000;
 const HOST: &str = "http://liar.example";
 
-/// A device with its client, and every question that it sent.
+/// A device with its client and a record of every request that it sent.
 struct Device<'a> {
     world: &'a World,
     client: Client,
@@ -37,14 +37,14 @@ impl<'a> Device<'a> {
         inquiry.finding()
     }
 
-    /// Whether any question contains the text.
+    /// Returns true if any request contained the text.
     fn told(&self, text: &str) -> bool {
         let body = |question: &Question| String::from_utf8(question.body.clone().unwrap_or_default()).expect("JSON");
         self.asked.iter().any(|question| question.url.contains(text) || body(question).contains(text))
     }
 }
 
-/// What a careful sender makes of the node's answer.
+/// Converts the node's response into a `Reply`, as a well-behaved transport would.
 fn reply(world: &World, question: &Question) -> Reply {
     let target = question.url.strip_prefix(HOST).expect("a path below the node's address");
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
@@ -93,14 +93,15 @@ fn each_lie_is_refused_alone_and_changes_nothing_beside_an_honest_node() {
     let world = World::new(NOW_MS);
     let honest = [Behaviour::Honest, Behaviour::NoHistory, Behaviour::Nosy, Behaviour::Impostor, Behaviour::Renamed];
     let ask = |nodes: &[Behaviour]| Device::new(&world).ask(check(&scan("recalled"), "holder", "bucket", None), nodes);
-    // Alone, a fork is a header as good as any.
+    // With only one node, a forked header looks like any other.
     for node in Behaviour::ALL.into_iter().filter(|node| *node != Behaviour::Fork) {
         let alone = ask(&[node]);
         let expected: &[&str] = if honest.contains(&node) { &["do-not-use"] } else { &["cannot-tell", "no answer"] };
         assert!(expected.contains(&overall(&alone)), "{}: {}", node.name(), overall(&alone));
         let beside = ask(&[node, Behaviour::Honest]);
         assert_eq!(overall(&beside), "do-not-use", "{}", node.name());
-        // The leaves of a weak quorum are honest: with the honest node's certificate they prove the answer.
+        // The weak-quorum node's leaves are honest, so they prove the verdict together with the honest node's
+        // certificate.
         let is_believed = honest.contains(&node) || node == Behaviour::WeakQuorum;
         let is_noted = beside.faults.iter().any(|fault| fault.node.contains(node.name()));
         assert!(is_believed || is_noted, "{}", node.name());

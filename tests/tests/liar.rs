@@ -1,4 +1,5 @@
-//! The lying node: each behaviour is the lie that it is called, and the honest one says what it should.
+//! Tests of the lying node itself: each behaviour lies as its name says, and the honest one gives the expected
+//! verdicts.
 
 use medproof_core::plain::{Client, Policy, Seller};
 use medproof_core::{encoding::Message, verdict::Overall};
@@ -84,8 +85,8 @@ fn a_node_that_forged_a_bucket_fails_when_it_is_asked_about_the_pack() {
     assert_eq!(respond(&world, Behaviour::ForgedThenError, "v1/updates", "from=0&size=0", &[]).status, 200);
 }
 
-/// What a client that went forward with the honest node makes of another node's answer about a seller. Of a header that
-/// it has checked, it looks at no other certificate: there it asks without going forward.
+/// Verifies a node's seller bundle with a client that has advanced using the honest node. For `WeakQuorum` the client
+/// does not advance, because it never rechecks the certificate of a known header.
 fn seller(world: &World, behaviour: Behaviour, domain: &str) -> Seller {
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let update = respond(world, Behaviour::Honest, "v1/updates", "from=0&size=0", &[]).body;

@@ -1,4 +1,4 @@
-//! The event log against a recursive Merkle log, as RFC 6962 section 2.1 writes it.
+//! Compares the event log with a recursive reference implementation of RFC 6962 section 2.1.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -157,7 +157,7 @@ fn a_node_is_no_leaf_and_a_leaf_does_not_count_twice() {
     let four_log = log(&four);
     let root_of_four = four_log.root();
     let halves: Vec<u8> = [root(&four[..2]), root(&four[2..])].concat();
-    // 64 bytes that are the two halves, as an entry of a log of one, or one level up.
+    // Present two child hashes as a 64-byte entry, both at the root and one level down.
     assert_ne!(LogHash::leaf(&halves), root_of_four);
     let pair: Vec<u8> = [LogHash::leaf(&four[0]), LogHash::leaf(&four[1])].iter().flat_map(|h| *h.as_bytes()).collect();
     let upper = LogProof::new(vec![LogHash::from_bytes(root(&four[2..]))]).unwrap();
@@ -195,7 +195,7 @@ fn sizes_at_the_limits_do_not_overflow() {
             }
         }
     }
-    // The last but one of the largest log: 2 levels inside, 62 on the border.
+    // The second-to-last leaf of the largest log has 2 inner levels and 62 on the right edge.
     let (index, size) = (LeafIndex(u64::MAX - 2), TreeSize(u64::MAX));
     let root = |len| root_from_inclusion(&hash, index, size, &LogProof::new(vec![hash; len]).unwrap());
     assert!(root(64).is_ok());

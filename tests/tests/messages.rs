@@ -1,4 +1,4 @@
-//! The message catalogue against core: a sentence for every code and axis value, in both languages, and no other.
+//! Checks that the message catalogue has exactly one entry for every code and axis value, in both languages.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -17,11 +17,11 @@ use std::{
 const ENGLISH: &str = include_str!("../../core/messages/en.json");
 const CHINESE: &str = include_str!("../../core/messages/zh-Hans.json");
 
-/// Families of reason codes; literals in core's sources that begin so are codes.
+/// Prefixes of reason codes. String literals in core that start with one are treated as codes.
 const FAMILIES: [&str; 9] =
     ["trust.", "freshness.", "identifier.", "agreement.", "state.", "expiry.", "issuer.", "bundle.", "seller."];
 
-/// Families of the node's codes, and literals that look like codes and are names of files.
+/// Prefixes of the node's codes.
 const NODE_FAMILIES: [&str; 14] = [
     "account.",
     "list.",
@@ -38,10 +38,10 @@ const NODE_FAMILIES: [&str; 14] = [
     "demo.",
     "record.",
 ];
-/// Files, and a part of a FHIR resource.
+/// Literals that look like node codes but are file names or a FHIR element.
 const NODE_OTHERS: [&str; 3] = ["demo.json", "node.key", "request.url"];
 
-/// Keys that stand for no code and no axis value: what every screen says, and the axes' own names.
+/// Keys that are neither codes nor axis values: general UI texts and the names of the axes.
 const GENERAL: [&str; 47] = [
     "age.second",
     "age.seconds",
@@ -92,7 +92,7 @@ const GENERAL: [&str; 47] = [
     "role.5",
 ];
 
-/// Which placeholders a client can fill, by the beginning of the key; others take none.
+/// The placeholders that a client can fill, by key prefix. Other keys have none.
 const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ("access.limit", &["most", "seconds"]),
     ("access.login-account", &["name"]),
@@ -189,12 +189,12 @@ fn catalogue(json: &str) -> Catalogue {
     entries.iter().map(message).collect()
 }
 
-/// The text of one of core's source files.
+/// Reads one of core's source files.
 fn source(path: &str) -> String {
     fs::read_to_string(Path::new("../core/src").join(path)).unwrap()
 }
 
-/// Adds every code that stands as a string literal in a `.rs` file below `folder`.
+/// Adds every code that appears as a string literal in a `.rs` file under `folder`.
 fn add_literal_codes(folder: &Path, found: &mut BTreeSet<String>) {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
@@ -204,7 +204,7 @@ fn add_literal_codes(folder: &Path, found: &mut BTreeSet<String>) {
             let text = fs::read_to_string(&path).unwrap();
             let literals = text.split('"').filter(|text| FAMILIES.iter().any(|family| text.starts_with(family)));
             let is_code = |text: &&str| text.chars().all(is_code_char) && !text.ends_with(['.', '-']);
-            // A literal may hold several codes, with blanks between them, over several lines.
+            // A literal may hold several codes separated by spaces, across several lines.
             let codes = literals.flat_map(|text| text.split([' ', '\n', '\\']).filter(|code| !code.is_empty()));
             found.extend(codes.filter(is_code).map(String::from));
         }
@@ -215,20 +215,20 @@ const fn is_code_char(c: char) -> bool {
     c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '.' | '-')
 }
 
-/// What follows `start` in a source file, up to the next line that is a closing brace.
+/// Returns the source text after `start`, up to the next closing brace at the start of a line.
 fn block(path: &str, start: &str) -> String {
     let text = source(path);
     let (_, rest) = text.split_once(start).unwrap_or_else(|| panic!("{path} has no `{start}`"));
     rest.split_once("\n}").unwrap().0.to_owned()
 }
 
-/// The stable names that an axis type of `verdict/axes.rs` gives its values.
+/// Returns the stable names of the values of an axis type in `verdict/axes.rs`.
 fn axis_names(of: &str) -> Vec<String> {
     let names = block("verdict/axes.rs", &format!("impl {of} {{"));
     names.split('"').skip(1).step_by(2).map(String::from).collect()
 }
 
-/// The variants of an enum without names, in kebab case.
+/// Returns the variant names of an enum in kebab case, for enums that have no stable names of their own.
 fn variants(path: &str, of: &str) -> Vec<String> {
     let block = block(path, &format!("pub enum {of} {{"));
     let lines = block.lines().map(str::trim).filter(|line| line.starts_with(|c: char| c.is_ascii_uppercase()));
@@ -249,7 +249,7 @@ fn reason_codes() -> BTreeSet<String> {
     found
 }
 
-/// The codes of the EPCIS reader, and those of its mapping that are not the rules' or the verdict's own.
+/// Returns the codes of the EPCIS reader, and those of its mapping that do not come from the rules or the verdict.
 fn epcis_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full/epcis/src");
     let mut found = BTreeSet::new();
@@ -261,7 +261,7 @@ fn epcis_codes() -> BTreeSet<String> {
     found
 }
 
-/// The codes with which the rules refuse, and those of the node.
+/// Returns the rules' refusal codes and the node's own codes.
 fn node_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full");
     let mut texts = vec![fs::read_to_string(sources.join("rules/src/refusal.rs")).unwrap()];
@@ -274,7 +274,7 @@ fn node_codes() -> BTreeSet<String> {
     texts.iter().flat_map(|text| text.split('"').filter(is_code)).map(String::from).collect()
 }
 
-/// The codes of the store's errors: one for each, and one for each kind of record that may be damaged.
+/// Returns the store's codes: one for each error, and one for each kind of record that can be damaged.
 fn store_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full/store/src");
     let texts = ["error.rs", "record.rs"].map(|file| fs::read_to_string(sources.join(file)).unwrap());
@@ -293,7 +293,8 @@ fn add_texts(folder: &Path, texts: &mut Vec<String>) {
     }
 }
 
-/// The kinds that may stand in the timeline of a pack or unit: its registration, and all that act on items.
+/// Returns the event kinds that can appear in the timeline of a pack or unit: its registration, and all kinds that act
+/// on items.
 fn event_kinds() -> Vec<String> {
     let kinds = Path::new("../node-full/rules/src/kind.rs");
     let text = fs::read_to_string(kinds).unwrap();
@@ -328,7 +329,7 @@ fn expected_keys() -> BTreeSet<String> {
     add("axis.issuer.member", variants("leaf/member.rs", "MemberState"));
     add("event-kind", event_kinds());
     add("state-name", State::ALL.map(|state| state.name().to_owned()).into());
-    // What befalls a whole batch or medicine.
+    // Events that affect a whole lot or product.
     add("event-kind", [402, 403, 406, 505, 506, 508].map(|kind| kind.to_string()).into());
     add("recall.reason", (1..=8).map(|reason| reason.to_string()).collect());
     add("recall.severity", (1..=3).map(|severity| severity.to_string()).collect());
@@ -388,7 +389,7 @@ fn placeholders_are_ones_that_a_client_can_fill() {
         for name in message.texts.iter().flat_map(|text| placeholders(text)) {
             assert!(may.contains(&name), "{key}: {{{name}}}");
         }
-        // A client that cannot fill the detail leaves it out; the title always stands.
+        // A client omits a detail that it cannot fill in, but it always shows the title.
         let is_value = key.starts_with("age.") || key.starts_with("axis.");
         assert!(is_value || placeholders(&message.texts[0]).is_empty(), "{key}");
     }
@@ -421,7 +422,7 @@ fn bad_unknown_and_could_not_check_are_kept_apart() {
         let is_refusal = code.starts_with("trust.") && code != "trust.older-header";
         let allowed: &[&str] = match code.as_str() {
             "identifier.unknown-product" => &["unknown"],
-            // A question, until somebody looked at the pack again.
+            // A typed code is inconclusive until the user checks the pack again.
             "identifier.typed" => &["cannot-tell"],
             _ if is_refusal || code.starts_with("identifier.scan.") => &["cannot-tell"],
             _ if code.starts_with("freshness.") => &["note", "cannot-tell"],
@@ -438,7 +439,7 @@ fn bad_unknown_and_could_not_check_are_kept_apart() {
     }
 }
 
-/// A state that every purpose refuses is bad; of the others only the overall answer can tell.
+/// A state that is unacceptable for every purpose is "bad". For the other states, only the overall verdict decides.
 #[test]
 fn severities_of_states_follow_the_verdict_table() {
     let english = catalogue(ENGLISH);

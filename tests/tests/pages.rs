@@ -1,4 +1,4 @@
-//! The pages for people: both languages have the same sections, and links and paths lead somewhere.
+//! Documentation checks: both languages have the same sections, and links and paths resolve.
 
 use std::{
     collections::BTreeSet,
@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// A heading's level, the rows of tables below it, and its code blocks.
+/// A heading's level, and the numbers of table rows and code blocks under it.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Section {
     level: usize,
@@ -14,7 +14,7 @@ struct Section {
     blocks: usize,
 }
 
-/// The pages of the repository, from its root.
+/// Returns the repository's Markdown pages.
 fn pages() -> Vec<PathBuf> {
     let mut pages = Vec::new();
     for folder in ["..", "../docs", "../tests", "../wasm/npm"] {
@@ -30,7 +30,7 @@ fn read(page: &Path) -> String {
     fs::read_to_string(page).unwrap_or_else(|cause| panic!("{}: {cause}", page.display()))
 }
 
-/// The lines of a page, each with whether it belongs to a code block.
+/// Returns the lines of a page, each with a flag that is true inside a code block.
 fn lines(text: &str) -> impl Iterator<Item = (&str, bool)> {
     let mut is_code = false;
     text.lines().map(move |line| {
@@ -40,7 +40,7 @@ fn lines(text: &str) -> impl Iterator<Item = (&str, bool)> {
     })
 }
 
-/// The level and text of a heading.
+/// Parses a heading into its level and text.
 fn heading(line: &str) -> Option<(usize, &str)> {
     let text = line.trim_start_matches('#');
     let level = line.len() - text.len();
@@ -63,7 +63,8 @@ fn sections(text: &str) -> Vec<Section> {
     found
 }
 
-/// The English page of a Chinese one: `README.md` of `README.zh.md`, `guide.en.md` of `guide.zh.md`.
+/// Returns the English version of a Chinese page, such as `README.md` for `README.zh.md` or `guide.en.md` for
+/// `guide.zh.md`.
 fn english(chinese: &Path) -> Option<PathBuf> {
     let name = chinese.file_name()?.to_str()?.strip_suffix(".zh.md")?;
     let twins = [format!("{name}.en.md"), format!("{name}.md")].map(|name| chinese.with_file_name(name));
@@ -89,7 +90,7 @@ fn both_languages_have_the_same_sections() {
     }
 }
 
-/// What follows `#` in a link to a heading.
+/// Returns the URL fragment that links to a heading.
 fn anchor(heading: &str) -> String {
     let kept = heading.to_lowercase().replace(' ', "-");
     kept.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()
@@ -101,7 +102,7 @@ fn anchors(page: &Path) -> BTreeSet<String> {
     headings.map(|(_, text)| anchor(text)).collect()
 }
 
-/// The targets of a page's links.
+/// Returns the targets of a page's links.
 fn links(text: &str) -> Vec<&str> {
     let prose = lines(text).filter(|(_, is_code)| !is_code).map(|(line, _)| line);
     prose.flat_map(|line| line.split("](").skip(1)).filter_map(|rest| rest.split(')').next()).collect()
@@ -123,7 +124,7 @@ fn links_lead_somewhere() {
     assert!(count > 50, "{count}");
 }
 
-/// Names of files and folders in a text, as the root of the repository has them.
+/// Returns the file and directory paths that a text mentions in backticks.
 fn paths(text: &str) -> Vec<&str> {
     let prose = lines(text).filter(|(_, is_code)| !is_code).map(|(line, _)| line);
     let words = prose.flat_map(|line| line.split('`').skip(1).step_by(2));

@@ -1,4 +1,4 @@
-//! The layer that bindings call says what the client says, in flat records.
+//! Checks that the API for bindings gives the same results as the client, in flat records.
 
 use medproof_core::{
     client,
@@ -44,7 +44,7 @@ fn a_client_goes_on_from_its_memory() {
     let again = Client::resume(&honest.anchor.to_bytes(), &client.memory()).expect("its own memory");
     assert_eq!((again.height(), again.memory()), (client.height(), client.memory()));
 
-    // The memory of another chain is not gone on from.
+    // Memory from another chain is ignored.
     let other = Ledger::new("other", Quorum::new("other", &[1])).anchor();
     let begun = Client::resume(&other.to_bytes(), &client.memory()).expect("well-formed memory");
     assert_eq!((begun.anchor().name.as_str(), begun.height()), ("other", 0));

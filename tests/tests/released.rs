@@ -1,4 +1,4 @@
-//! What programs written against a release of core use is there today: every public name, with the types that it takes and gives.
+//! Checks that every public name in a release of core still exists with the same signature.
 
 use std::{
     collections::BTreeSet,
@@ -48,7 +48,8 @@ fn gone<'a>(released: &'a str, today: &BTreeSet<String>) -> Vec<&'a str> {
     released.lines().filter(|name| !today.contains(*name)).collect()
 }
 
-/// Every public name of core, by the module in which others find it. `rustfmt` keeps the sources so that lines tell.
+/// Returns every public name of core with its public module path. Line-based parsing works because the sources are
+/// formatted by `rustfmt`.
 fn names() -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for source in sources(Path::new("../core/src")) {
@@ -60,7 +61,7 @@ fn names() -> BTreeSet<String> {
     names
 }
 
-/// The public modules above a file; none if only core's own tests have it.
+/// Returns the public module path of a file, or `None` if the file is test-only.
 fn module(source: &Path) -> Option<String> {
     let below = source.strip_prefix("../core/src").expect("a source").with_extension("");
     let mut parent = fs::read_to_string("../core/src/lib.rs").expect("read");
@@ -81,7 +82,7 @@ fn module(source: &Path) -> Option<String> {
     Some(found.join("::"))
 }
 
-/// The public module in which others find what a private module of the crate's root has; the root itself, if none has it.
+/// Returns the public module that re-exports a private top-level module, or the crate root if there is none.
 fn offered_by(private: &str) -> Option<String> {
     let offer = format!("\npub use crate::{private}::");
     let offers = |source: &PathBuf| fs::read_to_string(source).is_ok_and(|text| text.contains(&offer));
@@ -120,7 +121,7 @@ fn last(line: &str) -> &str {
     line.trim_end_matches([',', '{', ' '])
 }
 
-/// Whose the indented lines are.
+/// The item that the following indented lines belong to.
 enum Owner {
     None,
     Struct(String),
@@ -148,19 +149,19 @@ impl Owner {
     }
 }
 
-/// What a line makes public, without the words that say what it is.
+/// Returns the item that a `pub` line declares, ignoring `pub use` and `pub mod`.
 fn public(line: &str) -> Option<&str> {
     line.strip_prefix("pub ").filter(|item| !item.starts_with("use ") && !item.starts_with("mod "))
 }
 
-/// An item up to its body or value.
+/// Returns an item's signature, without its body or value.
 fn signature(first: &str, lines: &mut std::str::Lines<'_>) -> String {
     if let Some((name, _)) = first.strip_prefix("const ").and_then(|rest| rest.split_once(" =")) {
-        // All words of a kind: a list that grows with them.
+        // Omit the length of arrays that list all variants, because it grows when variants are added.
         return name.split_once("[Self; ").map_or(name.to_owned(), |(name, _)| format!("{name}[Self]"));
     }
     if let Some(rest) = first.strip_prefix("struct ") {
-        // What stands in it is private, or found on lines of its own.
+        // Fields are either private or listed on their own lines.
         let name = rest.split(['(', '{', ';', ' ']).next().unwrap_or_default();
         let only = rest.split_once("(pub ").map(|(_, kind)| kind.trim_end_matches(");"));
         return only.map_or(name.to_owned(), |kind| format!("{name}.0: {kind}"));
@@ -178,7 +179,7 @@ fn signature(first: &str, lines: &mut std::str::Lines<'_>) -> String {
     without_names(&words.replace(", )", ")"))
 }
 
-/// A signature without the names of its parameters.
+/// Removes the parameter names from a signature.
 fn without_names(signature: &str) -> String {
     let Some((name, parameters)) = signature.split_once('(') else { return signature.to_owned() };
     let mut kept = String::new();

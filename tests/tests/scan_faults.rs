@@ -1,4 +1,4 @@
-//! Whatever happens to a code on its way, no other pack's serial is its only reading.
+//! Checks that no scanner or keyboard fault makes a code read unambiguously as another pack.
 
 use medproof_core::scan::{Mode, Reading, Scan, Target, parse};
 use medproof_tests::{

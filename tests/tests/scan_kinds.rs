@@ -1,11 +1,11 @@
-//! The right reading of codes as they arrive in pharmacies and hospitals, kind by kind.
+//! Expected readings of real-world codes from pharmacies and hospitals, by kind.
 
 use medproof_core::{
     plain::{ScanInfo, parse_scan},
     scan::MAX_READINGS,
 };
 
-/// The packs and products that a code names: product, serial, lot.
+/// Formats each reading of a scan as product, serial and lot.
 fn named(scan: &ScanInfo) -> Vec<String> {
     let text = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
     let mut all: Vec<String> = scan
@@ -21,19 +21,19 @@ fn named(scan: &ScanInfo) -> Vec<String> {
 fn codes_are_read_right() {
     let pack = "1:04012345678901 H7KM30W R118";
     let cases = [
-        // Separators that arrived written out.
+        // Separators that arrive spelled out.
         ("010401234567890121H7KM30W<gs>1729063010R118", pack),
         ("]d2010401234567890121H7KM30WQ5T24V<fnc1>1729063010R118", "1:04012345678901 H7KM30WQ5T24V R118"),
         ("[FNC1]010401234567890121H7KM30W[FNC1]1729063010R118", pack),
         ("\u{fffd}010401234567890121H7KM30W\u{fffd}1729063010R118", pack),
         ("]d2010401234567890121H7KM30W^1729063010R118", pack),
-        // As printed, and as typed.
+        // Codes as printed and as typed.
         ("(01)04012345678901(21)H7KM30W(17)290630(10)R118", pack),
         ("(01) 04012345678901 (21) H7KM 30W (17) 290630 (10) R118", pack),
         ("（０１）０４０１２３４５６７８９０１（２１）H7KM30W（１０）R118", pack),
         ("(01)4012345678901(21)H7KM30W(10)R118", pack),
         ("(01)04012345678901(21)55120934-(17)290630(10)R118", "1:04012345678901 55120934 R118"),
-        // Keyboards that show what they are.
+        // Keyboard layouts that can be detected from the text.
         ("]D2010401234567890121h7km30w\u{1d}1729063010r118", pack),
         ("¨d2010401234567890121H7KM30W\u{1d}1729063010R118", pack),
         ("$déà&à'à&é\"'(-è_çà&é&HèK?\"àZ\u{1d}&àR&&_", pack),
@@ -45,7 +45,7 @@ fn codes_are_read_right() {
         ("]A0-12345678", "2:12345678 - -"),
         ("9N111234567842\u{1d}1TR118\u{1d}SH7KM30W", "2:12345678 H7KM30W R118"),
         ("https://id.example/01/04012345678901/10/R118/", "1:04012345678901 - R118"),
-        // What looks like another element is part of the serial.
+        // Text that looks like another element is part of the serial.
         ("]d2010401234567890121KK1LL1004", "1:04012345678901 KK1LL1004 -"),
     ];
     for (code, expected) in cases {
@@ -68,7 +68,7 @@ fn codes_with_several_readings_keep_the_right_one() {
         ("+d2010401234567890121HZKM30W\u{1d}1729063010R118", "1:04012345678901 HZKM30W R118"),
     ];
     for (code, expected) in cases {
-        // A blank marks the place of the identifier 10 for the reader of this test.
+        // The spaces only make application identifier 10 easier to spot in this test.
         let scan = parse_scan(&code.replace(' ', ""), false);
         assert!((2..=MAX_READINGS).contains(&scan.readings.len()), "{}: {scan:?}", code.escape_debug());
         assert!(named(&scan).iter().any(|named| named == expected), "{}: {scan:?}", code.escape_debug());

@@ -1,4 +1,4 @@
-//! The scan parser over generated scans: what is written is read back, damage is undone or told, and nothing panics.
+//! Property tests of the scan parser: encoded scans round-trip, damage is repaired or reported, and nothing panics.
 
 #![expect(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "a test fails by panicking")]
 
@@ -8,13 +8,13 @@ use std::time::{Duration, Instant};
 
 const GTIN: &str = "09504000059101";
 
-/// Text of character set 82.
+/// Generates text in GS1 character set 82.
 fn cset82(len: impl Into<proptest::collection::SizeRange>) -> impl Strategy<Value = String> {
     let all: Vec<char> = (b'!'..=b'z').filter(|c| medproof_core::identity::is_cset82(*c)).map(char::from).collect();
     proptest::collection::vec(proptest::sample::select(all), len).prop_map(|text| text.into_iter().collect())
 }
 
-/// The elements of a pack in one of the usual orders: lot and date may be missing.
+/// Generates the elements of a pack in one of the common orders. The lot and the date are optional.
 fn pack() -> impl Strategy<Value = Elements> {
     let date = (20_u32..60, 1_u32..13, 0_u32..29).prop_map(|(y, m, d)| format!("{y:02}{m:02}{d:02}"));
     let gtin = (0..10_u64.pow(12)).prop_map(|n| write::with_check_digit(&format!("0{n:012}")).expect("13 digits"));
@@ -69,7 +69,7 @@ proptest! {
     fn element_strings_are_read_back(elements in pack()) {
         let scan = format!("]d2{}", write::element_string(&elements).expect("valid elements"));
         for mode in [Mode::Strict, Mode::Tolerant] {
-            // Without any separator, more may be read in a value; the scan as it stands comes first.
+            // Without any separator, a value may have further readings. The literal reading comes first.
             let found = readings(parse(&scan, mode));
             prop_assert!(found.len() == 1 || mode == Mode::Tolerant && !scan.contains('\u{1d}'), "{}", scan);
             let reading = found.into_iter().next().expect("a reading");
@@ -96,7 +96,7 @@ proptest! {
     #[test]
     fn bracketed_text_is_read_back(elements in pack()) {
         let text: String = elements.iter().map(|e| format!("({}){}", e.label.as_str(), e.value.replace('(', "\\("))).collect();
-        // A backslash is in no value, so that the escape is unique.
+        // Values never contain a backslash, so the escape is unambiguous.
         prop_assert_eq!(write::split_bracketed(&text), Ok(elements));
     }
 
@@ -106,7 +106,8 @@ proptest! {
         let lost = whole.replace('\u{1d}', "");
         let scan = if symbology { format!("]d2{lost}") } else { lost.clone() };
         for reading in readings(parse(&scan, Mode::Tolerant)) {
-            // What was restored is what was scanned, unless the keyboard was another one or a mark stood for the separator.
+            // A repaired reading has the same characters as the scan, unless a keyboard repair applied or a mark
+            // replaced the separator.
             let is_typed = reading.repairs.iter().any(|repair| repair.name().starts_with("keyboard") || repair == Repair::CapsLock);
             if reading.form == medproof_core::scan::Form::ElementString && !is_typed && !lost.contains(|c: char| c.is_ascii_punctuation()) {
                 let again = write::element_string(&reading.elements).expect("valid elements");
@@ -124,7 +125,7 @@ proptest! {
     fn replaced_separators_are_put_back(elements in pack(), other in proptest::sample::select(vec!["|", "^", "{GS}", "␝", "~", "\u{1e}"])) {
         let whole = format!("]d2{}", write::element_string(&elements).expect("valid elements"));
         let Scan::Read(expected) = parse(&whole, Mode::Strict) else { panic!("{whole}") };
-        // What stands for a separator may also belong to a value: then both are readings.
+        // The replacement character may also be part of a value, which gives both readings.
         let found = readings(parse(&whole.replace('\u{1d}', other), Mode::Tolerant));
         let is_found = |reading: &Reading| (&reading.elements, &reading.target) == (&expected.elements, &expected.target);
         prop_assert!(found.iter().any(is_found), "{}", whole);
@@ -155,7 +156,7 @@ proptest! {
     }
 }
 
-/// THREATS T17: a hostile code is unreadable, or its identifiers come from the path alone.
+/// THREATS T17: a malicious code is either unreadable or takes its identifiers from the path alone.
 #[test]
 fn two_hundred_hostile_codes() {
     let codes = hostile_codes();
@@ -387,5 +388,5 @@ fn time_to_read(text: &str) -> Duration {
     started.elapsed()
 }
 
-/// Far above what any machine needs for one scan, and far below a search that tries every way to split it.
+/// Far longer than any machine needs for one scan, but far shorter than an exhaustive search of all splits.
 const TIMEOUT: Duration = Duration::from_secs(60);

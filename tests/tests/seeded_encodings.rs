@@ -1,12 +1,12 @@
-//! The hash of seeded encodings of every wire type, so that a change of format is a decision.
+//! Pins a hash of the seeded encodings of every wire type, so that the format cannot change by accident.
 //!
-//! Where it is one, the file that the failing test names replaces `tests/encodings.toml`.
+//! After a deliberate change, replace `tests/encodings.toml` with the file that the failing test names.
 
 use medproof_tests::{rng::Rng, seeded};
 use sha2::{Digest, Sha256};
 use std::{fmt::Write, fs, path::Path};
 
-/// How many encodings are hashed for each type.
+/// The number of encodings hashed for each type.
 const SEEDS: u64 = 100;
 
 const HEAD: &str = "# SHA-256 over 100 seeded encodings of each wire type, each behind its u32 length.

@@ -12,7 +12,7 @@ use medproof_tests::{
     naive::Rng,
 };
 
-/// Runs `work` on `input` and checks the bound; gives the peak.
+/// Runs `work` on `input`, asserts the allocation bound and returns the result.
 fn bounded<T>(name: &str, input: &[u8], work: impl FnOnce(&[u8]) -> T) -> T {
     let (result, peak) = peak_of(|| work(input));
     println!("state\tpeak\t{name}\tinput {}\tpeak {peak}", input.len());
@@ -40,7 +40,7 @@ fn hostile_counts_allocate_nothing_unpaid() {
 
 #[test]
 fn the_smallest_ends_are_paid_for() {
-    // 32,768 times nothing, at depth 15: four bytes each, and no other level.
+    // 32,768 empty ends at depth 15, four bytes each, with no siblings.
     let mut input = vec![0x80, 0];
     for prefix in 0..32_768_u16 {
         input.extend([0, 15]);
@@ -76,7 +76,7 @@ fn honest_proofs_are_within_the_bound() {
 
 #[test]
 fn the_deepest_fold_needs_no_deep_stack() {
-    // Nothing at depth 255, beside a node; all levels above are one-sided and empty.
+    // An empty end at depth 255, next to an internal node. All levels above have empty siblings.
     let mut input = vec![0, 1, 0, 255];
     input.extend([0; 32]);
     input.extend([0; 31]);

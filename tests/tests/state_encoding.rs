@@ -1,4 +1,4 @@
-//! The byte formats of state proofs: one encoding per value, and what a decoder refuses.
+//! The wire formats of state proofs: each value has one encoding, and decoders reject all others.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -15,10 +15,10 @@ fn tree_of(leaves: &Leaves) -> MemoryTree {
     tree
 }
 
-/// A tree, paths asked in it, and the proof.
+/// Returns a random tree, queried paths and their proof.
 ///
-/// Some of these paths share 200 bits, which no hashes do. A few of them alone may hang from more levels than a
-/// proof may have: then it is the next tree.
+/// Some paths share 200 bits, which real hashes never do. A proof for a few of them may exceed the level limit, in
+/// which case another tree is generated.
 fn sample(seed: u64) -> (Leaves, Vec<Path>, MemoryTree, StateProof) {
     let mut rng = Rng(seed);
     let mut next = || {
@@ -37,7 +37,7 @@ fn keys<'a>(leaves: &'a Leaves, asked: &[Path]) -> Vec<(Path, Option<&'a [u8]>)>
     asked.iter().map(|path| (*path, leaves.get(path).map(Vec::as_slice))).collect()
 }
 
-/// The prefix of a random leaf or path, at a depth that leaves some leaves under it.
+/// Returns a short prefix of a random leaf or path, so that it usually covers some leaves.
 fn random_bucket(rng: &mut Rng, leaves: &Leaves) -> Prefix {
     let stem = random_asked(rng, leaves, 1)[0];
     Prefix::new(&stem, rng.below(40) as u8)
@@ -153,25 +153,25 @@ fn shapes_that_have_another_encoding_are_refused() {
     assert_eq!(refused(&[0x80, 0, 0, 0]), DecodeError::Truncated);
     // An unknown kind.
     assert_eq!(refused(&[[0, 1, 4, 0].as_slice(), &[0; 32]].concat()), DecodeError::Value);
-    // Values of no byte and of 1,025.
+    // Values of 0 and of 1,025 bytes.
     assert_eq!(refused(&[[0, 1, 1, 0].as_slice(), &[1; 32], &[0, 0]].concat()), DecodeError::Bounds);
     assert_eq!(refused(&[[0, 1, 1, 0].as_slice(), &[1; 32], &[4, 1], &[0; 1025]].concat()), DecodeError::Bounds);
-    // Padding of a prefix, of the bitmap.
+    // Non-zero padding in a prefix and in the bitmap.
     assert_eq!(refused(&[0, 1, 0, 3, 0b0001_0000, 0]), DecodeError::Padding);
     assert_eq!(refused(&[0, 1, 0, 3, 0b0010_0000, 0b0001_0000]), DecodeError::Padding);
-    // Ends in the wrong order, twice, and one a prefix of the other.
+    // Ends that are out of order, duplicated, or a prefix of one another.
     assert_eq!(refused(&[0, 2, 0, 1, 0x80, 0, 1, 0]), DecodeError::Order);
     assert_eq!(refused(&[0, 2, 0, 1, 0, 0, 1, 0]), DecodeError::Order);
     assert_eq!(refused(&[0, 2, 0, 1, 0, 0, 2, 0b0100_0000]), DecodeError::Order);
     assert_eq!(refused(&[0, 2, 0, 2, 0b0100_0000, 0, 1, 0]), DecodeError::Order);
     assert_eq!(refused(&[0, 2, 0, 0, 0, 0]), DecodeError::Order);
-    // An empty sibling spelled out.
+    // An empty sibling encoded explicitly.
     let spelled_out = [[0, 1, 0, 1, 0, 0x80].as_slice(), &[0; 32]].concat();
     assert_eq!(refused(&spelled_out), DecodeError::EmptySibling);
-    // One sibling fewer or more than bits.
+    // One sibling fewer or more than the bitmap says.
     assert_eq!(refused(&[0, 1, 0, 1, 0, 0x80]), DecodeError::Truncated);
     assert_eq!(refused(&[[0, 1, 0, 1, 0, 0].as_slice(), &[1; 32]].concat()), DecodeError::Trailing);
-    // No bit for a level with ends on both sides.
+    // A level with ends on both sides has no bit in the bitmap.
     assert_eq!(refused(&[0, 2, 0, 1, 0, 0, 1, 0x80, 0]), DecodeError::Trailing);
 }
 
@@ -198,14 +198,14 @@ fn subtrees_that_have_another_encoding_are_refused() {
 
 #[test]
 fn lonely_children_are_refused() {
-    // Nothing beside nothing; nothing beside a leaf; a leaf beside nothing.
+    // An empty node next to another empty node, or next to a leaf on either side.
     let root = |bytes: &[u8]| StateProof::from_wire(bytes).unwrap().root();
     assert_eq!(root(&[0, 1, 0, 1, 0, 0]), Err(StateError::Forged));
     assert_eq!(root(&[0, 2, 0, 1, 0, 0, 1, 0x80]), Err(StateError::Forged));
     assert_eq!(root(&[[0, 1, 0, 1, 0, 0x80].as_slice(), &[0x80; 32]].concat()), Err(StateError::Forged));
     assert_eq!(root(&[[0, 1, 1, 1].as_slice(), &leaf(0), &[0]].concat()), Err(StateError::Forged));
     assert_eq!(root(&[[0, 2, 0, 1, 0, 1, 1].as_slice(), &leaf(0x80)].concat()), Err(StateError::Forged));
-    // Nothing beside an internal node, and a leaf beside a leaf.
+    // An empty node next to an internal node is valid, as are two adjacent leaves.
     assert!(root(&[[0, 1, 0, 1, 0, 0x80].as_slice(), &[0x7f; 32]].concat()).is_ok());
     assert!(root(&[[0, 1, 1, 1].as_slice(), &leaf(0), &[0x80], &[0x80; 32]].concat()).is_ok());
 }
@@ -231,7 +231,7 @@ fn compact_proofs_of_other_keys_are_refused() {
         assert!(!accepts(&strange));
         assert_eq!(compress(&proof, &strange), None);
         for (path, value) in all.iter().filter(|(_, value)| value.is_some()) {
-            // The value changed, and the key said to be absent.
+            // Change the value, or claim that the key is absent.
             for other in [Some([value.unwrap(), &[0]].concat()), None] {
                 let mut changed: Vec<_> = all.iter().copied().filter(|(other, _)| other != path).collect();
                 changed.push((*path, other.as_deref()));
@@ -314,7 +314,7 @@ proptest! {
             prop_assert_eq!(state.lookup(path), expected);
         }
 
-        // The same leaves one by one do not show that there is no other; nor does a smaller bucket.
+        // Proving the same leaves one by one does not show that there are no others. Neither does a smaller bucket.
         if subtrees == 1 && bucket.len_bits() < 255 {
             let inside: Vec<Path> = expected_paths(&leaves, &bucket);
             let one_by_one = BucketProof::from_wire(&Naive::from_leaves(&leaves).prove(&inside)).unwrap();
@@ -359,7 +359,7 @@ fn values_have_1_to_1024_bytes() {
 
 #[test]
 fn paths_that_hang_from_too_many_levels_have_no_proof() {
-    // Pairs that part at bit 250: of each pair one is asked, so each of its levels is one-sided.
+    // Pairs that diverge at bit 250. One path of each pair is queried, so each of its levels needs a sibling.
     let pair = |first: u8| {
         [0, 1].map(|last| {
             let mut bytes = [first; 32];
@@ -371,7 +371,7 @@ fn paths_that_hang_from_too_many_levels_have_no_proof() {
     let mut tree = MemoryTree::new();
     tree.update(pairs.as_flattened().iter().map(|path| (*path, Some(vec![1]))).collect()).unwrap();
     let asked = pairs.map(|[path, _]| path);
-    // 249 levels each below the two that all share: at most 384 for two ends, 448 for three.
+    // Each path has 249 levels below the two shared ones. The limit is 384 for two ends and 448 for three.
     assert!(tree.prove(&asked[..1]).is_some());
     assert_eq!(tree.prove(&asked[..2]), None);
     assert_eq!(tree.prove(&asked), None);
@@ -387,7 +387,7 @@ fn neighbours_that_part_at_the_last_bit_have_no_proof() {
     });
     tree.update(vec![(even, Some(vec![1])), (odd, Some(vec![2]))]).unwrap();
     assert_eq!(tree.prove(&[even]), None);
-    // All leaves under a prefix of 255 bits are one bucket, though.
+    // A bucket can still prove all leaves under a 255-bit prefix.
     let bucket = Prefix::new(&even, 255);
     let proof = tree.prove_bucket(&bucket, &[]).unwrap();
     assert_eq!(proof.as_state_proof().verify_root(&tree.root()), Ok(()));

@@ -72,7 +72,7 @@ fn the_examples_stand_in_the_format() {
     assert_eq!(absent, Vec::<&str>::new());
 }
 
-/// The bytes in a line of an example; the other words are a remark.
+/// Returns the hex bytes in a line of an example. The other words are a comment.
 fn longest_hex(line: &str) -> Option<&str> {
     let is_hex = |word: &&str| word.chars().all(|digit| digit.is_ascii_hexdigit());
     line.split_whitespace().filter(is_hex).rev().max_by_key(|word| word.len())

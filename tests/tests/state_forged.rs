@@ -1,4 +1,4 @@
-//! Absence forged for present keys, and proofs that say too little or too much.
+//! Forged absence of present keys, and proofs with missing or extra content.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -15,7 +15,7 @@ fn tree_of(leaves: &Leaves) -> MemoryTree {
     tree
 }
 
-/// Hangs the leaf of `key` one level deeper, beside an empty place on the key's own side.
+/// Moves the leaf of `key` one level down, leaving an empty node on the key's own side.
 fn forge(naive: &mut Naive, key: &Path) {
     let (node, depth) = naive.find(key);
     let leaf = std::mem::replace(node, Naive::Empty);
@@ -24,7 +24,7 @@ fn forge(naive: &mut Naive, key: &Path) {
     *node = Naive::Node(Box::new(children));
 }
 
-/// Folds as a careless verifier would, with `combine`: the forged tree keeps the honest root.
+/// Computes the root with `combine`, as a careless verifier would. The forged tree then has the honest root.
 fn careless_root(naive: &Naive) -> NodeHash {
     NodeHash::from_bytes(naive.root())
 }
@@ -62,7 +62,7 @@ fn absence_forged_in_multiproofs_is_refused() {
         let mut asked: BTreeSet<Path> = random_asked(&mut rng, &leaves, count).into_iter().collect();
         let key = *leaves.keys().nth(rng.below(leaves.len() as u64) as usize).unwrap();
         let mut naive = Naive::from_leaves(&leaves);
-        // No other asked path falls onto the key's own leaf, which hangs on the wrong side.
+        // Make sure that no other queried path reaches the key's leaf, which is now on the wrong side.
         let (_, depth) = naive.find(&key);
         asked.retain(|path| !path.shares_prefix(&key, depth));
         asked.insert(key);
@@ -71,7 +71,7 @@ fn absence_forged_in_multiproofs_is_refused() {
         }
         assert_eq!(careless_root(&naive), root);
         let sorted: Vec<Path> = asked.into_iter().collect();
-        // One with very many levels is not even read.
+        // A proof with too many levels does not even decode.
         let Ok(forged) = StateProof::from_wire(&naive.prove(&sorted)) else { continue };
         assert_eq!(forged.lookup(&key), Lookup::Absent);
         assert_eq!(forged.root(), Err(StateError::Forged));
@@ -80,14 +80,14 @@ fn absence_forged_in_multiproofs_is_refused() {
     println!("state\tforged absence refused, multiproofs\t{refused} of {refused}");
 }
 
-/// Forges, and where that was done before hangs the forged pair one level deeper still.
+/// Forges the absence, or moves an already forged pair one more level down.
 fn forge_deeper(naive: &mut Naive, key: &Path) {
     let (node, _) = naive.find(key);
     if matches!(node, Naive::Leaf(_, _)) {
         forge(naive, key);
         return;
     }
-    // The end is the empty place of the forged pair: put an empty pair there.
+    // The path ends at the forged pair's empty node. Replace it with a pair of empty nodes.
     *node = Naive::Node(Box::new((Naive::Empty, Naive::Empty)));
 }
 
@@ -122,7 +122,7 @@ fn what_is_missing_or_superfluous_is_said() {
         for (left_out, path) in asked.iter().enumerate() {
             let fewer: Vec<Path> =
                 asked.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, path)| *path).collect();
-            // The larger proof answers for fewer paths exactly if it is the proof of fewer paths.
+            // The larger proof is exact for fewer paths only if it equals the proof for those paths.
             let of_fewer = tree.prove(&fewer).unwrap();
             let exact = proof.check_exact(&fewer);
             assert_eq!(exact.is_ok(), of_fewer == proof);
@@ -148,7 +148,7 @@ fn another_leaf_that_is_the_asked_one_is_withheld() {
     let leaves = random_leaves(&mut rng, 50);
     let tree = tree_of(&leaves);
     for present in leaves.keys() {
-        // Ask for a neighbour that falls onto the leaf: the proof names it without its value.
+        // Query a neighbour that ends at the leaf, so that the proof includes the leaf without its value.
         let mut beside = *present.as_bytes();
         beside[31] ^= 1;
         let beside = Path::new(beside);

@@ -1,4 +1,4 @@
-//! A tree of 2^20 leaves: how long building, proving and verifying take.
+//! Times building, proving and verifying on a tree of 2^20 leaves.
 //!
 //! Run with `cargo test --release -p medproof-tests --test state_large -- --ignored --nocapture`.
 

@@ -1,4 +1,4 @@
-//! The state tree against two others: `nomt-core` and a naive recursive one.
+//! Compares the state tree with two other implementations: `nomt-core` and a naive recursive tree.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -16,7 +16,7 @@ use nomt_core::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// All nodes that nomt computes for these leaves, by position, and the root.
+/// The root and all nodes that nomt computes for a set of leaves, by position.
 struct Nomt {
     root: Node,
     nodes: BTreeMap<Vec<bool>, Node>,
@@ -66,7 +66,7 @@ impl Nomt {
     }
 }
 
-/// Our encoding of what nomt proved about one path.
+/// Converts nomt's proof for one path to our encoding.
 fn from_nomt(proof: &PathProof, path: &Path, value: Option<&Vec<u8>>) -> Vec<u8> {
     let depth = proof.siblings.len();
     let mut out = vec![0, 1];
@@ -97,7 +97,7 @@ fn from_nomt(proof: &PathProof, path: &Path, value: Option<&Vec<u8>>) -> Vec<u8>
     out
 }
 
-/// What our proof of one path says, in nomt's form: siblings by climbing its encoding again.
+/// Converts our proof for one path to nomt's form, reading the siblings from its encoding.
 fn to_nomt(proof: &StateProof, path: &Path) -> PathProof {
     let end = proof.ends().next().unwrap();
     let depth = usize::from(end.depth_bits);

@@ -1,4 +1,4 @@
-//! Proofs of simulated trees: their shape is that of a large tree.
+//! Checks that proofs of simulated trees have the same shape as those of a real large tree.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -8,14 +8,14 @@ use medproof_core::{
 };
 use medproof_tests::naive::Rng;
 
-/// Mean and 99th percentile.
+/// Returns the mean and the 99th percentile.
 fn summary(mut sizes: Vec<usize>) -> (f64, usize) {
     sizes.sort_unstable();
     let mean = sizes.iter().sum::<usize>() as f64 / sizes.len() as f64;
     (mean, sizes[sizes.len() * 99 / 100])
 }
 
-/// `count` uniformly distributed leaves, seen below a prefix.
+/// Returns the expected number of leaves under a prefix, for `count` uniformly distributed leaves.
 fn uniform(count: f64) -> impl Fn(&Path, usize) -> f64 {
     move |_, depth_bits| count * (0.5_f64).powi(depth_bits as i32)
 }
@@ -63,7 +63,7 @@ fn a_simulated_tree_has_the_shape_of_a_real_one() {
 
 #[test]
 fn sizes_of_a_loose_pack_with_issuer() {
-    // Product, lot and pack lie under 28 common bits with 2^20 others; member and key under 28 others.
+    // The product, lot and pack share a 28-bit prefix with 2^20 other leaves. The member and key share another.
     const PRODUCT_PACKS: f64 = (1 << 20) as f64;
     const PRODUCTS: f64 = (1_u64 << 33) as f64 / PRODUCT_PACKS;
     const UNITS: f64 = (1_u64 << 33) as f64 / 500.0;

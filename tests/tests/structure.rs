@@ -1,4 +1,5 @@
-//! What no compiler checks: decisions compare types of errors and never their texts, and modules and floors need each other one way only.
+//! Architecture rules that the compiler cannot check: code matches on error types rather than their texts, and neither
+//! modules nor layers have dependency cycles.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -8,11 +9,11 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The tables that give codes their texts.
+/// The files that define the text of each error code.
 const TABLES: [&str; 4] =
     ["src/api/code.rs", "rules/src/refusal.rs", "lists/src/fault.rs", "epcis/src/mapping/wish.rs"];
 
-/// Texts that are no codes where they stand: the name of a file, and the cause that a list's refusal names.
+/// Literals that only look like codes: a file name, and a cause named in a list error.
 const OTHERS: [(&str, &str); 2] = [("src/service/token.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
 
 #[test]
@@ -24,7 +25,7 @@ fn the_text_of_a_code_stands_in_its_table_alone() {
         texts.extend(text.lines().filter_map(|row| Some(row.split_once(" = \"")?.1.split_once('"')?.0.to_owned())));
     }
     assert!(texts.len() > 250, "{}", texts.len());
-    // What a code begins with decides as little as the code does.
+    // Matching on a code's prefix is not allowed either.
     let beginnings: Vec<String> =
         texts.iter().filter_map(|text| Some(format!("{}.", text.split_once('.')?.0))).collect();
     texts.extend(beginnings);
@@ -43,16 +44,17 @@ fn the_text_of_a_code_stands_in_its_table_alone() {
 
 #[test]
 fn modules_need_each_other_one_way_only() {
-    // What is asked for names leaves, and reading a short proof takes the rule that says which leaves are needed.
+    // One cycle is allowed: `facts` uses the proof's keys, and expanding a QR proof needs the rule in `facts` for
+    // required leaves.
     for (root, known) in [("../core/src", &["facts", "proof"][..]), ("../node-full/src", &[])] {
         let mut needs = needs(Path::new(root));
         assert!(needs.len() > 20, "{root}");
-        // Modules that need none of those that are left are in no circle.
+        // A module that depends on none of the remaining modules is not in a cycle.
         while let Some(free) = needs.iter().find(|(_, needed)| needed.iter().all(|name| !needs.contains_key(name))) {
             let free = free.0.clone();
             needs.remove(&free);
         }
-        // Nor are those that nothing in a circle needs.
+        // Neither is a module that no remaining module depends on.
         while let Some(last) = needs.keys().find(|name| !needs.values().any(|needed| needed.contains(*name))).cloned() {
             needs.remove(&last);
         }
@@ -117,7 +119,8 @@ fn what_a_source_names_is_found_however_it_is_written() {
     assert_eq!(found, expected);
 }
 
-/// The floors of the node, each with those that it may use. The program, `cli`, is a crate of its own and may use all.
+/// The node's layers, each with the layers that it may use. The binary, `cli`, is a separate crate and may use all of
+/// them.
 const FLOORS: [(&str, &[&str]); 6] = [
     ("api", &[]),
     ("ledger", &["api"]),
@@ -127,7 +130,7 @@ const FLOORS: [(&str, &[&str]); 6] = [
     ("cli", &[]),
 ];
 
-/// Floors whose modules need each other one way only as well.
+/// The layers whose submodules must also be free of cycles.
 const WITH_MODULES: [&str; 3] = ["api", "ledger", "service"];
 
 /// Returns the names in `source` that give access to the store, the index or ledger actions.
@@ -137,7 +140,7 @@ fn ledger_access(source: &str) -> Vec<&str> {
     types.chain([".view()", ".store()"].into_iter().filter(|call| source.contains(call))).collect()
 }
 
-/// The modules of a crate, each with those that it names.
+/// Returns the modules of a crate, each with the modules that it references.
 fn needs(root: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let mut needs = BTreeMap::<String, BTreeSet<String>>::new();
     for file in sources(root) {
@@ -149,20 +152,20 @@ fn needs(root: &Path) -> BTreeMap<String, BTreeSet<String>> {
     needs
 }
 
-/// The module that a path leads to, without those inside it.
+/// Returns the top-level module of a path, or its second-level module in one of the [`WITH_MODULES`] layers.
 fn outer(path: &[String]) -> String {
     let has_modules = path.first().is_some_and(|first| WITH_MODULES.contains(&&**first));
     path.iter().take(if has_modules { 2 } else { 1 }).cloned().collect::<Vec<_>>().join("::")
 }
 
-/// The path of the module that a file holds.
+/// Returns the module path of a file.
 fn module(root: &Path, file: &Path) -> Vec<String> {
     let below = file.strip_prefix(root).expect("a source").with_extension("");
     let names = below.iter().map(|name| name.to_str().expect("a name").to_owned());
     names.filter(|name| !["lib", "main", "mod"].contains(&&**name)).collect()
 }
 
-/// The paths, from the crate's root on, that the source of `module` names with `crate` or `super`.
+/// Returns the absolute paths that the source of `module` references through `crate` or `super`.
 fn named(source: &str, module: &[String]) -> Vec<Vec<String>> {
     let (mut found, mut rest) = (Vec::new(), source);
     while let Some(place) = ["crate::", "super::"].into_iter().filter_map(|first| rest.find(first)).min() {
@@ -173,7 +176,7 @@ fn named(source: &str, module: &[String]) -> Vec<Vec<String>> {
     found
 }
 
-/// Follows a path, or each of a group in braces, from `at` on; gives back the text behind.
+/// Parses a path, or each path of a brace group, relative to `at`. Returns the remaining text.
 fn follow<'s>(text: &'s str, mut at: Vec<String>, found: &mut Vec<Vec<String>>) -> &'s str {
     let mut rest = text;
     loop {
@@ -207,7 +210,7 @@ fn word(text: &str) -> String {
     text.chars().take_while(|c| c.is_alphanumeric() || *c == '_').collect()
 }
 
-/// A source file without comments and tests.
+/// Returns a source file's text without comments and tests.
 fn product(file: &Path) -> String {
     let text = fs::read_to_string(file).expect("a source");
     let text = text.split("#[cfg(test)]\n#[expect").next().and_then(|text| text.split("#[cfg(test)]\nmod").next());

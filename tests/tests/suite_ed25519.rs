@@ -1,4 +1,4 @@
-//! The Ed25519 suites: every verdict is that of the strict rule, and what may be registered as a key.
+//! The Ed25519 suites: verification follows the strict rule, and only safe keys can be registered.
 
 use curve25519_dalek::{EdwardsPoint, Scalar, constants, edwards::CompressedEdwardsY};
 use ed25519_dalek::{Signer, SigningKey};
@@ -84,7 +84,7 @@ fn no_small_order_encoding_can_be_registered() {
     for (digits, error) in LOW_ORDER {
         let key = key(digits);
         assert_eq!(key.check_registrable(), Err(error), "{digits}");
-        // R = [S]B: a rule that multiplies by the cofactor accepts it under each of these keys.
+        // With R = [S]B, a cofactored verifier would accept this signature under each of these keys.
         let signature = Signature(
             [constants::ED25519_BASEPOINT_COMPRESSED.to_bytes(), Scalar::ONE.to_bytes()]
                 .concat()
@@ -122,7 +122,7 @@ fn no_key_with_a_torsion_part_can_be_registered() {
 
 #[test]
 fn no_other_encoding_can_be_registered() {
-    // y from p to 2^255 − 1 stands for y − p; both signs of x.
+    // A y from p to 2^255 − 1 is a non-canonical encoding of y − p. Test both signs of x.
     let mut refused = 0;
     for low in 0xed..=0xff_u8 {
         for sign in [0x7f, 0xff] {
@@ -178,7 +178,7 @@ fn s_plus_the_group_order_is_another_signature() {
     }
 }
 
-/// Lexicographically, with what the check says first.
+/// The low-order encodings in lexicographic order, each with the first error that the check reports.
 const LOW_ORDER: [(&str, KeyError); 14] = [
     ("0000000000000000000000000000000000000000000000000000000000000000", KeyError::SmallOrder),
     ("0000000000000000000000000000000000000000000000000000000000000080", KeyError::SmallOrder),
@@ -196,13 +196,13 @@ const LOW_ORDER: [(&str, KeyError); 14] = [
     ("eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff", KeyError::NotCanonical),
 ];
 
-/// L, little-endian.
+/// The group order L, little-endian.
 const GROUP_ORDER: [u8; 32] = [
     0xed, 0xd3, 0xf5, 0x5c, 0x1a, 0x63, 0x12, 0x58, 0xd6, 0x9c, 0xf7, 0xa2, 0xde, 0xf9, 0xde, 0x14, 0, 0, 0, 0, 0, 0,
     0, 0, 0, 0, 0, 0, 0, 0, 0, 0x10,
 ];
 
-/// What the strict rule was measured to say in each case of `suite`.
+/// Returns the recorded result of the strict rule for each case of `suite`.
 fn strict_column(suite: &str) -> Option<BTreeMap<u64, bool>> {
     let lines = fs::read_to_string(suites::find("ed25519/ed25519_rules.jsonl")?).expect("the file can be read");
     let cases = lines.lines().map(|line| serde_json::from_str::<Value>(line).expect("a line of JSON"));
@@ -210,7 +210,7 @@ fn strict_column(suite: &str) -> Option<BTreeMap<u64, bool>> {
     Some(of_suite.map(|case| (case["id"].as_u64().expect("an id"), case["strict"] == true)).collect())
 }
 
-/// Whether the key accepts. A signature of another length is none.
+/// Returns true if the signature verifies. A signature of the wrong length is invalid.
 fn verify(key_digits: &str, message: &[u8], signature: &str) -> bool {
     let Ok(signature) = from_hex(signature).try_into() else { return false };
     key(key_digits).verify(message, &Signature(signature))

@@ -1,4 +1,4 @@
-//! The GS1 suites: every case of every file, and the table of identifiers against the dictionary.
+//! The GS1 suites: every case of every file, and our identifier table against the syntax dictionary.
 
 #![expect(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "a test fails by panicking")]
 
@@ -15,7 +15,8 @@ use medproof_tests::report;
 use serde_json::Value;
 use std::{fs, path::PathBuf};
 
-/// Cases that we decide otherwise: file, input, what we answer, why. `README.md` says the same in prose.
+/// Cases where we deliberately differ from the suite: file, input, our result and the reason. `README.md` lists them
+/// too.
 const OTHERWISE: &[(&str, &str, bool, &str)] = &[
     ("gs1_ai_bracketed_to_raw", "inbuf", false, PLACEHOLDER),
     ("gs1_ai_raw_valid", "buf", false, PLACEHOLDER),
@@ -140,7 +141,7 @@ fn barcode_figures() {
         let result = fs::read_to_string(&path).expect("a result is text");
         let symbology = result.lines().find_map(|line| line.strip_prefix("symbologyIdentifier=")).unwrap_or_default();
         let content = fs::read_to_string(path.with_file_name(format!("{stem}.txt"))).expect("the content is text");
-        // What the figure's decoder printed as `^]` is the separator.
+        // The figure's decoder prints the separator as `^]`.
         let scan = format!("{symbology}{}", content.replace("^]", "\u{1d}"));
         for mode in [Mode::Strict, Mode::Tolerant] {
             let Scan::Read(reading) = parse(&scan, mode) else { panic!("{name} is unreadable") };
@@ -243,7 +244,7 @@ impl Entry {
         (number(&self.first)..=number(&self.last)).map(|ai| format!("{ai:0width$}")).collect()
     }
 
-    /// A value with every part at its longest, or every variable part at its shortest.
+    /// Returns a sample value with every part at its maximum or minimum length.
     fn sample(&self, longest: bool) -> String {
         let mut value = String::new();
         for part in &self.parts {
@@ -317,7 +318,7 @@ impl Entry {
     }
 }
 
-/// Elements with `labels` that all have `value`.
+/// Builds elements with the given `labels`, all with the same `value`.
 fn list(labels: &[&str], value: &str) -> Elements {
     let mut elements = Elements::new();
     for label in labels {
@@ -355,7 +356,7 @@ fn matches(pattern: &str, ai: &str) -> bool {
     pattern.len() == ai.len() && pattern.chars().zip(ai.chars()).all(|(p, c)| p == 'n' || p == c)
 }
 
-/// The message in the notation of the suite that a scan carries; `None` if it is refused.
+/// Returns a scan's message in the suite's notation, or `None` if the scan is rejected.
 fn message_of(scan: &str) -> Option<String> {
     let carrier = Carrier::open(scan.as_bytes()).ok()?;
     let data = std::str::from_utf8(carrier.data).ok()?;
@@ -380,7 +381,7 @@ fn message_of(scan: &str) -> Option<String> {
     }
 }
 
-/// An element string with `^` before it and for each separator.
+/// Formats an element string with a leading `^` and with `^` for each separator.
 fn fnc1_notation(data: &str) -> String {
     format!("^{}", data.replace('\u{1d}', "^"))
 }
@@ -391,7 +392,7 @@ struct Outcome {
 }
 
 impl Outcome {
-    /// Compares with field `name` where the case is good, and with `None` where it is bad.
+    /// Compares our result with field `name` if the case is valid, and with `None` otherwise.
     fn of(ours: Option<String>, case: &Value, name: &str) -> Self {
         let expected = case[name].as_str().filter(|_| case["ok"] == true);
         Self { agrees: ours.as_deref() == expected, ours: format!("{ours:?}") }
@@ -402,7 +403,7 @@ impl Outcome {
     }
 }
 
-/// Runs every case of a file; those in [`OTHERWISE`] must disagree.
+/// Runs every case of a file. The cases in [`OTHERWISE`] must disagree.
 fn run(name: &str, check: impl Fn(&Value) -> Outcome) {
     let Some(root) = suites() else { return };
     let path = root.join("gs1").join(format!("{name}.json"));

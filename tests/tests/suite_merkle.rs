@@ -11,7 +11,7 @@ use std::{fs, path::PathBuf};
 
 const SUITE: &str = "merkle/transparency-merkle";
 
-/// The cases below `folder`, or none with a word about it where the suites are absent.
+/// Returns the cases under `folder`. If the suite is missing, marks the test as skipped and returns none.
 fn cases(folder: &str) -> Vec<(PathBuf, Value)> {
     let Some(folder) = suites::find(&format!("{SUITE}/testdata/{folder}")) else { return Vec::new() };
     let mut cases = Vec::new();
@@ -34,12 +34,12 @@ fn bytes(value: &Value) -> Vec<u8> {
     STANDARD.decode(value.as_str().unwrap_or_default()).unwrap()
 }
 
-/// A hash in a proof; anything that is not 32 bytes cannot stand there.
+/// Parses a proof hash, which must be 32 bytes.
 fn hash(value: &Value) -> Option<LogHash> {
     Some(LogHash::from_bytes(bytes(value).try_into().ok()?))
 }
 
-/// A root or leaf hash, if there is one. Some cases have words there: their SHA-256 stands for them.
+/// Parses an optional root or leaf hash. Some cases contain plain words there, which are replaced by their SHA-256.
 fn named_hash(value: &Value) -> Option<LogHash> {
     let bytes = bytes(value);
     (!bytes.is_empty()).then(|| hash(value).unwrap_or_else(|| LogHash::from_bytes(Sha256::digest(bytes).into())))

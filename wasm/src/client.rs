@@ -4,65 +4,65 @@ use alloc::vec::Vec;
 use medproof_core::plain::{self, Problem, flat};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// A light client over bytes, or why there is none: then that is the answer to every request, since a constructor
-/// that throws would weigh a kilobyte. Requests and answers are those of [`flat`].
+/// A light client that takes and returns bytes in the format of [`flat`]. If construction failed, every call returns
+/// that error, because a throwing constructor would add a kilobyte of code.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Client(pub(crate) Result<plain::Client, Problem>);
 
 #[wasm_bindgen]
 impl Client {
-    /// A client that trusts the anchor and goes on from stored memory, if it is not empty and belongs to the anchor.
+    /// Creates a client for the anchor. Restores `memory` if it is not empty and belongs to the anchor.
     #[wasm_bindgen(constructor)]
     #[must_use]
     pub fn new(anchor: &[u8], memory: &[u8]) -> Self {
         Self(if memory.is_empty() { plain::Client::new(anchor) } else { plain::Client::resume(anchor, memory) })
     }
 
-    /// What is to be stored before an answer is shown.
+    /// Returns the state to save before showing a result.
     pub fn memory(&mut self) -> Vec<u8> {
         self.answer(&[], |client, _| flat::memory(client))
     }
 
-    /// What this client trusts.
+    /// Returns details of the client's trusted state.
     pub fn info(&mut self) -> Vec<u8> {
         self.answer(&[], |client, _| flat::info(client))
     }
 
-    /// What to ask a node for, so that it does not learn which pack it is.
+    /// Returns the bucket prefix to request from a node without revealing the pack.
     #[wasm_bindgen(js_name = bucketPrefix)]
     pub fn bucket_prefix(&mut self, request: &[u8]) -> Vec<u8> {
         self.answer(request, |client, request| flat::bucket_prefix(client, request))
     }
 
-    /// Goes forward.
+    /// Applies an update.
     pub fn advance(&mut self, request: &[u8]) -> Vec<u8> {
         self.answer(request, flat::advance)
     }
 
-    /// The verdict about the text of a scan.
+    /// Verifies the text of a scan.
     pub fn verify(&mut self, request: &[u8]) -> Vec<u8> {
         self.answer(request, flat::verify)
     }
 
-    /// The answers about scans that may have several readings.
+    /// Verifies scans that may have several readings.
     pub fn settle(&mut self, request: &[u8]) -> Vec<u8> {
         self.answer(request, flat::settle)
     }
 
-    /// The verdict about one scanned pack, from a bucket of its product.
+    /// Verifies one scanned pack against a bucket of its product.
     #[wasm_bindgen(js_name = verifyBucket)]
     pub fn verify_bucket(&mut self, request: &[u8]) -> Vec<u8> {
         self.answer(request, flat::verify_bucket)
     }
 
-    /// The verdict about the text of a scan from a bundle, with what the bundle proves beside it.
+    /// Verifies the text of a scan against a bundle. Returns the verdict and the bundle's proved parts.
     #[wasm_bindgen(js_name = verifyBundle)]
     pub fn verify_bundle(&mut self, request: &[u8]) -> Vec<u8> {
         self.answer(request, flat::verify_bundle)
     }
 
-    /// The verdicts about several scans from one proof.
+    /// Verifies several scans against one proof.
     #[wasm_bindgen(js_name = verifyMany)]
     pub fn verify_many(&mut self, request: &[u8]) -> Vec<u8> {
         self.answer(request, flat::verify_many)

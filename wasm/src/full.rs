@@ -1,4 +1,5 @@
-//! What the second build adds to the client: its answers are objects, made by serde from the records of core's layer.
+//! Client methods that exist only in the full build. They return JavaScript objects, serialized by serde from the
+//! plain-data records.
 
 use crate::Client;
 use alloc::string::String;
@@ -7,24 +8,24 @@ use medproof_core::plain::{self, Policy, Problem};
 use serde::Serialize;
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 
-/// An answer, or the problem in its place, which JavaScript sees thrown.
+/// A result whose error is thrown in JavaScript.
 type Answer<T> = Result<T, Object>;
 
 #[wasm_bindgen]
 impl Client {
-    /// Whether the seller at a domain is a member that may give medicines to patients, from a bundle about one member.
+    /// Checks, using a bundle for one member, that the seller at a domain may dispense to patients.
     #[wasm_bindgen(js_name = verifySeller)]
     pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now_ms: u64, policy: &Object) -> Answer<Object> {
         self.told(|client| object(&client.verify_seller(domain, bundle, now_ms, &read(policy)?)?))
     }
 
-    /// Who ordered the recall or withdrawal of a lot, or of a whole product, when and why.
+    /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
     #[wasm_bindgen(js_name = verifyNotice)]
     pub fn verify_notice(&mut self, product: &str, lot: Option<String>, notice: &[u8], now_ms: u64) -> Answer<Object> {
         self.told(|client| object(&client.verify_notice(product, lot.as_deref(), notice, now_ms)?))
     }
 
-    /// Whether disclosed fields belong to the record on the ledger, if such a record is there.
+    /// Checks whether disclosed fields match the record on the ledger, if it exists.
     #[wasm_bindgen(js_name = verifyRecord)]
     pub fn verify_record(&mut self, disclosure: &[u8], proof: &[u8], now_ms: u64) -> Answer<Option<bool>> {
         self.told(|client| client.verify_record(disclosure, proof, now_ms))
@@ -41,12 +42,12 @@ impl Client {
     }
 }
 
-/// What a caller of the package wrote was looked at there: it is a policy.
+/// Deserializes a policy that the npm package has already validated.
 fn read(policy: &Object) -> Result<Policy, Problem> {
     serde_wasm_bindgen::from_value(JsValue::from(policy)).map_err(|_| malformed())
 }
 
-/// A record with what is absent as null, and 64 bits as `bigint`.
+/// Serializes a record, with `None` as null and 64-bit integers as `bigint`.
 fn object(record: &impl Serialize) -> Result<Object, Problem> {
     let serializer = serde_wasm_bindgen::Serializer::new()
         .serialize_missing_as_null(true)

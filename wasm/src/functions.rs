@@ -1,38 +1,38 @@
-//! What needs no client. Requests and answers are those of [`flat`].
+//! Functions that need no client. Requests and responses use the format of [`flat`].
 
 use alloc::vec::Vec;
 use medproof_core::plain::flat;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Reads the text of a scan.
+/// Parses the text of a scan.
 #[wasm_bindgen(js_name = parseScan)]
 #[must_use]
 pub fn parse_scan(request: &[u8]) -> Vec<u8> {
     flat::parse_scan(request)
 }
 
-/// The codes to ask a node for, each with one reading of a scan.
+/// Returns the codes to request from a node, one per reading of a scan.
 #[wasm_bindgen(js_name = scanCodes)]
 #[must_use]
 pub fn scan_codes(request: &[u8]) -> Vec<u8> {
     flat::scan_codes(request)
 }
 
-/// The height of a fork whose two headers a quorum signed.
+/// Verifies fork evidence and returns its height.
 #[wasm_bindgen(js_name = checkFork)]
 #[must_use]
 pub fn check_fork(request: &[u8]) -> Vec<u8> {
     flat::check_fork(request)
 }
 
-/// The message in the text of a QR code or in a URL fragment.
+/// Decodes a message from QR code text or a URL fragment.
 #[wasm_bindgen(js_name = messageFromText)]
 #[must_use]
 pub fn message_from_text(request: &[u8]) -> Vec<u8> {
     flat::message_from_text(request)
 }
 
-/// The bytes of a message after it was read.
+/// Decodes a message and encodes it again.
 #[cfg(feature = "messages")]
 #[wasm_bindgen(js_name = readMessage)]
 #[must_use]

@@ -1,13 +1,13 @@
 //! The verifier for the web, behind wasm-bindgen.
 //!
-//! Two builds go into the package. In the one that everybody loads all is [`medproof_core::plain::flat`]: bytes in, bytes
-//! out. The npm package `@medproof/verify` writes the requests and reads the answers as typed objects; see
-//! `wasm/npm/src/fields.ts`. `serde-wasm-bindgen` did that for 13 KB of the 48 that the package may weigh. Nor is there
-//! a standard library: its allocator and its panic messages weigh 8 KB. A panic is a trap, which JavaScript sees as an
-//! exception.
+//! The package contains two builds. The default build exposes only [`medproof_core::plain::flat`]: bytes in, bytes out.
+//! The npm package `@medproof/verify` encodes the requests and decodes the responses into typed objects; see
+//! `wasm/npm/src/fields.ts`. Using `serde-wasm-bindgen` instead would take 13 KB of the 48 KB size budget. This build
+//! also omits the standard library, whose allocator and panic messages take 8 KB. A panic traps, which JavaScript sees
+//! as an exception.
 //!
-//! With the feature `full` it also reads sellers' proofs and disclosed records, whose answers are objects: what few visitors
-//! need, all others do not wait for.
+//! The `full` feature adds seller proofs and disclosed records, and returns objects for them. It is a separate build so
+//! that most visitors do not have to download it.
 
 #![cfg_attr(all(target_family = "wasm", not(feature = "full")), no_std)]
 

@@ -1,4 +1,4 @@
-//! What the standard library would bring: an allocator, and a trap for panics.
+//! Minimal replacements for the standard library's allocator and panic handler.
 
 use lol_alloc::{FreeListAllocator, LockedAllocator};
 

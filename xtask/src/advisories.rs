@@ -1,4 +1,4 @@
-//! The stage `advisories`: checks the dependencies against RustSec's database of known vulnerabilities.
+//! The `advisories` stage: checks the dependencies against RustSec's vulnerability database.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, command};

@@ -1,8 +1,9 @@
-//! `cargo xtask bench`: times and sizes natively, then times in Node beside other libraries, then through the
-//! bindings. `cargo xtask bench bindings` measures those alone, `cargo xtask bench browser` the npm package in Chromium,
-//! `cargo xtask bench page` the patient page and the console there, `cargo xtask bench photographs` what scanners read,
-//! `cargo xtask bench node` the node, `cargo xtask bench network` four validators, `growth` and `join` nodes with
-//! PostgreSQL and object storage.
+//! `cargo xtask bench`: measures times and sizes natively, then in Node against other libraries, then through the
+//! bindings.
+//!
+//! An argument selects one part: `bindings`, `browser` (the npm package in Chromium), `page` (the patient page and the
+//! console in Chromium), `photographs` (the scanners), `node`, `network` (four validators), or `growth` and `join`
+//! (nodes with PostgreSQL and object storage).
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, all_passed, app, bindings, command, machine, npm, place, setup, size, web};
@@ -14,7 +15,7 @@ const USAGE: &str = "usage: cargo xtask bench [bindings | browser | page | photo
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     match arguments {
-        // One missed bound must not hide the other figures.
+        // Run every benchmark even if one exceeds its limit.
         [] => all_passed([programs(), browser(), page(), languages()]),
         ["browser"] => browser(),
         ["page"] => page(),
@@ -43,7 +44,7 @@ fn programs() -> Result {
     web::sizes(&web::build()?)
 }
 
-/// The npm package in Chromium beside other libraries.
+/// Benchmarks the npm package in Chromium against other libraries.
 fn browser() -> Result {
     setup::provide(npm::BENCH_NEEDS)?;
     let (package, fixture) = (npm::build()?, fixture()?);
@@ -52,34 +53,35 @@ fn browser() -> Result {
     command::run(command::program("node").arg(script).arg(package).arg(fixture))
 }
 
-/// The patient page and the console in Chromium, with a demonstration node.
+/// Benchmarks the patient page and the console in Chromium, with a demo node.
 fn page() -> Result {
     setup::provide(web::TEST_NEEDS)?;
     machine::print();
     web::bench()
 }
 
-/// A benchmark of the node against its aims; `node --help` lists the flags.
+/// Runs a node benchmark against its targets. `node --help` lists the flags.
 fn node(name: &str, flags: &[&str]) -> Result {
     machine::print();
     let bench = ["bench", "--profile", "measure", "--package", "medproof-node", "--bench", name, "--"];
     command::run(command::cargo().args(bench).args(flags))
 }
 
-/// The same benchmark with small counts and no bounds: that it still works.
+/// Smoke-tests the node benchmark with small counts and no limits.
 pub(crate) fn node_stage(_: &mut Run) -> Result<Outcome> {
     command::run(short_node().args(["--", "--short"]))?;
     Ok(Outcome::Passed)
 }
 
-/// The benchmark of the node, built as the tests are.
+/// Returns the command for the node benchmark, built with the same profile as the tests.
 pub(crate) fn short_node() -> Command {
     let mut cargo = command::cargo();
     cargo.args(["bench", "--profile", "dev", "--workspace", "--all-features", "--bench", "node"]);
     cargo
 }
 
-/// Our store beside other people's state trees, in a workspace of its own: they are no dependencies of the project.
+/// Benchmarks our store against other state trees. They live in a separate workspace, so they are not project
+/// dependencies.
 fn engines(flags: &[&str]) -> Result {
     machine::print();
     let mut cargo = command::cargo();
@@ -94,7 +96,7 @@ fn languages() -> Result {
     bindings::timing::compare(&fixture)
 }
 
-/// Two packs of a large product, seven signatures.
+/// Generates the benchmark fixture: two packs of a large product, with seven signatures.
 fn fixture() -> Result<PathBuf> {
     let folder = place::target().join("bench");
     let mut fixture = command::cargo();

@@ -1,21 +1,21 @@
-//! Bills of materials in CycloneDX: which packages, of which version and licence, something that is handed out is made of.
+//! CycloneDX bills of materials: the packages, versions and licences in each distributed artifact.
 
 use crate::bindings::renew;
 use crate::{Result, command, place, reproduce};
 use std::fs;
 use std::path::Path;
 
-/// The node and the verifier in the pages, with the target that each is built for, and the file in which it is told.
+/// The node and the web verifier, each with its build target and the name of its SBOM file.
 const PROGRAMS: [[&str; 3]; 3] = [
     ["node-full", "x86_64-unknown-linux-musl", "medproof_bin.cdx.json"],
     ["node-full", "aarch64-unknown-linux-musl", "medproof_bin.cdx.json"],
     ["wasm", "wasm32-unknown-unknown", "medproof_wasm_cdylib.cdx.json"],
 ];
 
-/// Writes the bills into `folder`: of each program, and of what npm brings into the pages.
+/// Writes an SBOM for each program, and one for the pages' npm packages, into `folder`.
 pub(crate) fn write(folder: &Path) -> Result {
     renew(folder)?;
-    // The tool writes one file beside each manifest of the workspace.
+    // The tool writes a file next to each manifest in the workspace, so run it on a copy.
     let checkout = folder.join("checkout");
     reproduce::copy_checkout(&checkout)?;
     let time = command::answer(command::program("git").args(["log", "-1", "--format=%ct"]))?;

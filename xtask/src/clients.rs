@@ -1,4 +1,4 @@
-//! Libraries with which hospitals' systems speak FHIR, at work with a demonstration node.
+//! Runs the FHIR client libraries that hospital systems use against a demo node.
 
 use crate::demonstration::DemoNode;
 use crate::setup::{self, Part};
@@ -7,10 +7,10 @@ use crate::{Result, bindings, command, made, maven, place, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
-/// What the libraries need.
+/// The tools that the libraries need.
 pub(crate) const NEEDS: &[&Part] = &[&setup::PYTHON_PACKAGING, &setup::JVM];
 
-/// HAPI FHIR and fhirpy enter, find and change a patient, enter what was given out, and find it by its batch.
+/// Uses HAPI FHIR and fhirpy to create, find and update a patient, record a dispensing, and find it by lot.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let node = DemoNode::start()?;
     let token = token(&node)?;
@@ -28,7 +28,7 @@ fn works(run: &mut Run, name: &str, client: &mut Command) -> Result {
     if steps == STEPS { Ok(()) } else { Err(format!("{name}: {steps} of {STEPS} steps").into()) }
 }
 
-/// What a hospital's system calls the node with.
+/// Issues a machine token for a hospital system.
 fn token(node: &DemoNode) -> Result<String> {
     let mut medproof = command::program(&programs::build(programs::NODE)?.display().to_string());
     medproof.arg("--data").arg(node.data()).args([
@@ -43,7 +43,7 @@ fn token(node: &DemoNode) -> Result<String> {
     Ok(command::answer(&mut medproof)?.trim().to_owned())
 }
 
-/// The system in Java; nothing where Maven's registry does not answer.
+/// Builds the Java client and returns its command, or `None` if Maven's registry is unreachable.
 fn java() -> Result<Option<Command>> {
     if !bindings::kotlin::maven_answers() {
         println!("Maven's registry does not answer: HAPI FHIR is not tried");
@@ -55,7 +55,7 @@ fn java() -> Result<Option<Command>> {
     Ok(Some(java))
 }
 
-/// Compiles the system in Java, once a run.
+/// Compiles the Java client, once per run.
 pub(crate) fn build() -> Result {
     made::once_a_run("the FHIR client", || {
         bindings::renew(&project())?;

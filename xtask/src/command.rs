@@ -1,4 +1,4 @@
-//! Child processes: always in the root of the checkout, with the kept tools first on the PATH.
+//! Child processes. They run in the checkout's root, with the installed tools first on `PATH`.
 
 use crate::{Result, place};
 use std::cell::Cell;
@@ -7,18 +7,18 @@ use std::ffi::OsString;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Command, Stdio};
 
-/// A command by its name on the PATH. It gets no standard input, so that nothing waits for an answer.
+/// Creates a command for a program on `PATH`. Standard input is closed, so that nothing can wait for a prompt.
 pub(crate) fn program(name: &str) -> Command {
     let mut command = Command::new(name);
     command.current_dir(place::root()).stdin(Stdio::null()).env("PATH", path());
     command
 }
 
-/// The cargo that runs this task.
+/// Creates a command for the cargo that runs this task.
 pub(crate) fn cargo() -> Command {
     let mut cargo = program(&env::var("CARGO").unwrap_or_else(|_| "cargo".into()));
-    // What cargo told this task about its own package. Some build scripts look at it: with these set, cargo would compile
-    // hundreds of crates again each time that somebody calls it by hand in between.
+    // Remove the variables that cargo set for xtask's own package. Some build scripts watch them, so cargo would
+    // otherwise rebuild hundreds of crates after every manual invocation.
     for (name, _) in env::vars_os() {
         if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| name.to_string_lossy().starts_with(start)) {
             cargo.env_remove(name);
@@ -27,16 +27,16 @@ pub(crate) fn cargo() -> Command {
     cargo
 }
 
-/// The nightly cargo; fuzzing and Miri need it.
+/// Creates a command for nightly cargo, which fuzzing and Miri need.
 pub(crate) fn nightly_cargo() -> Command {
     let mut command = program("rustup");
     command.args(["run", "nightly", "cargo"]).env_remove("CARGO").env_remove("RUSTC");
-    // Set by the stable cargo that runs this task; it names the wrong compiler's libraries.
+    // The stable cargo that runs this task points this variable at the wrong compiler's libraries.
     command.env_remove("LD_LIBRARY_PATH");
     command
 }
 
-/// Shows the command, runs it with its output shown, and fails if it does.
+/// Prints and runs the command with its output visible. Fails if the command fails.
 pub(crate) fn run(command: &mut Command) -> Result {
     if IS_QUIET.get() {
         command.stdout(Stdio::null()).stderr(Stdio::null());
@@ -47,7 +47,7 @@ pub(crate) fn run(command: &mut Command) -> Result {
     check(command, status)
 }
 
-/// From now on [`run`] shows nothing on this thread.
+/// Silences [`run`] on the current thread.
 pub(crate) fn keep_quiet() {
     IS_QUIET.set(true);
 }
@@ -56,7 +56,7 @@ thread_local! {
     static IS_QUIET: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Like [`run`]; each line of standard output is also given to `take`.
+/// Works like [`run`], and also passes each line of standard output to `on_line`.
 pub(crate) fn run_reading(command: &mut Command, take: impl FnMut(&str)) -> Result {
     show(command);
     let mut child = command.stdout(Stdio::piped()).spawn().map_err(|cause| not_started(command, &cause))?;
@@ -76,7 +76,7 @@ fn pass_on(pipe: Option<impl Read>, mut take: impl FnMut(&str)) -> Result {
     Ok(())
 }
 
-/// What the command writes to standard output; fails if it does.
+/// Runs the command and returns its standard output. Fails if the command fails.
 pub(crate) fn answer(command: &mut Command) -> Result<String> {
     let output = command.output().map_err(|cause| not_started(command, &cause))?;
     if !output.status.success() {
@@ -86,13 +86,13 @@ pub(crate) fn answer(command: &mut Command) -> Result<String> {
     Ok(String::from_utf8(output.stdout)?)
 }
 
-/// Whether the command succeeds; shows nothing.
+/// Runs the command silently and returns true if it succeeds.
 pub(crate) fn succeeds(command: &mut Command) -> bool {
     let quiet = command.stdout(Stdio::null()).stderr(Stdio::null());
     quiet.status().is_ok_and(|status| status.success())
 }
 
-/// Whether this process may install Debian packages.
+/// Returns true if this process runs as root and can install Debian packages.
 pub(crate) fn is_root() -> bool {
     answer(program("id").arg("-u")).is_ok_and(|id| id.trim() == "0")
 }

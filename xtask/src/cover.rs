@@ -1,13 +1,13 @@
-//! `cargo xtask cover`: which lines of core its own tests and those of `tests/` run, and the bound.
+//! `cargo xtask cover`: measures core's line coverage by its own tests and those in `tests/`, and enforces a minimum.
 
 use crate::{Result, command, place, refuse, setup, table};
 use std::fs;
 use std::path::Path;
 
-/// The least share of core's lines that tests must run.
+/// The minimum line coverage of core.
 const BOUND_PERCENT: f64 = 95.0;
 
-/// The rest of the workspace runs lines of core as well, after ten times the building.
+/// The packages whose tests count. The rest of the workspace also covers core, but takes ten times as long to build.
 const PACKAGES: &[&str] = &["--package", "medproof-core", "--package", "medproof-tests"];
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -21,14 +21,15 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     check(&files)
 }
 
-/// The lines of one file that could run, and those that did.
+/// The numbers of executable and executed lines in one file.
 struct File {
     name: String,
     lines: usize,
     run: usize,
 }
 
-/// Reads lcov: `SF:` begins a file, `DA:line,times` is one line of it. Unit tests at a file's end are left out.
+/// Parses an lcov report, where `SF:` starts a file and `DA:line,times` is one line. Unit tests at the end of a file
+/// are excluded.
 fn core_files(lcov: &str) -> Result<Vec<File>> {
     let source = place::root().join("core/src");
     let mut files = Vec::new();

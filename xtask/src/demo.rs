@@ -1,15 +1,17 @@
-//! `cargo xtask demo`: a node with a region's year, and the pages; `cargo xtask story`: the light client alone.
+//! `cargo xtask demo` runs a node with a year of regional data and the pages. `cargo xtask story` demonstrates the
+//! light client alone.
 
 use crate::side_by_side::in_spare_time;
 use crate::steps::Steps;
 use crate::{Result, app, command, place, programs, refuse, setup, web};
 
-/// Builds node and pages, then runs a demonstration node until it is interrupted.
+/// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let mut steps = Steps::new(&["tools", "the node and the pages", "the demonstration"]);
-    // One waits for the network, the other for the processor. The glue comes first: cargo builds one thing at a time.
+    // Set-up waits for the network while the glue uses the CPU. Build the glue first, because cargo builds one thing at
+    // a time.
     steps.next(|| in_spare_time(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
-    // The node's last crates keep one core busy for a minute; the pages take the other one then.
+    // The node's last crates use only one core for a minute, so build the pages on the other.
     let (node, pages) = steps.next(|| in_spare_time(|| programs::build(programs::NODE), web::build))?;
     steps.last("the demonstration: its year is made once, in a quarter of a minute, then the address is shown");
     let mut program = command::program(&node.display().to_string());
@@ -18,7 +20,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     if app.exists() {
         program.arg("--android-app").arg(app);
     }
-    // Enough to look at: all that the program makes by itself would keep a newcomer waiting for a minute more.
+    // Use a smaller data set than the default, which would keep a newcomer waiting for another minute.
     for (flag, count) in [("--lots", "20"), ("--products", "50")] {
         if !arguments.iter().any(|argument| argument.starts_with(flag)) {
             program.args([flag, count]);
@@ -27,7 +29,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     command::run(program.args(arguments))
 }
 
-/// Tells the light client's story in the terminal.
+/// Runs the light client's terminal demo.
 pub(crate) fn story(arguments: &[&str]) -> Result {
     refuse(arguments)?;
     command::run(&mut command::program(&programs::build("story")?.display().to_string()))

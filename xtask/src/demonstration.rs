@@ -1,4 +1,5 @@
-//! A small demonstration for tests and samples: the real program, over a region's year that each run makes once.
+//! A small demo node for tests and samples. It runs the real binary on a year of regional data that is generated once
+//! per run.
 
 use crate::{Result, bindings, command, place, programs};
 use std::fs;
@@ -12,11 +13,11 @@ use std::time::{Duration, Instant};
 pub(crate) struct DemoNode {
     process: Child,
     data: PathBuf,
-    /// Where its interface is.
+    /// The URL of its HTTP API.
     pub(crate) address: String,
 }
 
-/// A data folder with the year, for nodes to run over copies of it: never over the folder itself.
+/// Returns a data directory with the generated year. Nodes must run on copies of it, never on the directory itself.
 pub(crate) fn data() -> Result<&'static Path> {
     static DATA: OnceLock<PathBuf> = OnceLock::new();
     if let Some(data) = DATA.get() {
@@ -31,16 +32,17 @@ pub(crate) fn data() -> Result<&'static Path> {
 }
 
 impl DemoNode {
-    /// Starts a node over a copy of the year, and waits until it serves.
+    /// Starts a node on a copy of the demo data and waits until it is listening.
     pub(crate) fn start() -> Result<Self> {
         Self::start_program(&programs::build(programs::NODE)?, &place::target().join("samples/node"), Stdio::null())
     }
 
-    /// Runs the node `program` over a copy of the year in `copy`; what it says goes to `output`.
+    /// Starts the node binary `program` on a copy of the demo data in `copy`, with its standard output sent to
+    /// `output`.
     pub(crate) fn start_program(program: &Path, copy: &Path, output: Stdio) -> Result<Self> {
         bindings::renew(copy)?;
         place::copy(data()?, copy)?;
-        // A validator does not sign from a copy of its folder, unless it is told that the other one is gone.
+        // A validator refuses to sign from a copied directory unless this marker is removed.
         fs::remove_file(copy.join("signing/place"))?;
         let node = Self::run(program, copy.to_path_buf(), output)?;
         println!("a demonstration node answers at {}", node.address);
@@ -57,7 +59,7 @@ impl DemoNode {
         Ok(node)
     }
 
-    /// The address in `run.json`, once that is there.
+    /// Waits for `run.json` and returns the address in it.
     fn served(&mut self) -> Result<String> {
         let begin = Instant::now();
         while begin.elapsed() < LONGEST {
@@ -72,17 +74,17 @@ impl DemoNode {
         Err(format!("the demonstration node did not answer within {} s", LONGEST.as_secs()).into())
     }
 
-    /// Its data folder.
+    /// Returns the node's data directory.
     pub(crate) fn data(&self) -> &Path {
         &self.data
     }
 
-    /// What it states of itself, with tokens for its staff.
+    /// Returns the path of `demo.json`, which describes the demo and holds its staff tokens.
     pub(crate) fn stated(&self) -> PathBuf {
         self.data.join("demo.json")
     }
 
-    /// Lets the node end by itself, with all that it writes then.
+    /// Stops the node gracefully, so that it finishes writing.
     fn stop(mut self) -> Result {
         command::run(command::program("kill").arg(self.process.id().to_string()))?;
         let status = self.process.wait()?;
@@ -92,13 +94,13 @@ impl DemoNode {
 
 impl Drop for DemoNode {
     fn drop(&mut self) {
-        // A node that is already gone is stopped as well.
+        // Ignore errors, since the node may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
 }
 
-/// The interface's address in the text of `run.json`; nothing while that is being written.
+/// Extracts the API address from `run.json`. Returns `None` while the file is incomplete.
 fn address(run: &str) -> Option<&str> {
     run.split_once("\"api\":\"")?.1.split_once('"').map(|(address, _)| address)
 }

@@ -1,4 +1,4 @@
-//! `cargo xtask dist`: the node as one static program with the pages inside, held against its bounds.
+//! `cargo xtask dist`: builds the node as one static binary with embedded pages, and checks its size and memory limits.
 
 use crate::bindings::renew;
 use crate::setup::{self, Part};
@@ -11,11 +11,11 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// A processor that the program is built for, and the C compiler for it: `ring` has assembler and C.
+/// A build target and its C compiler, which `ring` needs for its assembly and C code.
 struct Build {
     target: &'static str,
     compiler: &'static str,
-    /// The Debian packages that bring the compiler and its headers.
+    /// The Debian packages that provide the compiler and its headers.
     packages: &'static str,
 }
 
@@ -28,17 +28,17 @@ const BUILDS: [Build; 2] = [
     },
 ];
 
-/// Something measured, and the most that it may be.
+/// A measured value and its limit.
 struct Figure {
     what: &'static str,
     value: u64,
     most: Option<u64>,
 }
 
-/// How long a node is left alone before it counts as idle.
+/// The time to wait before a node counts as idle.
 const SETTLED: Duration = Duration::from_secs(10);
 
-/// How long a node may take until it listens; the demonstration's year takes a minute.
+/// The maximum time until a node listens. Generating the demo's year takes a minute.
 const PATIENCE: Duration = Duration::from_secs(600);
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -66,7 +66,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 impl Build {
-    /// Builds the program with the `pages` in it.
+    /// Builds the binary with `pages` embedded.
     fn program(&self, pages: &Path) -> Result<PathBuf> {
         if !setup::has_library(self.target) {
             command::run(command::program("rustup").args(["target", "add", self.target]))?;
@@ -75,24 +75,24 @@ impl Build {
         let mut cargo = command::cargo();
         cargo.args(["build", "--package", "medproof-node", "--bin", "medproof"]);
         cargo.args(["--release", "--target", self.target]).args(reproduce::without_home(self.target)?);
-        // Functions that came out alike are in the program once.
+        // Merge identical functions.
         cargo.arg("--config").arg(format!("target.{}.rustflags=['-Clink-arg=--icf=all']", self.target));
         cargo.arg("--config").arg(place::root().join("node-full/dist.toml"));
         cargo.env("MEDPROOF_WEB", pages);
         cargo.env(format!("CC_{name}"), self.compiler);
-        // Rust brings musl's libraries and this linker; only the C compiler is the machine's.
+        // Rust ships musl's libraries and this linker. Only the C compiler comes from the host.
         cargo.env(format!("CARGO_TARGET_{}_LINKER", name.to_uppercase()), "rust-lld");
         command::run(&mut cargo)?;
         Ok(place::target().join(self.target).join("release/medproof"))
     }
 
-    /// Whether C with its headers can be compiled for the target.
+    /// Returns true if a C compiler and headers for the target are installed.
     fn has_compiler(&self) -> bool {
         let nothing = ["-x", "c", "-c", "-include", "stdint.h", "-o", "/dev/null", "/dev/null"];
         command::succeeds(command::program(self.compiler).args(nothing))
     }
 
-    /// Whether the program runs on this machine.
+    /// Returns true if the binary can run on this machine.
     fn is_own(&self) -> bool {
         self.target.starts_with(std::env::consts::ARCH)
     }
@@ -114,7 +114,7 @@ impl Build {
         Ok(figures)
     }
 
-    /// How many crates the program is made of.
+    /// Counts the crates in the binary.
     fn crates(&self) -> Result<u64> {
         let mut tree = command::cargo();
         tree.args([
@@ -129,7 +129,7 @@ impl Build {
             self.target,
         ]);
         let tree = command::answer(&mut tree)?;
-        // A crate that was listed before is marked.
+        // cargo marks repeated crates with `(*)`.
         let names: std::collections::BTreeSet<&str> =
             tree.lines().map(|line| line.trim_end_matches(" (*)")).filter(|line| !line.is_empty()).collect();
         Ok(names.len() as u64)
@@ -143,7 +143,7 @@ impl Figure {
     }
 }
 
-/// Memory of a new node that nobody asks, once it has shown its page.
+/// Returns the resident memory of a new idle node after it has served its page once.
 fn idle_kib(program: &Path, pages: &Path) -> Result<u64> {
     let data = data_folder("idle")?;
     command::run(medproof(program, &data).arg("init"))?;
@@ -159,7 +159,7 @@ fn idle_kib(program: &Path, pages: &Path) -> Result<u64> {
     running.status_kib("VmRSS:")
 }
 
-/// The most memory of a node that makes the demonstration's year and proves what comes out of it.
+/// Returns the peak memory of a node that generates the demo's year and proves its outcomes.
 fn demo_kib(program: &Path) -> Result<u64> {
     let data = data_folder("demo")?;
     let mut demo = medproof(program, &data);
@@ -167,14 +167,14 @@ fn demo_kib(program: &Path) -> Result<u64> {
     running.status_kib("VmHWM:")
 }
 
-/// Where a new node's data go: not there yet, in a folder of its own.
+/// Returns the path for a new data directory inside an emptied parent directory.
 fn data_folder(name: &str) -> Result<PathBuf> {
     let folder = place::target().join("dist").join(name);
     renew(&folder)?;
     Ok(folder.join("data"))
 }
 
-/// What the node of a data folder answers to a browser that asks for `/`.
+/// Fetches `/` from the node that runs on `data`.
 fn page(data: &Path) -> Result<Vec<u8>> {
     let run = fs::read_to_string(data.join("run.json"))?;
     let address = run.split('"').find_map(|word| word.strip_prefix("http://")).ok_or("run.json names no address")?;
@@ -190,11 +190,11 @@ fn medproof(program: &Path, data: &Path) -> Command {
     medproof
 }
 
-/// A node; ended when it goes out of scope.
+/// A running node process. It is killed on drop.
 struct Running(Child);
 
 impl Running {
-    /// Starts a node and waits until it listens, of which it writes a file.
+    /// Starts a node and waits for `run.json`, which it writes once it is listening.
     fn start(node: &mut Command, data: &Path) -> Result<Self> {
         let mut running = Self(node.stdout(Stdio::null()).spawn()?);
         let begin = Instant::now();
@@ -219,7 +219,7 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // The process may have exited already.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }

@@ -1,18 +1,18 @@
-//! `cargo xtask faults`: harm done to a whole node or a network, many times over, and what came of it.
+//! `cargo xtask faults`: injects faults into a node or a network many times and reports the results.
 //!
-//! The tests of the node do the same a few times with each run of `cargo xtask test`.
+//! The node's tests inject the same faults a few times in every `cargo xtask test`.
 
 use crate::{Result, command, machine, place, programs, setup, table};
 use std::{ffi::OsString, path::PathBuf, time::Instant};
 
-/// How often each harm is done.
+/// The number of times each fault is injected.
 #[derive(Debug, PartialEq, Eq)]
 struct Counts {
     kills: u64,
     flips: u64,
 }
 
-/// A kind of harm: the tests that do it, and the variable that says how often.
+/// The test filter for each kind of fault, and the variable that sets its count.
 const HARMS: [(&str, &str); 3] = [
     ("killed::", "MEDPROOF_NODE_KILLS"),
     ("dispensing_kills::", "MEDPROOF_NODE_KILLS"),
@@ -46,7 +46,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// Builds the released program from the repository's history.
+/// Builds the released binary from the repository's history.
 fn released() -> Result<PathBuf> {
     let (sources, archive) = (place::target().join("released"), place::target().join("released.tar"));
     std::fs::create_dir_all(&sources)?;
@@ -75,9 +75,9 @@ impl Counts {
     }
 }
 
-/// A figure that a test told: `fault`, the harm, what was counted, how many.
+/// Parses a result line from a test: `fault`, the kind of fault, what was counted, and the count.
 fn row(line: &str) -> Option<Vec<String>> {
-    // The first line of a test stands behind its name.
+    // A test's first line follows its name on the same line.
     let (_, figure) = line.split_once("fault\t")?;
     Some(figure.split('\t').map(String::from).collect())
 }
@@ -87,7 +87,7 @@ const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N] | network
 const RELEASED: &str = "1e0e874";
 const SIMULATION: &str = "simulation::no_height";
 
-/// Makes the network's tests run at length, and hold their times against the bounds.
+/// The variable that enables the long network tests and their time limits.
 const TIMED: &str = "MEDPROOF_NETWORK_FAULTS";
 
 #[cfg(test)]

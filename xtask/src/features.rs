@@ -1,11 +1,11 @@
-//! Whether tests and programs share what is compiled. A feature that only a test's dependency turns on makes cargo compile
-//! that crate, and all that use it, a second time: minutes of every clean run.
+//! Checks that tests and binaries share their compiled dependencies. If only a dev-dependency enables a feature, cargo
+//! compiles that crate and all its dependents twice, which adds minutes to every clean build.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, command};
 use std::collections::BTreeSet;
 
-/// Fails where a crate has other features in tests than in programs, and says which.
+/// Fails if any crates have different features in tests than in binaries, and lists them.
 pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     let (programs, tests) = (crates("normal,build")?, crates("normal,build,dev")?);
     let twice = compiled_twice(&programs, &tests);
@@ -17,7 +17,7 @@ pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     Err(format!("{cause}:\n{}", twice.join("\n")).into())
 }
 
-/// Each crate with its version and its features, a line each.
+/// Returns one line per crate with its version and features.
 fn crates(edges: &str) -> Result<BTreeSet<String>> {
     let tree = ["tree", "--workspace", "--all-features", "--prefix", "none", "--format", "{p} [{f}]", "--edges", edges];
     let answer = command::answer(command::cargo().args(tree))?;

@@ -1,4 +1,4 @@
-//! `cargo xtask fuzz`: every fuzz target for a while, within bounds on memory and time.
+//! `cargo xtask fuzz`: runs every fuzz target for a fixed time, with memory and time limits.
 
 use crate::side_by_side::side_by_side;
 use crate::stage::{Outcome, Run};
@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
-/// Of memory in MB, seconds for one input, and bytes of one input.
+/// The libFuzzer limits: memory in MB, seconds per input, and bytes per input.
 const BOUNDS: &[&str] = &["-rss_limit_mb=256", "-timeout=1", "-max_len=1048576"];
 
 const SECONDS: u32 = 60;
 
-/// Enough to show a target that does not work, or a decoder that fails on what the seeds are near to.
+/// Long enough to reveal a broken target, or a decoder that fails on inputs close to the seeds.
 const SECONDS_IN_TEST: u32 = 4;
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -32,7 +32,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     fuzz(&chosen.collect::<Vec<_>>(), seconds)
 }
 
-/// A short run in which a broken target shows; skipped where there is no nightly compiler.
+/// Runs each target briefly to detect broken ones. Skipped if there is no nightly compiler.
 pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     if !(setup::NIGHTLY.present)() {
         return Ok(Outcome::Skipped("no nightly compiler; `cargo xtask setup nightly` installs it".into()));
@@ -43,7 +43,7 @@ pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     Ok(Outcome::Passed)
 }
 
-/// Builds all targets once a run, if there is a nightly compiler.
+/// Builds all targets once per run, if there is a nightly compiler.
 pub(crate) fn build() -> Result {
     if !(setup::NIGHTLY.present)() {
         return Ok(());
@@ -54,7 +54,7 @@ pub(crate) fn build() -> Result {
     })
 }
 
-/// Runs `targets`, as many at a time as there are cores; one that crashes does not stop the rest.
+/// Runs `targets`, one per core at a time. A crash in one does not stop the others.
 fn fuzz(targets: &[&str], seconds: u32) -> Result {
     println!("fuzzing {} targets for {seconds} s each", targets.len());
     let programs = built(targets)?;
@@ -68,7 +68,7 @@ fn fuzz(targets: &[&str], seconds: u32) -> Result {
     Ok(())
 }
 
-/// What libFuzzer says at the end of a run.
+/// The statistics that libFuzzer prints at the end of a run.
 #[derive(Default)]
 struct Report {
     runs: String,
@@ -104,7 +104,7 @@ impl Report {
     }
 }
 
-/// Runs the fuzzer of one target; shows what it says only if it found something.
+/// Fuzzes one target. Its output is shown only if it finds something.
 fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<Report> {
     let [corpus, artifacts] = [place::corpus(target), artifacts().join(target)];
     fs::create_dir_all(&corpus)?;
@@ -126,7 +126,7 @@ fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<Report> {
     Ok(report)
 }
 
-/// Builds the targets together; answers the folder of their programs.
+/// Builds the targets and returns the directory of their binaries.
 fn built(targets: &[&str]) -> Result<PathBuf> {
     let all = targets_there()?;
     if targets.len() == all.len() {
@@ -145,7 +145,8 @@ fn targets_there() -> Result<Vec<String>> {
     Ok(command::answer(&mut list)?.lines().map(str::to_owned).collect())
 }
 
-/// Without a sanitizer: core has no unsafe code, Miri looks for the rest, and memory is measured as it is.
+/// Creates a `cargo fuzz` command without a sanitizer: core has no unsafe code, Miri covers the rest, and memory is
+/// measured without overhead.
 fn cargo_fuzz(verb: &str) -> Command {
     let mut cargo = command::nightly_cargo();
     cargo.args(["fuzz", verb, "--fuzz-dir", "core/fuzz", "--sanitizer", "none", "--target-dir"]);

@@ -1,5 +1,4 @@
-//! The ways in which others install MedProof, outside the checkout. Each ends with the verdict of a pack of the
-//! demonstration.
+//! Tests each way of installing MedProof outside the checkout. Each ends by verifying a demo pack.
 
 use crate::demonstration::DemoNode;
 use crate::setup::{self, Part};
@@ -8,10 +7,10 @@ use crate::{Result, bindings, command, npm, place, reproduce};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-/// What building the packages needs.
+/// The tools needed to build the packages.
 pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING, &setup::JVM];
 
-/// A pack that may be dispensed, and what was saved of it.
+/// A dispensable pack with its saved anchor and proof.
 struct Pack {
     anchor: PathBuf,
     proof: PathBuf,
@@ -19,7 +18,7 @@ struct Pack {
 }
 
 impl Pack {
-    /// Fails unless the command, called with the pack, answers that it may be dispensed.
+    /// Fails unless the command reports the pack as `ok`.
     fn is_good(&self, run: &mut Run, name: &str, check: &mut std::process::Command) -> Result {
         let cases = run.count(check.arg(&self.anchor).arg(&self.proof).arg(&self.code), name, |line| line == "ok")?;
         if cases == 1 { Ok(()) } else { Err(format!("{name} does not answer `ok`").into()) }
@@ -39,8 +38,8 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     Ok(Outcome::Passed)
 }
 
-/// A repository with the checkout as it is; answers its address. The same files give the same commit, so that cargo
-/// knows it again.
+/// Commits the current checkout to a new repository and returns its URL. The same files give the same commit, so cargo
+/// can reuse its cache.
 fn repository(folder: &Path) -> Result<String> {
     reproduce::copy_checkout(folder)?;
     let git = |arguments: &[&str]| {
@@ -57,10 +56,11 @@ fn repository(folder: &Path) -> Result<String> {
 
 const MOMENT: &str = "2026-01-01T00:00:00Z";
 
-/// `cargo install --git`, then a demonstration without pages, which says so; answers a pack of it.
+/// Installs the node with `cargo install --git` and runs a demo, which must report that it has no pages. Returns one of
+/// its packs.
 fn node(run: &mut Run, address: &str, folder: &Path) -> Result<Pack> {
     let mut cargo = command::cargo();
-    // Unoptimised, with the dependencies that are there already.
+    // Build without optimisation, to reuse the compiled dependencies.
     cargo.args(["install", "--git", address, "medproof-node", "--debug", "--locked", "--root"]).arg(folder);
     command::run(cargo.env("CARGO_TARGET_DIR", place::target()))?;
     let (program, data, said) = (folder.join("bin/medproof"), folder.join("data"), folder.join("said.txt"));
@@ -86,7 +86,7 @@ fn node(run: &mut Run, address: &str, folder: &Path) -> Result<Pack> {
     Ok(Pack { anchor, proof, code })
 }
 
-/// A crate of its own that depends on the git address.
+/// Tests a standalone crate that depends on the git URL.
 fn rust(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
     place::copy(&projects().join("rust"), folder)?;
     let manifest = format!(
@@ -102,7 +102,7 @@ fn rust(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
     pack.is_good(run, "installed: medproof-core from git", &mut cargo)
 }
 
-/// The packed npm package.
+/// Tests the packed npm package.
 fn javascript(run: &mut Run, folder: &Path, pack: &Pack) -> Result {
     place::copy(&projects().join("node"), folder)?;
     fs::write(folder.join("package.json"), "{\"private\": true, \"type\": \"module\"}\n")?;
@@ -112,7 +112,7 @@ fn javascript(run: &mut Run, folder: &Path, pack: &Pack) -> Result {
     pack.is_good(run, "installed: npm package", command::program("node").arg("check.mjs").current_dir(folder))
 }
 
-/// The wheel that pip builds from the git address, in an environment of its own.
+/// Tests the wheel that pip builds from the git URL, in a fresh virtual environment.
 fn python(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
     command::run(command::program("python3").args(["-m", "venv"]).arg(folder))?;
     let python = folder.join("bin/python").display().to_string();
@@ -130,7 +130,7 @@ fn python(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
     Ok(())
 }
 
-/// The projects of others.
+/// Returns the directory of the sample consumer projects.
 pub(crate) fn projects() -> PathBuf {
     place::root().join("tests/install")
 }

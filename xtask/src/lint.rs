@@ -1,5 +1,5 @@
-//! What clippy is to Rust, for TypeScript, JavaScript and Python. `.oxlintrc.json` and `ruff.toml` list the files that are
-//! older than this check and left out.
+//! Linters for TypeScript, JavaScript and Python. `.oxlintrc.json` and `ruff.toml` list the legacy files that are
+//! exempt.
 
 use crate::setup::{self, Part};
 use crate::stage::{Outcome, Run};
@@ -7,15 +7,15 @@ use crate::{Result, all_passed, command, npm, place};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// The packages of the pages are there for their types.
+/// The tools that the linters need. The pages' packages provide type definitions.
 pub(crate) const NEEDS: &[&Part] = &[&setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::PYTHON_PACKAGING];
 
-/// Runs all linters, whichever of them finds something.
+/// Runs all linters, even if some of them fail.
 pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     all_passed([scripts(), python(), python_types()]).map(|()| Outcome::Passed)
 }
 
-/// TypeScript and JavaScript; `tsc` checks the types when the npm package and the pages are built.
+/// Lints TypeScript and JavaScript. `tsc` checks their types when the npm package and the pages are built.
 fn scripts() -> Result {
     let mut oxlint = command::program(&npm::tool(".bin/oxlint").display().to_string());
     oxlint.args(["--type-aware", "--deny-warnings", "--no-error-on-unmatched-pattern"]);
@@ -26,12 +26,12 @@ fn python() -> Result {
     command::run(setup::package_python().args(RUFF))
 }
 
-/// The types of the Python source that ruff checks, without the tests.
+/// Type-checks the Python files that ruff lints, except tests.
 fn python_types() -> Result {
     let files = command::answer(setup::package_python().args(RUFF).arg("--show-files"))?;
     for source in source_by_folder(&files, &place::root()).values() {
         let mut mypy = setup::package_python();
-        // Older files are read for their types, not checked.
+        // Read exempt files for their types, but do not check them.
         mypy.args(["-m", "mypy", "--strict", "--follow-imports=silent", "--cache-dir"]);
         mypy.arg(place::target().join("mypy")).args(source);
         command::run(mypy.env("MYPYPATH", place::root().join("mobile-bindings/python")))?;
@@ -39,7 +39,7 @@ fn python_types() -> Result {
     Ok(())
 }
 
-/// The Python source among `files`, one a line. By folder, since mypy refuses two files of one name.
+/// Groups the Python sources in `files` (one per line) by directory, because mypy rejects two files with the same name.
 fn source_by_folder<'a>(files: &'a str, root: &Path) -> BTreeMap<&'a Path, Vec<&'a Path>> {
     let mut folders = BTreeMap::<_, Vec<_>>::new();
     let source = files.lines().map(Path::new).filter(|file| is_source(file.strip_prefix(root).unwrap_or(file)));

@@ -1,9 +1,9 @@
-//! The machine beside its figures: a time without it says little.
+//! A description of the machine, printed with measurements to give them context.
 
 use crate::{command, side_by_side::cores};
 use std::fs;
 
-/// Prints processor, load and compilers.
+/// Prints the processor, the load and the tool versions.
 pub(crate) fn print() {
     let processor = line_of("/proc/cpuinfo", "model name").unwrap_or_else(|| std::env::consts::ARCH.into());
     let cores = cores();
@@ -18,7 +18,7 @@ pub(crate) fn print() {
     }
 }
 
-/// The value of `key` in a file of lines `key : value`.
+/// Returns the value of `key` in a file of `key : value` lines.
 fn line_of(file: &str, key: &str) -> Option<String> {
     let text = fs::read_to_string(file).ok()?;
     let line = text.lines().find(|line| line.starts_with(key))?;

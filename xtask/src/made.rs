@@ -1,4 +1,4 @@
-//! Work that is done again only when something changed that it reads.
+//! A build cache that repeats work only when its inputs have changed.
 
 use crate::Result;
 use std::collections::BTreeMap;
@@ -7,8 +7,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
-/// Makes the folder `output`, unless it was made from `inputs` as they are: files, or folders with all that is in them.
-/// Waits while another thread makes it.
+/// Builds `output` unless it was already built from the current `inputs`, which are files or whole directories. Blocks
+/// while another thread builds it.
 pub(crate) fn once(output: &Path, inputs: &[PathBuf], make: impl FnOnce() -> Result) -> Result {
     let thing = thing(&output.to_string_lossy())?;
     let _alone = thing.lock().map_err(|_| PANICKED)?;
@@ -24,8 +24,8 @@ pub(crate) fn once(output: &Path, inputs: &[PathBuf], make: impl FnOnce() -> Res
     Ok(fs::write(note, state)?)
 }
 
-/// Makes the thing called `name`, unless this run has made it: sources do not change during a run. Waits while another
-/// thread makes it.
+/// Builds the artifact `name` unless this run has already built it, since sources do not change during a run. Blocks
+/// while another thread builds it.
 pub(crate) fn once_a_run(name: &str, make: impl FnOnce() -> Result) -> Result {
     let thing = thing(name)?;
     let mut is_made = thing.lock().map_err(|_| PANICKED)?;
@@ -36,7 +36,7 @@ pub(crate) fn once_a_run(name: &str, make: impl FnOnce() -> Result) -> Result {
     Ok(())
 }
 
-/// The lock of the thing called `name`, over whether this run has made it.
+/// Returns the mutex for the artifact `name`. It guards a flag that is true once this run has built it.
 fn thing(name: &str) -> Result<Arc<Mutex<bool>>> {
     static THINGS: Mutex<BTreeMap<String, Arc<Mutex<bool>>>> = Mutex::new(BTreeMap::new());
     Ok(Arc::clone(THINGS.lock().map_err(|_| PANICKED)?.entry(name.to_owned()).or_default()))
@@ -44,7 +44,7 @@ fn thing(name: &str) -> Result<Arc<Mutex<bool>>> {
 
 const PANICKED: &str = "a build panicked";
 
-/// A hash over the names and contents of all files.
+/// Hashes the names and contents of all input files.
 fn state_of(inputs: &[PathBuf]) -> Result<String> {
     let mut hasher = DefaultHasher::new();
     for input in inputs {

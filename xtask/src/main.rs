@@ -41,7 +41,7 @@ mod witness;
 
 use std::process::ExitCode;
 
-/// What a task, a stage or a step of set-up answers; an error is shown to the person who ran it.
+/// The result of a task, a stage or a set-up step. Errors are shown to the user.
 pub(crate) type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 struct Task {
@@ -55,32 +55,32 @@ const TASKS: &[Task] = &[
     Task {
         name: "setup",
         arguments: "[PART]...",
-        about: "install what the tasks need and keep it (all parts, or those named)",
+        about: "install the tools that the tasks need (all parts, or the named ones)",
         run: setup::task,
     },
     Task {
         name: "demo",
         arguments: "[--lan] [--lots N]...",
-        about: "run a node with a region's year and the pages (other words go to `medproof demo`)",
+        about: "run a demo node with the pages (other arguments are passed to `medproof demo`)",
         run: demo::task,
     },
     Task {
         name: "story",
         arguments: "",
-        about: "tell the light client's story in the terminal, on a chain made on the spot",
+        about: "demonstrate the light client in the terminal, on a generated chain",
         run: demo::story,
     },
     Task {
         name: "test",
         arguments: "[--long] [STAGE]...",
-        about: "run every check that a change must pass, or the stages named; --long adds what takes hours",
+        about: "run every check that a change must pass, or the named stages; --long adds the stages that take hours",
         run: test::task,
     },
     Task {
         name: "bench",
         arguments: "[bindings | browser | page | photographs | node | network | growth | join | engines]",
         about: "measure times natively, in Node, in Chromium and through the bindings \
-            (or one of these words alone: also the node, four validators, 10 million packs, a snapshot, or other state trees)",
+            (or only the named part, which can also be the node, four validators, 10 million packs, a snapshot, or other state trees)",
         run: bench::task,
     },
     Task {
@@ -99,39 +99,39 @@ const TASKS: &[Task] = &[
     Task {
         name: "vectors",
         arguments: "[--check]",
-        about: "write the test vectors anew, or check that the committed ones are what would be written",
+        about: "regenerate the test vectors, or check that the committed ones are up to date",
         run: vectors::task,
     },
     Task {
         name: "fuzz",
         arguments: "[--seconds N] [TARGET]...",
-        about: "fuzz every target, 60 seconds each unless told otherwise",
+        about: "fuzz every target, for 60 seconds each by default",
         run: fuzz::task,
     },
     Task {
         name: "faults",
         arguments: "[--kills N] [--flips N] | network | upgrade | simulation | servers",
-        about: "kill a node under load and flip bits in its file, 200 times each unless told otherwise \
-            (or harm four validators, upgrade them under load, simulate 1,000 seeds, or kill PostgreSQL and S3)",
+        about: "kill a node under load and flip bits in its file, 200 times each by default \
+            (or inject faults into four validators, upgrade them under load, simulate 1,000 seeds, or kill PostgreSQL and S3)",
         run: faults::task,
     },
     Task {
         name: "dist",
         arguments: "",
-        about: "build the node as one static program with the pages inside, check its size and memory, \
-            and write what it is made of",
+        about: "build the node as one static binary with embedded pages, check its size and memory, \
+            and write its SBOMs",
         run: dist::task,
     },
     Task {
         name: "reproduce",
         arguments: "",
-        about: "build the pages in two places, compare them byte by byte, and print what the verifier's file hashes to",
+        about: "build the pages in two directories, compare them byte by byte, and print the verifier's hash",
         run: reproduce::task,
     },
     Task {
         name: "cover",
         arguments: "",
-        about: "measure the line coverage of core and check it against the bound",
+        about: "measure the line coverage of core and check it against the minimum",
         run: cover::task,
     },
     Task {
@@ -143,14 +143,14 @@ const TASKS: &[Task] = &[
     Task {
         name: "app",
         arguments: "[--anchor FILE] [--node URL]... [--key KEYSTORE] [--release N] [--abi ABI]...",
-        about: "build the Android app for patients as a signed APK (without these words for a demonstration)",
+        about: "build the Android app for patients as a signed APK (for the demo by default)",
         run: app::task,
     },
     Task { name: "kotlin", arguments: "", about: "build the library for Kotlin as a jar", run: bindings::kotlin::task },
     Task {
         name: "swift",
         arguments: "",
-        about: "install Swift if it is not there, and run the Swift tests",
+        about: "install Swift if necessary, and run the Swift tests",
         run: bindings::swift::task,
     },
     Task { name: "miri", arguments: "[FILTER]...", about: "run core's tests under Miri", run: miri::task },
@@ -194,13 +194,13 @@ fn print_help(tasks: &[Task]) {
     }
 }
 
-/// Fails with the causes of all `ends` that failed.
+/// Fails with the errors of all failed `results`.
 pub(crate) fn all_passed(ends: impl IntoIterator<Item = Result>) -> Result {
     let causes: Vec<String> = ends.into_iter().filter_map(Result::err).map(|cause| cause.to_string()).collect();
     if causes.is_empty() { Ok(()) } else { Err(causes.join("\n").into()) }
 }
 
-/// The error of a task that takes no arguments and was given some.
+/// Fails if a task that takes no arguments was given some.
 pub(crate) fn refuse(arguments: &[&str]) -> Result {
     match arguments {
         [] => Ok(()),

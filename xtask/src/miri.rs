@@ -1,4 +1,4 @@
-//! `cargo xtask miri`: core's tests in an interpreter that finds undefined behaviour.
+//! `cargo xtask miri`: runs core's tests under Miri to find undefined behaviour.
 
 use crate::{Result, command, setup};
 

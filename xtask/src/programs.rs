@@ -1,4 +1,4 @@
-//! The workspace's own programs, as tests, tasks and people run them.
+//! The workspace's own binaries, as used by tests and tasks.
 
 use crate::{Result, command, made, place};
 use std::path::PathBuf;
@@ -7,28 +7,28 @@ use std::process::Command;
 /// The node.
 pub(crate) const NODE: &str = "medproof";
 
-/// What writes the scripts through which JavaScript calls a wasm.
+/// The generator of JavaScript glue code for wasm modules.
 pub(crate) const GLUE: &str = "medproof-glue";
 
 /// The scripted lying node.
 pub(crate) const LIAR: &str = "liar";
 
-/// What writes the test vectors.
+/// The generator of the test vectors.
 pub(crate) const VECTORS: &str = "vectors";
 
-/// What asks every client about the scans of bug reports.
+/// The program that runs the scans from bug reports through every client.
 pub(crate) const SCANS: &str = "scans";
 
-/// Builds those that stages run, so that no stage has to wait for cargo's lock while clippy holds it.
+/// Builds the binaries that stages run, so that no stage waits for cargo's lock while clippy holds it.
 pub(crate) fn build_all() -> Result {
     [VECTORS, NODE, LIAR, SCANS].into_iter().try_for_each(|name| build(name).map(drop))
 }
 
-/// Builds the program `name`; answers where it is. Once a run: cargo would wait for a build beside it, only to find nothing
-/// to do.
+/// Builds the binary `name` and returns its path. It is built once per run, because cargo would otherwise wait for a
+/// concurrent build only to find nothing to do.
 ///
-/// With the features of the whole workspace, as `cargo test` builds it: cargo would otherwise compile some hundred
-/// dependencies a second time, for one feature of one of them.
+/// It uses the features of the whole workspace, as `cargo test` does. Otherwise one differing feature would recompile
+/// hundreds of dependencies.
 pub(crate) fn build(name: &str) -> Result<PathBuf> {
     made::once_a_run(name, || {
         command::run(command::cargo().args(["build", "--workspace", "--all-features", "--bin", name]))
@@ -36,7 +36,8 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
     Ok(place::target().join("debug").join(name))
 }
 
-/// Runs the tests of `targets` whose names contain `filter`, with the same features, and shows what they print.
+/// Creates a command that runs the tests of `targets` that match `filter`, with the same features and with their output
+/// shown.
 pub(crate) fn tests(targets: &[&str], filter: &str) -> Command {
     let mut cargo = command::cargo();
     cargo.args(["test", "--quiet", "--workspace", "--all-features"]).args(targets).args(["--", filter, "--nocapture"]);

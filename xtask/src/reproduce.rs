@@ -1,6 +1,6 @@
-//! `cargo xtask reproduce`: whether the pages come out the same, byte by byte, when they are built in another place.
+//! `cargo xtask reproduce`: checks that the pages are byte-identical when built in another directory.
 //!
-//! Whoever builds the same commit with the same compiler can so compare what a node serves with what the sources say.
+//! Anyone who builds the same commit with the same compiler can then compare what a node serves with the sources.
 
 use crate::bindings::renew;
 use crate::{Result, command, machine, place, refuse, setup, table, web};
@@ -26,7 +26,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(fs::remove_dir_all(elsewhere)?)
 }
 
-/// Arguments for cargo that keep the builder's home out of what is built for `target`: panics name source files.
+/// Returns cargo arguments that keep the builder's home directory out of the `target` build, since panic messages
+/// contain source paths.
 pub(crate) fn without_home(target: &str) -> Result<[String; 2]> {
     let mut folders = vec![(crates()?, "crates".to_owned())];
     folders.extend(standard_library()?);
@@ -34,7 +35,7 @@ pub(crate) fn without_home(target: &str) -> Result<[String; 2]> {
     Ok(["--config".into(), format!("target.{target}.rustflags=[{}]", flags.collect::<Vec<_>>().join(","))])
 }
 
-/// Where the sources of the standard library lie, and what panics call that place on machines without them.
+/// Returns the local path of the standard library's sources, and the path that panics use on machines without them.
 fn standard_library() -> Result<Option<(PathBuf, String)>> {
     let about = command::answer(command::program("rustc").arg("--verbose").arg("--version"))?;
     let commit = about.lines().find_map(|line| line.strip_prefix("commit-hash: "));
@@ -44,13 +45,13 @@ fn standard_library() -> Result<Option<(PathBuf, String)>> {
     }
 }
 
-/// The folder of the component `rust-src`.
+/// Returns the directory of the `rust-src` component.
 fn sources() -> Result<PathBuf> {
     let compiler = command::answer(command::program("rustc").args(["--print", "sysroot"]))?;
     Ok(PathBuf::from(compiler.trim()).join("lib/rustlib/src/rust"))
 }
 
-/// Fails if a built file names a folder of whoever built it: elsewhere it would come out otherwise.
+/// Fails if a built file contains a local directory path, which would make the build irreproducible.
 pub(crate) fn names_no_folder(site: &Path) -> Result {
     let mut grep = command::program("grep");
     grep.args(["--recursive", "--files-with-matches", "--fixed-strings"]);
@@ -59,25 +60,25 @@ pub(crate) fn names_no_folder(site: &Path) -> Result {
     }
     let found = grep.arg(site).output()?;
     match found.status.code() {
-        // As grep says that it found nothing.
+        // grep exits with 1 if it finds nothing.
         Some(1) => Ok(()),
         _ => Err(format!("names folders of this machine: {}", String::from_utf8(found.stdout)?).into()),
     }
 }
 
-/// Where cargo keeps the sources of crates.
+/// Returns the directory of cargo's crate sources.
 fn crates() -> Result<PathBuf> {
     let home = env::var_os("CARGO_HOME").map(PathBuf::from).or_else(|| Some(env::home_dir()?.join(".cargo")));
     Ok(home.ok_or("the home folder is not known")?.join("registry/src"))
 }
 
-/// Copies what belongs to the checkout, with changes that are not committed yet.
+/// Copies the checkout's files, including uncommitted changes.
 pub(crate) fn copy_checkout(to: &Path) -> Result {
     let mut git = command::program("git");
     let names = command::answer(git.args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]))?;
     for name in names.split('\0').filter(|name| !name.is_empty()) {
         let (from, to) = (place::root().join(name), to.join(name));
-        // It may have been deleted.
+        // A tracked file may have been deleted.
         if from.exists() {
             fs::create_dir_all(to.parent().unwrap_or(&to))?;
             fs::copy(from, to)?;
@@ -86,7 +87,7 @@ pub(crate) fn copy_checkout(to: &Path) -> Result {
     Ok(())
 }
 
-/// SHA-256 of each file below `folder`, by name.
+/// Returns the SHA-256 of each file under `folder`, by name.
 fn digests(folder: &Path) -> Result<BTreeMap<String, String>> {
     let mut find = command::program("find");
     find.current_dir(folder).args([".", "-type", "f", "-exec", "sha256sum", "{}", "+"]);
@@ -95,7 +96,7 @@ fn digests(folder: &Path) -> Result<BTreeMap<String, String>> {
     Ok(files.map(|(digest, name)| (name.to_owned(), digest.to_owned())).collect())
 }
 
-/// Prints what the programs among the files are; fails if any file differs.
+/// Prints the hashes of the wasm files. Fails if any file differs.
 fn compare(here: &BTreeMap<String, String>, there: &BTreeMap<String, String>) -> Result {
     let programs = here.iter().filter(|(name, _)| name.ends_with(".wasm"));
     let rows: Vec<_> = programs.map(|(name, digest)| vec![name.clone(), digest.clone()]).collect();

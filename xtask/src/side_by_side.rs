@@ -1,11 +1,11 @@
-//! Several pieces of work at a time, as many as there are cores.
+//! Parallel execution, with one job per core.
 
 use crate::{Result, command};
 use std::sync::Mutex;
 use std::thread;
 
-/// Does `work` for each item, in their order where a core is free; answers the items with what came of them. The first
-/// failure is answered when all work is over.
+/// Runs `work` on each item in order as cores become free, and returns the items with their results. The first error is
+/// returned after all work has finished.
 pub(crate) fn side_by_side<'a, T: Send>(
     items: &[&'a str],
     work: impl Fn(&'a str) -> Result<T> + Sync,
@@ -15,7 +15,7 @@ pub(crate) fn side_by_side<'a, T: Send>(
     let worker = || {
         let mut done = Vec::new();
         while let Some((number, item)) = next() {
-            // An error may not cross threads; its text may.
+            // The boxed error is not `Send`, so pass its text instead.
             done.push((number, *item, work(item).map_err(|cause| cause.to_string())));
         }
         done
@@ -31,12 +31,12 @@ pub(crate) fn side_by_side<'a, T: Send>(
     done.into_iter().map(|(_, item, end)| Ok((item, end?))).collect()
 }
 
-/// How many cores this process may use.
+/// Returns the number of cores that this process may use.
 pub(crate) fn cores() -> usize {
     thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// Does `first`, and `second` with the processor time that `first` leaves. A failure is answered when both are over.
+/// Runs `first`, and runs `second` concurrently at low priority. An error is returned after both have finished.
 pub(crate) fn in_spare_time<A, B: Send>(
     first: impl FnOnce() -> Result<A>,
     second: impl FnOnce() -> Result<B> + Send,
@@ -52,8 +52,8 @@ pub(crate) fn in_spare_time<A, B: Send>(
     })
 }
 
-/// Lowers the priority of this thread and of the programs that it starts. Linux keeps one for each thread; elsewhere nothing
-/// changes.
+/// Lowers the priority of this thread and of the programs that it starts. Linux has per-thread priorities; on other
+/// systems this does nothing.
 fn give_way() {
     let link = std::fs::read_link("/proc/thread-self").unwrap_or_default();
     if let Some(thread) = link.file_name() {

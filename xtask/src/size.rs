@@ -1,4 +1,4 @@
-//! `cargo xtask size`: the verifier for the web, without the scripts of the npm package.
+//! `cargo xtask size`: measures the web verifier without the npm package's scripts.
 
 use crate::setup::{self, cargo_for};
 use crate::{Result, command, made, place, reproduce, table, variants};
@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 
 pub(crate) const PACKAGE: &str = "medproof-wasm-probe";
 
-/// What the weighed file is called.
+/// The name of the measured file.
 const FILE: &str = "medproof_wasm_probe.wasm";
 
-/// What rustc emits for this target; wasm-opt refuses it unless told.
+/// The wasm features that rustc emits for this target. wasm-opt rejects them unless they are enabled.
 const FEATURES: &[&str] = &[
     "--enable-bulk-memory",
     "--enable-nontrapping-float-to-int",
@@ -20,13 +20,13 @@ const FEATURES: &[&str] = &[
     "--enable-multivalue",
 ];
 
-/// The passes of wasm-opt. All that it has take five times as long, for a hundredth less by gzip.
+/// The wasm-opt passes. Running all passes takes five times as long and saves only 1% after gzip.
 pub(crate) const PASSES: &[&str] = &["-O1"];
 
-/// What only tools read.
+/// Flags that strip the sections that only tools read.
 const STRIP: &[&str] = &["--strip-debug", "--strip-producers", "--strip-target-features"];
 
-/// Prints the bytes raw, by gzip and by brotli, one a line.
+/// A script that prints the raw, gzip and brotli sizes, one per line.
 const COMPRESS: &str = r"
 const { readFileSync } = require('node:fs');
 const { gzipSync, brotliCompressSync } = require('node:zlib');
@@ -43,20 +43,20 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     }
 }
 
-/// Builds the verifier for the web as it is weighed; answers where it lies.
+/// Builds the web verifier as it is measured, and returns its path.
 pub(crate) fn build() -> Result<PathBuf> {
     optimise(&compile(PACKAGE, &[], None)?, PASSES, FILE)
 }
 
-/// Builds the verifier with exports for every message; answers where it lies.
+/// Builds the verifier with exports for every message, and returns its path.
 pub(crate) fn build_with_messages() -> Result<PathBuf> {
     optimise(&compile(PACKAGE, &["--features", "messages"], None)?, PASSES, "medproof_wasm_probe_messages.wasm")
 }
 
-/// Compiles a package for the web, with `arguments` for cargo and flags for the compiler in place of the usual ones.
+/// Compiles a package for the web with extra cargo `arguments`. If given, `flags` replace the default compiler flags.
 pub(crate) fn compile(package: &str, arguments: &[&str], flags: Option<&str>) -> Result<PathBuf> {
     let mut cargo = cargo_for(setup::WASM, "build")?;
-    // What the developer's shell sets would hide what `.cargo/config.toml` sets.
+    // Variables from the developer's shell would override `.cargo/config.toml`.
     cargo.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     if let Some(flags) = flags {
         cargo.env("RUSTFLAGS", flags);
@@ -67,7 +67,7 @@ pub(crate) fn compile(package: &str, arguments: &[&str], flags: Option<&str>) ->
     Ok(place::target().join(setup::WASM).join("wasm").join(file))
 }
 
-/// Passes a wasm file through wasm-opt; answers where the result, called `name`, lies.
+/// Runs wasm-opt on a file and returns the path of the result, which is called `name`.
 pub(crate) fn optimise(wasm: &Path, passes: &[&str], name: &str) -> Result<PathBuf> {
     let folder = place::target().join("web");
     fs::create_dir_all(&folder)?;
@@ -89,7 +89,7 @@ fn print() -> Result {
     Ok(())
 }
 
-/// Bytes raw, by gzip and by brotli.
+/// Returns the raw, gzip and brotli sizes in bytes.
 pub(crate) fn measure(wasm: &Path) -> Result<[u64; 3]> {
     let sizes = command::answer(command::program("node").args(["-e", COMPRESS]).arg(wasm))?;
     let sizes: Vec<u64> = sizes.lines().filter_map(|line| line.parse().ok()).collect();

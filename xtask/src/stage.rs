@@ -1,4 +1,4 @@
-//! A stage of `cargo xtask test`: what it needs, what it runs, how long it took.
+//! The stages of `cargo xtask test`: their requirements, execution and timing.
 
 use crate::setup::Part;
 use crate::tally::Tally;
@@ -7,12 +7,13 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant, SystemTime};
 
-/// One line of the table of stages.
+/// One entry in the table of stages.
 pub(crate) struct Stage {
     pub(crate) name: &'static str,
     pub(crate) needs: &'static [&'static Part],
     pub(crate) run: fn(&mut Run) -> Result<Outcome>,
-    /// What can be built for it while earlier stages wait. `run` must not rely on it: it builds what is still missing.
+    /// An optional build step that runs in the background during earlier stages. `run` must not rely on it and builds
+    /// whatever is still missing.
     pub(crate) ahead: Option<fn() -> Result>,
 }
 
@@ -25,20 +26,20 @@ impl Stage {
         Self { name, needs, run, ahead: None }
     }
 
-    /// The same stage with something to build ahead. That gets little processor time, so it must have no time limits.
+    /// Adds a background build step. It runs at low priority, so it must not have time limits.
     pub(crate) const fn ahead(self, build: fn() -> Result) -> Self {
         Self { ahead: Some(build), ..self }
     }
 }
 
-/// How a stage that did not fail ended.
+/// The outcome of a stage that did not fail.
 pub(crate) enum Outcome {
     Passed,
-    /// Not run, and why.
+    /// The stage was skipped for this reason.
     Skipped(String),
 }
 
-/// What the stages of one run share.
+/// The state that all stages of one run share.
 pub(crate) struct Run {
     suite_report: PathBuf,
     tally: Tally,
@@ -51,7 +52,7 @@ impl Run {
         Ok(Self { suite_report: suites::begin()?, tally: Tally::default(), rows: Vec::new(), started: Instant::now() })
     }
 
-    /// Runs `work` as the stage `name` and notes its minutes, whatever its end.
+    /// Runs `work` as the stage `name` and records its duration, whatever the result.
     pub(crate) fn stage(&mut self, name: &str, work: impl FnOnce(&mut Self) -> Result<Outcome>) -> Result {
         println!("\n== {name}");
         let begin = Instant::now();
@@ -77,7 +78,7 @@ impl Run {
         Ok(Outcome::Passed)
     }
 
-    /// Runs a command, and reports as `suite` the number of its lines that are cases.
+    /// Runs a command and reports the number of its output lines that match `is_case` as `suite`.
     pub(crate) fn count(&mut self, command: &mut Command, suite: &str, is_case: fn(&str) -> bool) -> Result<usize> {
         let mut cases = 0;
         command::run_reading(command, |line| {
@@ -88,12 +89,12 @@ impl Run {
         Ok(cases)
     }
 
-    /// [`Self::check`] of a cargo command.
+    /// Runs a cargo command through [`Self::check`].
     pub(crate) fn cargo(&mut self, arguments: &[&str]) -> Result<Outcome> {
         self.check(command::cargo().args(arguments))
     }
 
-    /// Prints the suites, the stages with their minutes, the skipped tests, and last the number of tests.
+    /// Prints the suites, the stages with their durations, the skipped tests, and finally the test counts.
     pub(crate) fn close(mut self) -> Result {
         suites::print(&self.suite_report)?;
         self.rows.push(vec!["together".into(), minutes(self.started.elapsed()), String::new()]);

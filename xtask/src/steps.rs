@@ -1,9 +1,10 @@
-//! What a long task is doing: one line when a step begins, one when it ends, with its time and what is left.
+//! Progress output for long tasks: one line when a step starts, and one with its duration and the remaining steps when
+//! it ends.
 
 use crate::Result;
 use std::time::Instant;
 
-/// The steps of a task, in their order.
+/// The ordered steps of a task.
 pub(crate) struct Steps<'a> {
     left: &'a [&'a str],
     all: usize,
@@ -14,12 +15,12 @@ impl<'a> Steps<'a> {
         Self { left: names, all: names.len() }
     }
 
-    /// Says that the last step begins, which goes on until somebody ends it.
+    /// Announces the last step, which runs until the user stops it.
     pub(crate) fn last(self, name: &str) {
         println!("\n[{0}/{0}] {name}", self.all);
     }
 
-    /// Does the next step.
+    /// Runs the next step.
     pub(crate) fn next<T>(&mut self, work: impl FnOnce() -> Result<T>) -> Result<T> {
         let Some((name, left)) = self.left.split_first() else { return work() };
         let number = self.all - left.len();

@@ -1,4 +1,4 @@
-//! The suites that tests ran, each with its number of cases.
+//! The report of the suites that tests ran, with their case counts.
 //!
 //! A test that runs a suite appends the line `suite<TAB>name<TAB>count` to the file that
 //! `MEDPROOF_SUITE_REPORT` names. A Rust test that returns early appends `skipped<TAB>test<TAB>reason`.
@@ -8,7 +8,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-/// The variable that names the report to tests.
+/// The environment variable that gives tests the report's path.
 pub(crate) const VARIABLE: &str = "MEDPROOF_SUITE_REPORT";
 
 /// Starts an empty report.
@@ -19,13 +19,13 @@ pub(crate) fn begin() -> Result<PathBuf> {
     Ok(report)
 }
 
-/// Reports a suite that a task itself counted.
+/// Records a suite that the task itself counted.
 pub(crate) fn report(report: &Path, suite: &str, cases: usize) -> Result {
     let mut file = fs::OpenOptions::new().append(true).open(report)?;
     Ok(writeln!(file, "suite\t{suite}\t{cases}")?)
 }
 
-/// Prints what tests reported.
+/// Prints the reported suites.
 pub(crate) fn print(report: &Path) -> Result {
     let rows = rows(&fs::read_to_string(report)?);
     if !rows.is_empty() {

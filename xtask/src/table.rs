@@ -1,6 +1,6 @@
-//! A table for the terminal: columns as wide as their widest cell, numbers to the right.
+//! Terminal tables with auto-sized columns and right-aligned numbers.
 
-/// Prints `rows` under `head`, after a title.
+/// Prints a title, the `head` row and `rows`.
 pub(crate) fn print(title: &str, head: &[&str], rows: &[Vec<String>]) {
     println!("\n{title}");
     print!("{}", render(head, rows));

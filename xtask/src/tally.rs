@@ -15,7 +15,8 @@ pub(crate) struct Tally {
 }
 
 impl Tally {
-    /// Reads one line of output from cargo, Node (TAP), Python (verbose), Swift, JUnit or Maven. Other lines count nothing.
+    /// Parses one line of output from cargo, Node (TAP), Python (verbose), Swift, JUnit or Maven. Other lines are
+    /// ignored.
     pub(crate) fn read(&mut self, line: &str) {
         if let Some((name, reason)) = skip_in(line.trim()) {
             self.skip(name, reason);
@@ -73,7 +74,7 @@ impl Tally {
         }
     }
 
-    /// Applies a part of Python's last line, such as `skipped=2`: its `Ran 12 tests` has included these.
+    /// Applies one part of Python's summary line, such as `skipped=2`, because `Ran 12 tests` included those tests.
     fn correct_python(&mut self, part: &str) {
         let Some((kind @ ("skipped" | "failures" | "errors"), count)) = part.split_once('=') else { return };
         self.passed = self.passed.saturating_sub(number(count));

@@ -9,7 +9,7 @@ use crate::{
 };
 use std::{env, process::Command};
 
-/// The stages that take seconds. They come first.
+/// The stages that take only seconds. They run first.
 const QUICK: &[Stage] = &[
     Stage::new("format", &[&setup::LINTERS], |run| run.cargo(&["fmt", "--all", "--check"])),
     Stage::new("lint", lint::NEEDS, lint::stage),
@@ -20,9 +20,9 @@ const QUICK: &[Stage] = &[
     Stage::new("vectors-python", &[&setup::PYTHON], vectors_python),
 ];
 
-/// The other stages in their order. A new check is one more entry here.
+/// The remaining stages, in order. To add a check, add an entry here.
 ///
-/// The first ones wait much for nodes and browsers. That leaves processor time to build ahead for the later ones.
+/// The first stages mostly wait for nodes and browsers, which leaves CPU time to prebuild for the later ones.
 const STAGES: &[Stage] = &[
     Stage::new("tests", &[&setup::SERVERS], tests),
     Stage::new("vectors", &[], vectors::stage).ahead(programs::build_all),
@@ -53,7 +53,7 @@ const WASM: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
 
 const NPM: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
-/// What shows at length what a short form above shows, or only measures: run by `cargo xtask test --long`.
+/// Longer versions of the stages above, and pure measurements. `cargo xtask test --long` runs them.
 const LONG: &[Stage] = &[
     Stage::new("install", install::NEEDS, install::stage),
     Stage::new("wasm-pack", npm::wasm_pack::NEEDS, npm::wasm_pack::stage),
@@ -73,7 +73,7 @@ const LONG: &[Stage] = &[
     Stage::new("bench-network", &[], |_| passed(bench::task(&["network"]))),
 ];
 
-/// Runs all stages, or those named. One that fails keeps none of the others from running.
+/// Runs all stages, or the named ones. A failing stage does not stop the others.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let stages = chosen(arguments)?;
     let mut run = Run::begin()?;
@@ -82,7 +82,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     end
 }
 
-/// Without names every stage; those of the long run only with `--long`, or by name.
+/// Returns the named stages, or all regular stages if none is named. Long stages need `--long` or their name.
 fn chosen(arguments: &[&str]) -> Result<Vec<&'static Stage>> {
     let (flags, names): (Vec<&str>, Vec<&str>) = arguments.iter().partition(|argument| argument.starts_with('-'));
     if let Some(unknown) = flags.iter().find(|flag| **flag != "--long") {
@@ -113,7 +113,7 @@ fn run_stages(run: &mut Run, stages: &[&Stage]) -> Result {
         }
     }
     run.stage("set-up", |_| setup::provide(&needs).map(|()| Outcome::Passed))?;
-    // The linters read what the build of the pages writes, so nothing is built beside the quick stages.
+    // The linters read files that the pages' build writes, so nothing is prebuilt during the quick stages.
     let (quick, rest): (Vec<&Stage>, Vec<&Stage>) =
         stages.iter().partition(|stage| QUICK.iter().any(|quick| quick.name == stage.name));
     let first = run_each(run, &quick);
@@ -121,16 +121,16 @@ fn run_stages(run: &mut Run, stages: &[&Stage]) -> Result {
     all_passed([first, second.map(drop)])
 }
 
-/// Runs the stages one after another, whichever of them fails.
+/// Runs the stages in order, even if some of them fail.
 fn run_each(run: &mut Run, stages: &[&Stage]) -> Result {
     all_passed(stages.iter().map(|stage| run.stage(stage.name, stage.run)))
 }
 
-/// Builds for the stages after the first, which shows its own build.
+/// Runs the prebuild steps of all stages except the first, which shows its own build.
 fn build_ahead(stages: &[&Stage]) -> Result {
     command::keep_quiet();
     for build in stages.iter().skip(1).filter_map(|stage| stage.ahead) {
-        // The stage tries again, and shows why it fails.
+        // Ignore errors: the stage retries the build and shows them.
         let _ = build();
     }
     Ok(())
@@ -140,7 +140,7 @@ fn clippy() -> Command {
     cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])
 }
 
-/// Two tests for each core: those of the node spend more than half of their time waiting for blocks and timeouts.
+/// Runs two tests per core, because the node's tests spend more than half their time waiting for blocks and timeouts.
 fn tests(run: &mut Run) -> Result<Outcome> {
     let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast", "--", "--skip", witness::TEST]);
     if env::var_os(THREADS).is_none() {
@@ -160,7 +160,7 @@ fn compile(mut cargo: Command) -> Result {
     command::run(cargo.arg("--no-run"))
 }
 
-/// A target without any standard library: a dependency that needs one does not compile.
+/// Checks core for a target without a standard library, where any dependency that needs one fails to compile.
 fn no_std() -> Result<Command> {
     let mut build = setup::cargo_for(setup::BARE, "check")?;
     build.args(["--package", "medproof-core", "--no-default-features", "--features", "prove,serde"]);
@@ -183,7 +183,7 @@ fn deny(run: &mut Run) -> Result<Outcome> {
     run.cargo(&["deny", "--all-features", "check", "licenses", "bans", "sources"])
 }
 
-/// Every `*.test.mjs` of the Node tests.
+/// Runs every `*.test.mjs` file of the Node tests.
 fn node(run: &mut Run) -> Result<Outcome> {
     let mut node = command::program("node");
     node.args(["--test", "--test-reporter=tap"]).current_dir(place::node_tests());

@@ -1,10 +1,10 @@
-//! The builds of the verifier for the web that were not chosen, so that the choice can be checked again.
+//! Alternative builds of the web verifier, so that the chosen configuration can be re-evaluated.
 
 use crate::{Result, place, size, table};
 use std::fs;
 use std::path::Path;
 
-/// A build: optimisation by package, and flags for the compiler in place of the usual ones.
+/// A build configuration: optimisation levels by package, and compiler flags that replace the defaults.
 struct Variant {
     name: &'static str,
     curve: &'static str,
@@ -18,12 +18,12 @@ impl Variant {
         Self { name, curve, hash, rest, flags: None }
     }
 
-    /// The hash functions written out, as `sha2` has them unless told otherwise.
+    /// Uses the unrolled hash functions, which are the default in `sha2`.
     const fn unrolled(self) -> Self {
         self.with(r#"--cfg curve25519_dalek_backend="fiat""#)
     }
 
-    /// With other flags for the compiler.
+    /// Replaces the compiler flags.
     const fn with(self, flags: &'static str) -> Self {
         Self { flags: Some(flags), ..self }
     }
@@ -37,11 +37,11 @@ impl Variant {
     }
 }
 
-/// Vector instructions, as browsers have them since 2021 (Safari since 2023); the hash uses them.
+/// Flags that enable SIMD for the hash. Browsers have supported it since 2021 (Safari since 2023).
 const VECTORS: &str =
     r#"--cfg curve25519_dalek_backend="fiat" -C target-feature=+simd128 -C llvm-args=-inline-threshold=50"#;
 
-/// As shipped, but with the curve's default arithmetic.
+/// The shipped flags, but with the curve's default arithmetic.
 const SERIAL: &str =
     r#"--cfg sha2_backend_soft="compact" -C llvm-args=-inline-threshold=10 -C llvm-args=-inlinehint-threshold=2000"#;
 
@@ -62,10 +62,11 @@ const VARIANTS: &[Variant] = &[
     Variant::new("vectors", "3", "3", "'z'").with(VECTORS),
 ];
 
-/// What wasm-opt makes of each.
+/// The wasm-opt levels that are applied to each variant.
 const LEVELS: &[(&str, &[&str])] = &[("as-shipped", size::PASSES), ("-Oz", &["-Oz"]), ("-O3", &["-O3"])];
 
-/// Builds every variant and prints the sizes; each file stays, to be timed by `node tests/node/bench.mjs FILE FIXTURE`.
+/// Builds every variant and prints the sizes. The files remain, so that `node tests/node/bench.mjs FILE FIXTURE` can
+/// time them.
 pub(crate) fn compare() -> Result {
     let mut rows = Vec::new();
     for variant in VARIANTS {
@@ -86,7 +87,7 @@ pub(crate) fn compare() -> Result {
     Ok(())
 }
 
-/// The next variant compiles to the same place.
+/// Copies the compiled file, because the next variant overwrites it.
 fn keep(compiled: &Path, name: &str) -> Result<std::path::PathBuf> {
     let file = place::target().join("web").join(format!("{name}.wasm"));
     fs::create_dir_all(place::target().join("web"))?;

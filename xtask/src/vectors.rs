@@ -1,4 +1,4 @@
-//! `cargo xtask vectors`: the test vectors, written by `tests` and the same every time.
+//! `cargo xtask vectors`: generates the deterministic test vectors with the `tests` crate.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, command, place, programs};
@@ -23,7 +23,7 @@ fn write_to(folder: &Path) -> Result {
     command::run(command::program(&programs::build(programs::VECTORS)?.display().to_string()).arg(folder))
 }
 
-/// Writes the vectors elsewhere and compares them with the committed ones.
+/// Generates the vectors in a scratch directory and compares them with the committed ones.
 fn check() -> Result {
     let fresh = place::target().join("vectors");
     if fresh.exists() {
@@ -40,7 +40,7 @@ fn check() -> Result {
     Err(format!("not as committed: {}; `cargo xtask vectors` writes them anew", names.join(", ")).into())
 }
 
-/// The names of files that only one folder has, or that differ; notes for readers do not count.
+/// Returns the names of the files that differ or exist in only one directory. Markdown files are ignored.
 fn differing(committed: &Path, fresh: &Path) -> Result<Vec<OsString>> {
     let names: BTreeSet<OsString> = files(committed)?.into_iter().chain(files(fresh)?).collect();
     let same = |name: &OsString| {

@@ -1,4 +1,4 @@
-//! The pages: built over the npm package into the target folder, and tested in a browser.
+//! The pages: built on the npm package into the target directory, and tested in a browser.
 
 use crate::setup::{self, Part};
 use crate::stage::{Outcome, Run};
@@ -8,10 +8,10 @@ use std::{
     process::Command,
 };
 
-/// What building the pages needs.
+/// The tools needed to build the pages.
 pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES];
 
-/// What testing them needs.
+/// The tools needed to test the pages.
 pub(crate) const TEST_NEEDS: &[&Part] =
     &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::BROWSER];
 
@@ -23,7 +23,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// Builds the widget and the pages, if they are not there as their sources are; answers their folder.
+/// Builds the widget and the pages if they are out of date, and returns their directory.
 pub(crate) fn build() -> Result<PathBuf> {
     let (package, site) = (npm::build()?, place::target().join("web/site"));
     let inputs = [npm::read_by_build(), vec![place::demo_web()]].concat();
@@ -35,7 +35,7 @@ fn build_into(site: &Path, package: &Path) -> Result {
     let modules = place::demo_web().join("node_modules");
     let installed = modules.join("@medproof/verify");
     bindings::renew(&installed)?;
-    // As npm would install it: without its sources.
+    // Install it as npm would, without its sources.
     for folder in ["dist", "messages"] {
         place::copy(&package.join(folder), &installed.join(folder))?;
     }
@@ -48,7 +48,7 @@ fn build_into(site: &Path, package: &Path) -> Result {
     for project in [".", "src/saved"] {
         command::run(node("typescript/bin/tsc").args(["-p", project]))?;
     }
-    // Each empties its folder first, so a page comes before what lies below it.
+    // Each build empties its output directory, so parents come before their subdirectories.
     let builds = [
         ("vite.config.ts", site.to_path_buf()),
         ("vite.shops.config.ts", site.join("widget")),
@@ -64,8 +64,8 @@ fn build_into(site: &Path, package: &Path) -> Result {
     Ok(())
 }
 
-/// Every test of the pages: against the lying node, and against a real one. Pictures of each state go to the folder that
-/// `MEDPROOF_PICTURES` names.
+/// Runs all tests of the pages, against the lying node and a real one. Screenshots of each state go to the directory in
+/// `MEDPROOF_PICTURES`.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let site = build()?;
     reproduce::names_no_folder(&site)?;
@@ -73,32 +73,31 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     run.check(&mut in_browser(&site)?)
 }
 
-/// Prints what a browser loads for the patient page, the npm package and the widget, and holds it against its bounds.
+/// Prints the download sizes of the patient page, the npm package and the widget, and checks their limits.
 pub(crate) fn sizes(site: &Path) -> Result {
     weigh(site)?;
     npm::widget(site)
 }
 
-/// How long the patient page takes for an answer, and the console for a pack that is given out and for its lists, against their
-/// bounds.
+/// Times a verdict on the patient page, and dispensing and lists in the console, and checks their limits.
 pub(crate) fn bench() -> Result {
     let mut runner = in_browser(&build()?)?;
-    // One after the other: side by side they would time each other. And in the browser that people have.
+    // Run one at a time so that they do not disturb each other, and use the full browser that users have.
     runner.env("MEDPROOF_CHROMIUM", "/usr/bin/chromium");
     let benches = ["speed.bench.js", "giving.bench.js", "lists.bench.js", "day.bench.js"];
     command::run(runner.arg("--test-concurrency=1").args(benches))
 }
 
-/// Writes thirty photographs into `folder`, and which of them the patient page reads.
+/// Writes thirty photographs into `folder`, with a list of those that the patient page can read.
 pub(crate) fn photographs(folder: &Path) -> Result {
     let mut runner = in_browser(&build()?)?;
     command::run(runner.env("MEDPROOF_PICTURES", folder).arg("photographs.bench.js"))
 }
 
-/// The test runner, for the files of `tests/web`.
+/// Creates the test runner command for the files in `tests/web`.
 fn in_browser(site: &Path) -> Result<Command> {
     let mut runner = command::program("node");
-    // Two files at a time: left to itself Node runs one where there are two cores, and much of a file is waiting.
+    // Run two files at a time. Node would run only one on two cores, and the tests spend much of their time waiting.
     runner.args(["--test", "--test-concurrency=2", "--test-reporter=tap"]);
     runner.current_dir(place::root().join("tests/web"));
     runner.env("MEDPROOF_SITE", site).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
@@ -108,14 +107,14 @@ fn in_browser(site: &Path) -> Result<Command> {
     Ok(runner)
 }
 
-/// Prints what a first visitor of the patient page loads, without the scanner, and holds it against its bound.
+/// Prints what a first-time visitor of the patient page downloads, without the scanner, and checks the limit.
 fn weigh(site: &Path) -> Result {
     let mut rows = Vec::new();
     let mut together = 0;
     for path in std::fs::read_dir(site.join("assets"))?.map(|entry| entry.map(|entry| entry.path())) {
         let path = path?;
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        // One of two languages is loaded; the larger one counts.
+        // Only one of the two languages is loaded, so count the larger one.
         if NOT_LOADED.iter().any(|start| name.starts_with(start)) {
             continue;
         }
@@ -136,8 +135,8 @@ fn weigh(site: &Path) -> Result {
     Ok(())
 }
 
-/// What is loaded when somebody scans, keeps a pack, checks several, asks what happened, opens what was kept of that or has a
-/// recalled pack, and the smaller of two languages.
+/// Prefixes of the files that do not count: the smaller language, and those loaded on demand for scanning, saved packs,
+/// checking several packs, history (current or saved) and recalls.
 const NOT_LOADED: &[&str] = &[
     "zxing_",
     "scan_worker",
@@ -155,5 +154,6 @@ const NOT_LOADED: &[&str] = &[
     "en-",
 ];
 
-/// Maximum size of the patient page until its first answer. `light.test.js` checks the same in a browser, with the node's answers.
+/// The maximum gzipped size of the patient page up to its first verdict. `light.test.js` checks the same in a browser,
+/// including the node's responses.
 const BOUND_GZIP: u64 = 300 * 1024;

@@ -1,14 +1,14 @@
-//! A witness and a reader of logs that other people wrote in Go, at work with a node.
+//! Runs a third-party witness and log reader, both written in Go, against a node.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, command, made, place, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
-/// The test that this stage runs. The stage `tests` leaves it out.
+/// The test that this stage runs. The `tests` stage skips it.
 pub(crate) const TEST: &str = "witnesses::a_witness_cosigns";
 
-/// Builds both, and runs the test that needs them.
+/// Builds both programs and runs the test that needs them.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if !command::succeeds(&mut go(&["list", "-m"])) || !command::succeeds(command::program("ssh").arg("-V")) {
         return Ok(Outcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
@@ -22,7 +22,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if passed == 1 { Ok(Outcome::Passed) } else { Err("the test did not run".into()) }
 }
 
-/// Builds both programs, once a run.
+/// Builds both programs, once per run.
 pub(crate) fn build() -> Result {
     made::once_a_run("the witness", || {
         command::run(&mut go(&["vet", "."]))?;

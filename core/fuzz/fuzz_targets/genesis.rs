@@ -1,4 +1,4 @@
-//! `medproof_tests::fuzz` says what is checked.
+//! Fuzz target. See `medproof_tests::fuzz` for the properties it checks.
 #![no_main]
 
 libfuzzer_sys::fuzz_target!(|data: &[u8]| medproof_tests::fuzz::run("genesis", data));

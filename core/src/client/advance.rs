@@ -1,4 +1,4 @@
-//! Going forward: hand-overs, a newer header, and proof that history was only added to.
+//! Light client updates: validator set hand-overs, a newer header, and proof that the log is append-only.
 //!
 //! ```text
 //! update = prelude(4) ‖ hand-overs ‖ header ‖ certificate
@@ -16,17 +16,17 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// What a client that was away needs to reach a newer header; nothing in it believed yet.
+/// An unverified update that brings a client to a newer header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "an update has these fields in format version 0")]
 pub struct Update {
     /// Every change of the set since the client's newest header, ascending.
     pub hand_overs: Vec<HandOver>,
-    /// The header to reach. If it changes the set itself, it is the last hand-over's.
+    /// The target header. If it changes the validator set, it is also the header of the last hand-over.
     pub header: Header,
-    /// The quorum over that header.
+    /// The quorum certificate for the target header.
     pub certificate: Certificate,
-    /// That the log at that header contains the client's log.
+    /// Proof that the target header's log extends the client's log.
     pub consistency: Option<Consistency>,
 }
 
@@ -40,20 +40,20 @@ pub struct Consistency {
     pub proof: LogProof,
 }
 
-/// How an update was taken.
+/// The result of applying an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Advanced {
-    /// The newest trusted height now.
+    /// The newest trusted height after the update.
     pub height: Height,
-    /// Whether it was shown that the new log contains the old one.
+    /// Whether the new log was proved to extend the old one.
     pub is_history_shown: bool,
     /// Whether the newest trusted header changed.
     pub is_newer: bool,
 }
 
 impl Client {
-    /// Goes forward to the update's header. On an error it stays where it is, and keeps fork evidence.
+    /// Advances to the update's header. On error the trusted header is unchanged, but any fork evidence is recorded.
     pub fn advance(&mut self, update: &Update, now: UnixMillis) -> Result<Advanced, TrustError> {
         self.go_forward(update, now).map_err(|refusal| *refusal)
     }
@@ -78,7 +78,7 @@ impl Client {
         Ok(Advanced { height: self.newest.height(), is_history_shown, is_newer })
     }
 
-    /// The log size from which the next update should prove consistency.
+    /// Returns the log size from which the next update should prove consistency.
     pub const fn history_size(&self) -> TreeSize {
         self.history.0
     }

@@ -1,4 +1,4 @@
-//! The verdict about one pack from a bucket that holds it among others.
+//! Verification of one pack against a bucket.
 
 use super::{
     Client, TrustError,
@@ -18,9 +18,9 @@ use crate::{
 };
 
 impl Client {
-    /// What a bucket has to be asked by that holds the scanned pack: the first `len_bits` bits of its path.
+    /// Returns the bucket prefix to request for a scanned pack: the first `len_bits` bits of its path.
     ///
-    /// `None` unless the scan names one pack under one code, and `len_bits` is one that a bucket may have.
+    /// Returns `None` unless the scan identifies exactly one pack key and `len_bits` is a valid prefix length.
     pub fn bucket_prefix(&self, scan: &Scan, len_bits: u8) -> Option<Prefix> {
         let Scan::Read(reading) = scan else { return None };
         let keys = keys(reading);
@@ -29,10 +29,11 @@ impl Client {
         is_allowed.then(|| Prefix::new(&Paths::new(self.anchor.chain_id()).pack(pack), len_bits))
     }
 
-    /// The verdict about one scanned pack, from a bucket.
+    /// Verifies one scanned pack against a bucket.
     ///
-    /// The scan must name one pack under one code, and the bucket be that product's. Of several readings one is looked at, as by
-    /// [`Self::verify`]; what was typed and is nowhere is asked about first, as by [`Self::settle`].
+    /// The scan must identify exactly one pack key, and the bucket must be for the same product. As in
+    /// [`Self::verify`], only one reading of an ambiguous scan is checked. As in [`Self::settle`], a typed code that is
+    /// not found prompts the user to check it first.
     pub fn verify_bucket(&mut self, scan: &Scan, bucket: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = as_it_stands(scan) else { return unread(scan) };
         let verdict = match self.check_bucket(reading, bucket, now) {
@@ -57,14 +58,14 @@ impl Client {
     }
 }
 
-/// The scan names one pack of the bucket's product, and the prefix covers it.
+/// Checks that the scan identifies one pack of the bucket's product and that the prefix covers it.
 fn check_asked(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<(), Refusal> {
     let [Key::Pack(pack)] = keys else { return Err(TrustError::OtherScan.into()) };
     let is_covered = bucket.prefix.len_bits() >= MIN_BITS && bucket.prefix.contains(&paths.pack(pack));
     if pack.product == bucket.product && is_covered { Ok(()) } else { Err(TrustError::OtherScan.into()) }
 }
 
-/// What the leaves say about the scan, after checking that they are all those of the bucket.
+/// Derives the facts for the scan and checks that the proof has exactly the bucket's leaves.
 fn bucket_facts(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<Facts, Refusal> {
     let proof = bucket.state.as_state_proof();
     let mut recorder = Recorder::new(proof);

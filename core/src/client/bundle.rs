@@ -1,4 +1,4 @@
-//! The verdict about one scan from a bundle, and what else the bundle shows.
+//! Verification of one scan against a bundle, including the bundle's names and timeline.
 
 use super::{
     Client,
@@ -21,23 +21,23 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A verdict with everything that was proved beside it.
+/// A verdict together with the verified parts of its bundle.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Opened {
     /// The verdict.
     pub verdict: Verdict,
-    /// What the product is called, if its leaf holds the hash.
+    /// The product information, if it matches the hash in the product's leaf.
     pub product: Option<ProductInfo>,
-    /// Who released the lot, if its leaf holds the hash.
+    /// The member that released the lot, if its information matches the hash in its leaf.
     pub issuer: Option<MemberInfo>,
-    /// What happened to the pack or unit, by day, if it leads to the leaf's running hash.
+    /// The history of the pack or unit by day, if it matches the leaf's running hash.
     pub timeline: Option<Vec<LogEntry>>,
-    /// Parts that the bundle has and the leaves do not bear out. They say nothing about the pack.
+    /// Parts of the bundle that do not match the proved leaves. They do not affect the verdict.
     pub refused: Vec<BundlePart>,
 }
 
-/// A part of a bundle beside its proof.
+/// An optional part of a bundle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BundlePart {
@@ -50,7 +50,7 @@ pub enum BundlePart {
 }
 
 impl BundlePart {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::Product => "bundle.product-refused",
@@ -61,8 +61,8 @@ impl BundlePart {
 }
 
 impl Client {
-    /// The verdict about one scan from the proof in a bundle, as [`Self::verify`] gives it, and what the proved
-    /// leaves bear out of the bundle's other parts.
+    /// Verifies a scan against the bundle's proof, like [`Self::verify`], and checks the bundle's other parts against
+    /// the proved leaves.
     pub fn verify_bundle(&mut self, scan: &Scan, bundle: &[u8], now: UnixMillis, policy: &Policy) -> Opened {
         let Some(reading) = as_it_stands(scan) else { return Opened::bare(unread(scan)) };
         match self.check_bundle(reading, bundle, now) {
@@ -121,7 +121,7 @@ impl Opened {
         opened
     }
 
-    /// Notes a part that is not borne out.
+    /// Passes `part` through, recording it as refused if it is `None`.
     fn held<T>(&mut self, part: Option<T>, name: BundlePart) -> Option<T> {
         if part.is_none() {
             self.refused.push(name);
@@ -130,7 +130,7 @@ impl Opened {
     }
 }
 
-/// The pack or unit that the timeline is about, and the head of its chain; one where the scan names one.
+/// Returns the path and custody head of the timeline's pack or unit, if the scan identifies exactly one.
 fn item(facts: &Facts, units: &[(Path, Custody)]) -> Option<(Path, Custody)> {
     match facts.packs.as_slice() {
         [] => units.first().copied(),

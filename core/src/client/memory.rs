@@ -1,4 +1,4 @@
-//! What a light client keeps between runs.
+//! Persistent state of the light client.
 //!
 //! ```text
 //! memory = prelude(13) ‖ anchor (u16 length) ‖ newest header ‖ ranges ‖ log size u64 ‖ log root 32
@@ -7,8 +7,8 @@
 //!        ‖ fork: 0 | 1 ‖ height u64 | 2 ‖ fork
 //! ```
 //!
-//! It is the device's own data and is believed: keep it where only the application can write. It is
-//! to be stored *before* an answer is shown, so that a restart cannot bring an older trust back.
+//! This state is trusted without verification, so store it where only the application can write. Save it *before*
+//! showing a result, so that a restart cannot roll back to older trusted state.
 
 use super::{
     Client,
@@ -29,7 +29,7 @@ use crate::{
 use alloc::vec::Vec;
 
 impl Client {
-    /// Goes on from what was stored, if it belongs to `anchor`; otherwise begins anew from the anchor.
+    /// Restores the saved state if it belongs to `anchor`. Otherwise starts afresh from the anchor.
     pub fn resume(anchor: Anchor, memory: &[u8]) -> Result<Self, DecodeError> {
         let client = Self::from_bytes(memory)?;
         Ok(if client.anchor == anchor { client } else { Self::new(anchor) })

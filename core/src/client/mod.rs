@@ -5,8 +5,8 @@
 //!               └────verify(scan, proof)──► Verdict
 //! ```
 //!
-//! A certificate once checked is remembered by header hash, so the next pack under the same header
-//! costs hashing only. A fork, once seen, is kept as evidence and answers everything from then on.
+//! Verified certificates are cached by header hash, so further packs under the same header only need hashing. Once a
+//! fork is detected, the evidence is stored and every later check reports the fork.
 
 mod advance;
 mod bucket;
@@ -36,7 +36,7 @@ use crate::{
 use ranges::Ranges;
 use remembered::{Certified, Seen};
 
-/// A light client. It holds what it trusts; bytes from nodes are checked against that.
+/// A light client. Verifies data from nodes against its trusted state.
 #[derive(Clone, Debug)]
 pub struct Client {
     anchor: Anchor,
@@ -52,7 +52,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// A client that trusts `anchor` and nothing else.
+    /// Creates a client that trusts only `anchor`.
     pub fn new(anchor: Anchor) -> Self {
         let newest = anchor.header().clone();
         let history = newest.log().unwrap_or((TreeSize(0), LogHash::empty_root()));
@@ -69,28 +69,28 @@ impl Client {
         }
     }
 
-    /// The anchor.
+    /// Returns the anchor.
     pub const fn anchor(&self) -> &Anchor {
         &self.anchor
     }
 
-    /// The newest header that a quorum was seen to sign, or the anchor's.
+    /// Returns the newest certified header, or the anchor's header if there is none.
     pub const fn newest(&self) -> &Header {
         &self.newest
     }
 
-    /// The height at which a fork was seen. Only a new anchor clears it.
+    /// Returns the height of a detected fork. Only a new anchor clears it.
     pub const fn forked_at(&self) -> Option<Height> {
         self.forked_at
     }
 
-    /// Evidence of the fork, if both certificates are still at hand.
+    /// Returns the fork evidence, if both certificates are still available.
     pub const fn fork(&self) -> Option<&Fork> {
         self.fork.as_ref()
     }
 }
 
-/// What a proof must be asked for to answer a scan.
+/// Returns the keys to request in a proof for this reading.
 #[cfg(feature = "prove")]
 pub fn scan_keys(reading: &crate::scan::Reading) -> alloc::vec::Vec<crate::proof::Key> {
     verify::keys(reading)

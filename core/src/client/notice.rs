@@ -1,4 +1,4 @@
-//! Who recalled a lot or product, when and why.
+//! Verification of recall and withdrawal notices.
 
 use super::{Client, TrustError};
 use crate::{
@@ -15,26 +15,26 @@ use crate::{
     trust_error::Refusal,
 };
 
-/// A recall or withdrawal that is in force, as the event says that ordered it.
+/// An active recall or withdrawal, as recorded in the event that ordered it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Recalled {
-    /// What was ordered.
+    /// The recall or withdrawal.
     pub measure: Measure,
     /// The kind of the event.
     pub kind: EventKind,
-    /// On which day.
+    /// The day of the event.
     pub day: Day,
-    /// In which role the sender ordered it.
+    /// The role in which the sender acted.
     pub role: MemberRole,
-    /// Who that is; absent unless its leaf holds the hash.
+    /// The sender's information, if it matches the hash in the sender's leaf.
     pub sender: Option<MemberInfo>,
 }
 
 impl Client {
-    /// Who ordered the recall or withdrawal of a lot, or of a whole product, when and why.
+    /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
     ///
-    /// Refused is also an event about something else, and one whose measure is no longer in force.
+    /// Also fails if the event is about a different lot or product, or if the restriction is no longer in force.
     pub fn verify_notice(
         &mut self,
         product: &ProductCode,

@@ -1,4 +1,4 @@
-//! Which validator set was in force at which height and time.
+//! The height and time range in which each validator set was active.
 //!
 //! ```text
 //! set A: heights (anchor, h1]   times (t0, t1]
@@ -6,8 +6,8 @@
 //! set C: heights (h2, …         times (t2, …
 //! ```
 //!
-//! A header is checked only against the set in force at its height. Past sets are kept for one
-//! trusting period, so that retired keys can neither sign on nor rewrite.
+//! A header is checked only against the set that was active at its height. Past sets are retained for one trusting
+//! period, so that retired keys can neither extend nor rewrite the chain.
 
 use super::{TrustError, trust::check_certificate};
 use crate::{
@@ -40,17 +40,17 @@ struct Range {
 pub(super) struct Ranges(Vec<Range>);
 
 impl Ranges {
-    /// From `header` on, `set` is in force.
+    /// Creates ranges in which `set` is active after `header`.
     pub(super) fn new(set: ValidatorSet, header: &Header) -> Self {
         Self(alloc::vec![Range { after: Boundary::of(header), set }])
     }
 
-    /// The hash of the set in force at `height`.
+    /// Returns the hash of the set that is active at `height`.
     pub(super) fn set_hash_at(&self, height: Height) -> Option<&Digest> {
         self.0.iter().rfind(|range| range.after.height < height).map(|range| range.set.hash())
     }
 
-    /// The set in force at the header's height, which the header must name.
+    /// Returns the set that is active at the header's height. Fails if the header names a different set.
     pub(super) fn set_for(&self, header: &Header) -> Result<&ValidatorSet, Refusal> {
         let height = header.height();
         let index = self.0.partition_point(|range| range.after.height < height);
@@ -71,26 +71,26 @@ impl Ranges {
         }
     }
 
-    /// Whether `header` is the trusted header at which some range begins.
+    /// Returns true if `header` is the trusted header at which a range begins.
     pub(super) fn is_boundary(&self, header: &Header) -> bool {
         let boundary = Boundary::of(header);
         self.0.iter().any(|range| range.after == boundary)
     }
 
-    /// Whether some range begins at the height of `header` with another header.
+    /// Returns true if a range begins at the same height as `header` but with a different header.
     pub(super) fn is_other_boundary(&self, header: &Header) -> bool {
         let boundary = Boundary::of(header);
         self.0.iter().any(|range| range.after.height == boundary.height && range.after != boundary)
     }
 
-    /// Whether the set that `header` names as next is the newest one here.
+    /// Returns true if `set_hash` is the hash of the newest set.
     pub(super) fn is_newest(&self, set_hash: &Digest) -> bool {
         self.0.last().is_some_and(|range| range.set.hash() == set_hash)
     }
 
-    /// Appends the set that a hand-over brings, checked up to its certificate.
+    /// Verifies a hand-over, including its certificate, and appends the new set.
     ///
-    /// Precondition: the hand-over's header lies above every trusted header.
+    /// Precondition: the hand-over's header is higher than every trusted header.
     pub(super) fn hand_over(&mut self, hand_over: &HandOver) -> Result<(), Refusal> {
         let HandOver { header, certificate, new_set } = hand_over;
         if self.0.last().is_none_or(|range| header.height() <= range.after.height) {
@@ -107,7 +107,7 @@ impl Ranges {
         Ok(())
     }
 
-    /// Forgets sets that went out of force before `time`.
+    /// Drops sets that were retired before `time`.
     pub(super) fn forget_before(&mut self, time: UnixMillis) {
         let ended = self.0.iter().skip(1).take_while(|range| range.after.time < time).count();
         self.0.drain(..ended);

@@ -1,4 +1,4 @@
-//! What a client remembers of headers and packs, within fixed bounds.
+//! Bounded caches of verified headers and recently seen packs.
 
 use crate::{
     certificate::Certificate,
@@ -12,17 +12,17 @@ use alloc::vec::Vec;
 pub(super) struct Certified(Vec<(Header, Certificate)>);
 
 impl Certified {
-    /// Whether the certificate of this very header was checked before.
+    /// Returns true if this exact header has already been verified.
     pub(super) fn contains(&self, header: &Header) -> bool {
         self.0.iter().any(|(known, _)| known == header)
     }
 
-    /// Another certified header of the same height.
+    /// Returns a different certified header at the same height, if there is one.
     pub(super) fn conflicting(&self, header: &Header) -> Option<&(Header, Certificate)> {
         self.0.iter().find(|(known, _)| known.height() == header.height() && known != header)
     }
 
-    /// Remembers a checked certificate, forgetting the oldest beyond [`MAX_CERTIFIED`].
+    /// Caches a verified certificate, evicting the oldest beyond [`MAX_CERTIFIED`].
     pub(super) fn remember(&mut self, header: Header, certificate: Certificate) {
         if self.contains(&header) {
             return;
@@ -33,28 +33,28 @@ impl Certified {
         self.0.push((header, certificate));
     }
 
-    /// Headers with their certificates, oldest first.
+    /// Iterates over headers and certificates, oldest first.
     pub(super) fn iter(&self) -> impl ExactSizeIterator<Item = &(Header, Certificate)> {
         self.0.iter()
     }
 }
 
-/// The newest height at which a pack, or a seller's member, was seen, oldest entry first.
+/// The greatest height at which each pack or seller was seen, oldest entry first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen(Vec<(Path, Height)>);
 
 impl Seen {
-    /// Goes on from stored entries, oldest first, none of which names a path twice.
+    /// Restores saved entries, oldest first. The paths must be distinct.
     pub(super) const fn resume(entries: Vec<(Path, Height)>) -> Self {
         Self(entries)
     }
 
-    /// The newest height at which `path` was seen.
+    /// Returns the greatest height at which `path` was seen.
     pub(super) fn newest(&self, path: &Path) -> Option<Height> {
         self.0.iter().find(|(known, _)| known == path).map(|(_, height)| *height)
     }
 
-    /// Remembers that `path` was seen at `height`, forgetting the oldest entry beyond [`MAX_SEEN`].
+    /// Records that `path` was seen at `height`, evicting the oldest entry beyond [`MAX_SEEN`].
     pub(super) fn remember(&mut self, path: &Path, height: Height) {
         let newest = self.newest(path).map_or(height, |known| known.max(height));
         let place = self.0.iter().position(|(known, _)| known == path);
@@ -65,16 +65,16 @@ impl Seen {
         self.0.push((*path, newest));
     }
 
-    /// Paths with their heights, oldest entry first.
+    /// Iterates over paths and heights, oldest entry first.
     pub(super) fn iter(&self) -> impl ExactSizeIterator<Item = &(Path, Height)> {
         self.0.iter()
     }
 }
 
-/// How many checked headers are remembered.
+/// Maximum number of cached headers.
 pub(super) const MAX_CERTIFIED: usize = 16;
 
-/// How many packs are remembered with the height at which they were seen.
+/// Maximum number of packs whose last seen height is cached.
 pub(super) const MAX_SEEN: usize = 1_024;
 
 #[cfg(test)]
@@ -98,7 +98,7 @@ mod tests {
         for number in 0..MAX_SEEN {
             seen.remember(&path(number), Height(1));
         }
-        // Seen again, it is the youngest.
+        // Seeing a pack again makes it the newest entry.
         seen.remember(&path(0), Height(5));
         seen.remember(&path(MAX_SEEN), Height(1));
         assert_eq!(seen.iter().count(), MAX_SEEN);

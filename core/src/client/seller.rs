@@ -1,4 +1,4 @@
-//! Who a shop is: the member whose information holds the shop's domain.
+//! Seller verification: identifies the member that lists a shop's domain.
 //!
 //! ```text
 //! domain on the page ──► node: some member ──► bundle: proof with the one key "member" ‖ member information
@@ -7,10 +7,10 @@
 //!                                holds the domain
 //! ```
 //!
-//! The domain decides, not the node: whichever member it names, the proved information must hold the very
-//! domain that was asked for. That no member has a domain cannot be proved, so the answer is "proved" or "not proved",
-//! and "not proved" says nothing bad about a shop. A member states its domains itself; the proof shows who
-//! stated them and that this member may give medicines to patients.
+//! The node is not trusted to choose the member: the proved member information must list the exact domain requested. It
+//! is impossible to prove that no member lists a domain, so the result is "proved" or "not proved", and "not proved"
+//! does not mean that the shop is illegitimate. Members declare their own domains. The proof shows which member
+//! declared the domain and that this member may dispense to patients.
 
 use super::{Client, TrustError};
 use crate::{
@@ -26,31 +26,31 @@ use crate::{
     verdict::{AsOf, Checked, Freshness, Policy, Trust, codes, freshness},
 };
 
-/// What was proved about the seller behind a domain.
+/// The result of verifying the seller at a domain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Seller {
-    /// Why the seller is not proved; `None` if it is.
+    /// The reason verification failed, or `None` if it succeeded.
     pub doubt: Option<SellerDoubt>,
-    /// Whether a quorum vouches for the member's leaf.
+    /// The trust status of the member's leaf.
     pub trust: Trust,
-    /// How old the answer is; absent where nothing was proved.
+    /// The age of the proof, or `None` if nothing was proved.
     pub freshness: Option<Freshness>,
-    /// The header that the answer is about.
+    /// The header that the result refers to.
     pub as_of: Option<AsOf>,
-    /// The member that the proof is about, if it has a leaf that this client reads.
+    /// The member in the proof, if it has a leaf that this client can decode.
     pub member: Option<(MemberId, Member)>,
-    /// Who that is; absent unless the leaf commits to it and it holds the domain.
+    /// The member's information, if the leaf commits to it and it lists the domain.
     pub info: Option<MemberInfo>,
 }
 
-/// Why a seller is not proved. The first that applies, in this order.
+/// The reason a seller could not be verified. The first variant that applies is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum SellerDoubt {
-    /// What was asked for is not written as a domain.
+    /// The input is not a valid domain name.
     MalformedDomain,
-    /// Trust was not reached.
+    /// The proof could not be verified.
     Trust(TrustError),
     /// The leaf or its state is newer than this client.
     Newer,
@@ -60,22 +60,22 @@ pub enum SellerDoubt {
     NoInformation,
     /// The leaf does not commit to the information.
     OtherInformation,
-    /// The information does not hold the domain.
+    /// The information does not list the domain.
     OtherDomain,
-    /// The member may not act for now.
+    /// The member is suspended.
     Suspended,
-    /// The member may not act any more.
+    /// The member is permanently excluded.
     Excluded,
-    /// The member has no role that gives medicines to patients.
+    /// The member has no role that may dispense to patients.
     Role,
     /// The proof is too old, or the member was seen at a newer height before.
     Stale,
-    /// The header lies ahead of the device's clock.
+    /// The header's time is ahead of the device's clock.
     Future,
 }
 
 impl SellerDoubt {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::MalformedDomain => "seller.malformed-domain",
@@ -103,10 +103,10 @@ impl core::fmt::Display for SellerDoubt {
 impl core::error::Error for SellerDoubt {}
 
 impl Client {
-    /// Whether the seller at `domain` is a member that may give medicines to patients.
+    /// Checks that the seller at `domain` is a member that may dispense to patients.
     ///
-    /// `bundle` holds the proof about one member, in full or QR form, and that member's information. `domain` is a
-    /// host name in lower case, without port; a name in other letters as `xn--`.
+    /// `bundle` contains a full or QR proof for one member and that member's information. `domain` is a lowercase host
+    /// name without a port. Internationalized names must be in Punycode (`xn--`).
     pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now: UnixMillis, policy: &Policy) -> Seller {
         if !is_domain(domain) {
             return Seller::doubted(SellerDoubt::MalformedDomain, Trust::NotChecked);
@@ -138,7 +138,7 @@ impl Client {
     }
 }
 
-/// What a quorum vouches for, and the information that came with it.
+/// A proved member leaf and the unverified information that came with it.
 struct Found {
     member: MemberId,
     leaf: Option<Member>,
@@ -192,13 +192,13 @@ impl Found {
     }
 }
 
-/// Whether the leaf commits to the information, and the information holds the domain: the same bytes, no suffix.
+/// Returns true if the leaf commits to `info` and `info` lists `domain` exactly (no suffix matching).
 fn holds(leaf: &Member, info: &MemberInfo, domain: &str) -> bool {
     info.hash() == leaf.info_hash && info.domains.iter().any(|known| known == domain)
 }
 
 impl Seller {
-    /// Whether the seller is proved.
+    /// Returns true if the seller was verified.
     pub const fn is_proved(&self) -> bool {
         self.doubt.is_none()
     }
@@ -208,7 +208,7 @@ impl Seller {
     }
 }
 
-/// Hospital and pharmacy: the roles that may give packs to patients.
+/// The roles that may dispense to patients: hospital and pharmacy.
 const DISPENSERS: [MemberRole; 2] = [MemberRole(4), MemberRole(5)];
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Verdicts about scans that can be read in several ways.
+//! Verification of ambiguous scans.
 
 use super::{Client, Contents, verify::unread};
 use crate::{
@@ -9,8 +9,8 @@ use crate::{
 use alloc::vec::Vec;
 
 impl Client {
-    /// One answer for each scan, from one proof about all their [plausible](Scan::plausible) readings, and how much of the
-    /// contents of scanned units the scans cover.
+    /// Verifies all [plausible](Scan::plausible) readings of the scans against one proof. Returns one result per scan,
+    /// and how much of each scanned unit's contents the scans cover.
     pub fn settle(
         &mut self,
         scans: &[Scan],

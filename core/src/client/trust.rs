@@ -1,4 +1,4 @@
-//! From a header with a certificate to a trusted header.
+//! Verification of headers and their certificates.
 
 use super::{Client, TrustError, ranges::Ranges};
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
 };
 
 impl Client {
-    /// Refuses everything once a fork was seen or the trusting period is over.
+    /// Fails if a fork was detected or the trusting period has expired.
     ///
     /// The period is measured once, from the newest header trusted before this step.
     pub(super) fn check_period(&self, now: UnixMillis) -> Result<(), Refusal> {
@@ -24,7 +24,7 @@ impl Client {
         if now > until { Err(TrustError::NeedsNewAnchor { until }.into()) } else { Ok(()) }
     }
 
-    /// The ranges after `hand_overs`; those already known are compared and skipped.
+    /// Returns the ranges after applying `hand_overs`. Known hand-overs are checked and skipped.
     ///
     /// A header that contradicts a known one is a fork, if it is certified.
     pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<Ranges, Refusal> {
@@ -53,7 +53,7 @@ impl Client {
         Ok(ranges)
     }
 
-    /// Checks that a quorum vouches for the leaves of `state`; the ranges to go forward with.
+    /// Checks `state` against a certified header and returns the updated ranges.
     pub(super) fn vouch(
         &mut self,
         hand_overs: &[HandOver],
@@ -70,8 +70,7 @@ impl Client {
 
     /// Checks that a quorum of the set in force at its height signed `header`.
     ///
-    /// On success the header is remembered, and so is a fork if another header of that height was
-    /// certified before.
+    /// Caches the header on success. Records a fork if a different header was already certified at that height.
     pub(super) fn certify(
         &mut self,
         ranges: &Ranges,
@@ -106,7 +105,7 @@ impl Client {
         self.ranges.forget_before(UnixMillis(kept_from));
     }
 
-    /// The hash of the set that must have signed the header at `height`.
+    /// Returns the hash of the set that must have signed the header at `height`.
     pub(super) fn set_hash_at(&self, height: Height) -> Result<&Digest, Refusal> {
         let anchor = self.anchor.header();
         if height == anchor.height() && self.ranges.is_boundary(anchor) {
@@ -116,10 +115,10 @@ impl Client {
         self.ranges.set_hash_at(height).ok_or_else(before)
     }
 
-    /// The set that must have signed `header`.
+    /// Returns the set that must have signed `header`.
     ///
-    /// The anchor's own header may be proved against, if the anchor's set signed it as well, and until that set is
-    /// forgotten: who got hold of its keys by then could end this client's trust.
+    /// Proofs may use the anchor's own header if the anchor's set also signed it, but only until that set is dropped.
+    /// Otherwise an attacker with the retired keys could fake a fork and disable this client.
     fn set_for<'a>(&'a self, ranges: &'a Ranges, header: &Header) -> Result<&'a ValidatorSet, Refusal> {
         let anchor = self.anchor.header();
         let is_at_anchor = header.height() == anchor.height() && header.set_hash() == anchor.next_set_hash();
@@ -129,7 +128,7 @@ impl Client {
         ranges.set_for(header)
     }
 
-    /// Keeps a fork, if another header of this certified header's height is trusted or certified.
+    /// Records a fork if a different header at the same height is already trusted or certified.
     fn check_fork(
         &mut self,
         ranges: &Ranges,
@@ -150,7 +149,7 @@ impl Client {
         Err(TrustError::Fork { height }.into())
     }
 
-    /// Times rise with heights; at one height a differing header goes on to become a fork.
+    /// Checks that time increases with height. Equal heights pass here and are left to fork detection.
     fn check_time_order(&self, header: &Header) -> Result<(), Refusal> {
         let (bound, found) = (self.newest.time(), header.time());
         let is_ordered = match header.height().cmp(&self.newest.height()) {

@@ -1,4 +1,4 @@
-//! From scans and a proof to verdicts.
+//! Verification of scans against a proof.
 
 use super::{Client, TrustError, ranges::Ranges};
 use crate::{
@@ -15,50 +15,51 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// Verdicts about several scans, from one proof.
+/// Verdicts for several scans, all from one proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Many {
-    /// One verdict for each scan, in their order.
+    /// One verdict per scan, in input order.
     pub verdicts: Vec<Verdict>,
     /// For each scanned SSCC, how much of its contents the scans cover.
     pub contents: Vec<Contents>,
 }
 
-/// How much of a unit's contents was seen.
+/// The scan coverage of a unit's contents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Contents {
     /// The unit.
     pub unit: Parent,
-    /// Direct children on the ledger.
+    /// Number of direct children on the ledger.
     pub children: u32,
-    /// Distinct direct children that were scanned, by their own code or by the codes of all that is in them.
+    /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
     pub seen: u32,
 }
 
 impl Contents {
-    /// Whether the scanned list is the whole of the unit.
+    /// Returns true if the scans cover the whole unit.
     pub const fn is_complete(&self) -> bool {
         self.seen == self.children
     }
 }
 
-/// What was checked about a disclosed record.
+/// The result of verifying a disclosed record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RecordAnswer {
-    /// Whether the fields belong to the commitment on the ledger; `None` if no such record is there.
+    /// Whether the fields match the commitment on the ledger, or `None` if the record does not exist.
     pub is_committed: Option<bool>,
-    /// The header that the answer is about.
+    /// The header that the result refers to.
     pub as_of: AsOf,
 }
 
 impl Client {
-    /// The verdict about one scan. `proof` is a proof in full or QR form.
+    /// Verifies one scan against a proof in full or QR form.
     ///
-    /// Of several readings only that of the scan as it stands is looked at, and only if the ledger has it: it is never called
-    /// bad here. [`Self::settle`] looks at all, and asks about what was typed and is nowhere before it calls it bad.
+    /// For an ambiguous scan, only the unrepaired reading is checked, and its verdict is used only if the ledger has a
+    /// match. An ambiguous scan is therefore never reported as bad here. [`Self::settle`] checks all readings, and
+    /// prompts the user to check a typed code that is not found before reporting it as bad.
     pub fn verify(&mut self, scan: &Scan, proof: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = as_it_stands(scan) else { return unread(scan) };
         let mut many = self.verify_many(&[Scan::Read(reading.clone())], proof, now, policy);
@@ -66,9 +67,9 @@ impl Client {
         alone(scan, verdict.unwrap_or_else(|| judge_unchecked(Trust::NotChecked, Identifier::NotProved)))
     }
 
-    /// The verdicts about several scans from one proof, which must answer exactly these.
+    /// Verifies several scans against one proof, which must cover exactly these scans.
     ///
-    /// Scans that cannot be read take no part in the proof.
+    /// Unreadable scans are not part of the proof.
     pub fn verify_many(&mut self, scans: &[Scan], proof: &[u8], now: UnixMillis, policy: &Policy) -> Many {
         let mut questions = Vec::new();
         for scan in scans {
@@ -102,7 +103,7 @@ impl Client {
         let path = Paths::new(self.anchor.chain_id()).record(disclosure.record_id());
         let (checked, leaf) = self.check_alone(key, &path, &proof).map_err(|refusal| *refusal)?;
         if checked.facts.newer {
-            // Something is there, and only a newer client reads it.
+            // A leaf exists, but this client is too old to decode it.
             return Err(ProofGap::Newer.into());
         }
         let is_committed = match leaf {
@@ -112,7 +113,7 @@ impl Client {
         Ok(RecordAnswer { is_committed, as_of: checked.as_of })
     }
 
-    /// Checks a proof about one key of one leaf, which lies at `path`; the leaf, if it is there and this client reads it.
+    /// Verifies a proof for a single key. Also returns the leaf at `path`, if it exists and this client can decode it.
     pub(super) fn check_alone(
         &mut self,
         key: Key,
@@ -125,7 +126,7 @@ impl Client {
         Ok((checked, value.and_then(|value| Leaf::from_value(value).ok())))
     }
 
-    /// Checks everything about a proof but what the leaves mean. One `Checked` for each question.
+    /// Verifies a proof without interpreting its leaves. Returns one `Checked` per query.
     pub(super) fn check(
         &mut self,
         questions: &[Vec<Key>],
@@ -137,7 +138,7 @@ impl Client {
         self.check_decoded(questions, &proof)
     }
 
-    /// As [`Self::check`], from the keys on.
+    /// Like [`Self::check`], but for a proof that is already decoded.
     pub(super) fn check_decoded(&mut self, questions: &[Vec<Key>], proof: &Proof) -> Result<Vec<Checked>, Refusal> {
         let mut asked = Vec::new();
         questions.iter().flatten().for_each(|key| add_distinct(&mut asked, key.to_wire()));
@@ -150,7 +151,7 @@ impl Client {
         Ok(self.take(ranges, header, facts))
     }
 
-    /// Goes forward with a header whose leaves are all accounted for.
+    /// Advances to a fully verified header and records the packs seen under it.
     pub(super) fn take(&mut self, ranges: Ranges, header: &Header, facts: Vec<Facts>) -> Vec<Checked> {
         let is_older = header.height() < self.newest.height();
         self.move_forward(ranges, header);
@@ -176,14 +177,15 @@ impl Client {
         for keys in questions {
             facts.push(facts::derive(&paths, keys, &mut recorder)?);
         }
-        // Below a leaf that only a newer client reads there may be leaves that it would require.
+        // A leaf that this client cannot decode may require further leaves, so skip the exactness check.
         if !facts.iter().any(|facts| facts.newer) {
             state.check_exact(&recorder.into_asked()).map_err(TrustError::State)?;
         }
         Ok(facts)
     }
 
-    /// Whether a pack was seen at a newer height; all packs of a proof are asked before any is remembered.
+    /// Builds the result and flags packs already seen at a greater height. Call this for all packs of a proof before
+    /// recording any of them.
     fn checked(&self, facts: Facts, as_of: AsOf, is_older: bool) -> Checked {
         let is_newer_known = |pack: &PackFact| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
         let is_superseded = facts.packs.iter().any(is_newer_known);
@@ -197,7 +199,7 @@ impl Client {
     }
 }
 
-/// Notes which paths are asked of a state proof.
+/// A wrapper that records which paths are looked up in a state proof.
 pub(super) struct Recorder<'a> {
     state: &'a StateProof,
     asked: Vec<Path>,
@@ -208,7 +210,7 @@ impl<'a> Recorder<'a> {
         Self { state, asked: Vec::new() }
     }
 
-    /// The asked paths, as often as they were asked.
+    /// Returns the requested paths, including duplicates.
     pub(super) fn into_asked(self) -> Vec<Path> {
         self.asked
     }
@@ -222,7 +224,7 @@ impl<'a> Source<'a> for Recorder<'a> {
     }
 }
 
-/// What a scan can be asked about, as keys, ascending; several where the pack carries several codes.
+/// Returns the sorted lookup keys for a reading. There are several if the pack carries several codes.
 pub(crate) fn keys(reading: &Reading) -> Vec<Key> {
     let mut keys = Vec::new();
     match &reading.target {
@@ -236,7 +238,7 @@ pub(crate) fn keys(reading: &Reading) -> Vec<Key> {
     keys
 }
 
-/// Puts a key in its place.
+/// Inserts a key in sorted order.
 #[inline(never)]
 fn add(ascending: &mut Vec<Key>, key: Key) {
     ascending.insert(ascending.partition_point(|before| *before < key), key);
@@ -249,7 +251,7 @@ fn read(scan: &Scan) -> Option<&Reading> {
     }
 }
 
-/// The reading that may be judged by itself: the only one, or the first of several if nothing was repaired for it.
+/// Returns the reading that can be verified alone: the only one, or the first of several if it needed no repairs.
 pub(super) fn as_it_stands(scan: &Scan) -> Option<&Reading> {
     match scan {
         Scan::Read(reading) => Some(reading),
@@ -258,7 +260,7 @@ pub(super) fn as_it_stands(scan: &Scan) -> Option<&Reading> {
     }
 }
 
-/// What the verdict about that reading alone says of the scan: one with others is never called bad by it.
+/// Converts the primary reading's verdict into the scan's verdict. An ambiguous scan is never reported as bad.
 pub(super) fn alone(scan: &Scan, verdict: Verdict) -> Verdict {
     match scan {
         Scan::Read(_) => verdict,
@@ -276,27 +278,27 @@ pub(super) fn unread(scan: &Scan) -> Verdict {
     judge_unchecked(Trust::NotChecked, identifier)
 }
 
-/// For each scanned SSCC: the unit that it stands for now, and how many of its direct children the scans cover.
+/// Returns, for each scanned SSCC, its current unit and the number of direct children the scans cover.
 ///
-/// Covered are scanned packs and units, and units of which every child is covered.
+/// A pack or unit is covered if it was scanned. A unit is also covered if all of its children are.
 fn contents(checked: &[Checked]) -> Vec<Contents> {
     let mut scanned = Vec::new();
-    // Each unit before a child that is covered, as one encoding; ascending.
+    // Sorted encodings of (unit, covered child) pairs.
     let mut covered = Vec::new();
     for Checked { facts, .. } in checked {
-        // A box whose codes name several packs is one box at most, and nobody knows which.
+        // Skip a box whose codes match several packs, since we cannot tell which one it is.
         if let [pack] = facts.packs.as_slice()
             && let PackLeaf::Live(Pack { place: Place::Inside(unit), .. }) = &pack.leaf
         {
             add_pair(&mut covered, unit, pack.path.to_wire());
         }
-        // A unit that stands above a scanned pack was not scanned itself.
+        // The parent unit of a scanned pack does not count as scanned.
         if let ([], [unit, ..]) = (facts.packs.as_slice(), facts.units.as_slice()) {
             scanned.push((unit.0, &unit.1));
             add_unit(&mut covered, unit);
         }
     }
-    // What is found at one depth counts at the next one up.
+    // Propagate coverage upward, one level per pass.
     for _ in 1..MAX_UNIT_DEPTH {
         for Checked { facts, .. } in checked {
             for unit in &facts.units {
@@ -327,7 +329,7 @@ fn add_pair(covered: &mut Vec<Vec<u8>>, unit: &Parent, child: Vec<u8>) {
     add_distinct(covered, pair);
 }
 
-/// How many children of a unit are covered, not counting the first `start`.
+/// Counts the covered children of a unit, skipping the first `start`.
 #[inline(never)]
 fn covered_from(covered: &[Vec<u8>], unit: &Parent, start: u32) -> u32 {
     let unit = unit.to_wire();

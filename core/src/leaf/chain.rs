@@ -1,7 +1,7 @@
-//! Leaves of the chain family: what the machine itself needs.
+//! Leaves of the chain family: parameters and internal state of the state machine.
 //!
-//! Validator set hash and rules version equal the header's fields, else the block is invalid;
-//! clients read the header only.
+//! A block is invalid unless the validator set hash and rules version leaves match its header. Clients read only the
+//! header.
 
 use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put_u48};
 use alloc::vec::Vec;
@@ -10,23 +10,23 @@ use alloc::vec::Vec;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Parameters {
-    /// An empty block is made after this many ms.
+    /// Idle time after which an empty block is produced, in ms.
     pub heartbeat_ms: u32,
-    /// For how many days a dispense may be undone.
+    /// Number of days within which a dispense may be undone.
     pub undo_days: u8,
-    /// How long a light client may rely on a trusted header, in ms.
+    /// The light client trusting period, in ms.
     pub trusting_period_ms: u64,
 }
 
 /// The event numbers used in one lane of one key: highest u48 ‖ bitmap 32.
 ///
-/// Bit *i* (least significant first within the last byte) stands for number highest − i.
+/// Bit *i* (least significant first within the last byte) corresponds to number highest − i.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Counter {
     /// The highest number used.
     pub highest: u64,
-    /// Which of the 256 numbers up to the highest were used.
+    /// Bitmap of the used numbers among the 256 up to `highest`.
     pub used: [u8; 32],
 }
 

@@ -34,7 +34,7 @@ pub struct StorageLimits {
     pub min_decicelsius: i16,
     /// Highest temperature, in 0.1 °C.
     pub max_decicelsius: i16,
-    /// Minutes that the item may spend outside in all.
+    /// Total minutes the item may spend outside these limits.
     pub cumulative_minutes: u16,
 }
 
@@ -66,11 +66,11 @@ pub struct Pack {
     pub state: StateCode,
     /// The lot that it belongs to.
     pub lot: LotRef,
-    /// What an undo or a release goes back to.
+    /// The state that an undo or release restores.
     pub prior: Option<Prior>,
     /// Units left in the pack; 0 when all was dispensed.
     pub quantity_left: u16,
-    /// The day since which the state holds, by header time.
+    /// The day the current state began, by header time.
     pub since: Day,
     /// Holder or parent unit.
     pub place: Place,
@@ -84,7 +84,7 @@ pub struct Pack {
     pub custody: Digest,
 }
 
-/// What an undo or a release goes back to.
+/// The state that an undo or release restores.
 ///
 /// 0 none, 1 ‖ state u8 ‖ quantity u16 ‖ place commitment 32, or 2 ‖ state u8 ‖ holds u8.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,67 +92,67 @@ pub struct Pack {
 pub enum Prior {
     /// The last change may be undone, at the place where it was made.
     Undo {
-        /// The state before.
+        /// The previous state.
         state: StateCode,
-        /// The quantity before; 0 for a unit.
+        /// The previous quantity, or 0 for a unit.
         quantity: u16,
         /// Commitment to the place.
         place: Digest,
     },
-    /// Held back; the state returns when the last hold is lifted.
+    /// The item is on hold. The previous state is restored when the last hold is lifted.
     Held {
-        /// The state before.
+        /// The previous state.
         state: StateCode,
-        /// By whom.
+        /// The active holds.
         holds: Holds,
     },
 }
 
-/// Who holds an item back, one bit each: locked by 1 holder, 2 issuer, 4 regulator; 8 cold-chain excursion,
-/// 16 quarantined by its holder.
+/// Bit flags for the holds on an item: 1 holder lock, 2 issuer lock, 4 regulator lock, 8 cold-chain excursion, 16
+/// holder quarantine.
 ///
-/// Each authority lifts only its own. Other bits are newer than this client.
+/// Each party can lift only its own hold. The other bits are reserved for newer clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Holds(u8);
 
 impl Holds {
-    /// The bit of a lock by the holder.
+    /// Locked by the holder.
     pub const HOLDER: u8 = 1;
-    /// The bit of a lock by the issuer.
+    /// Locked by the issuer.
     pub const ISSUER: u8 = 2;
-    /// The bit of a lock by a regulator.
+    /// Locked by a regulator.
     pub const REGULATOR: u8 = 4;
-    /// The bit of a cold-chain excursion.
+    /// Held after a cold-chain excursion.
     pub const EXCURSION: u8 = 8;
-    /// The bit of a quarantine by the holder.
+    /// Quarantined by the holder.
     pub const QUARANTINE: u8 = 16;
 
-    /// Takes at least one bit.
+    /// Creates the flags. At least one bit must be set.
     pub const fn new(bits: u8) -> Result<Self, DecodeError> {
         if bits == 0 { Err(DecodeError::Value) } else { Ok(Self(bits)) }
     }
 
-    /// The bits.
+    /// Returns the raw bits.
     pub const fn bits(self) -> u8 {
         self.0
     }
 
-    /// Whether a bit is newer than this client.
+    /// Returns true if a bit unknown to this client is set.
     pub const fn is_newer(self) -> bool {
         self.0 & 0xe0 != 0
     }
 
-    /// Whether storage limits were exceeded.
+    /// Returns true if storage limits were exceeded.
     pub const fn has_excursion(self) -> bool {
         self.0 & Self::EXCURSION != 0
     }
 }
 
-/// A pack untouched for long after expiry: state u8 ‖ lot 28 ‖ holder 32 ‖ events u32 ‖ custody 32.
+/// A compact leaf for a long-expired, inactive pack: state u8 ‖ lot 28 ‖ holder 32 ‖ events u32 ‖ custody 32.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct RetiredPack {
-    /// The state with all units folded in.
+    /// The effective state, including that of its enclosing units.
     pub state: StateCode,
     /// The lot that it belongs to.
     pub lot: LotRef,
@@ -307,7 +307,7 @@ pub(crate) fn get_limits(reader: &mut Reader<'_>) -> Option<StorageLimits> {
     Some(limits)
 }
 
-/// Appends what an undo or a release goes back to.
+/// Appends an optional prior state.
 pub(super) fn put_prior(prior: Option<Prior>, out: &mut Vec<u8>) {
     match prior {
         None => out.push(0),
@@ -320,7 +320,7 @@ pub(super) fn put_prior(prior: Option<Prior>, out: &mut Vec<u8>) {
     }
 }
 
-/// Reads what an undo or a release goes back to.
+/// Reads an optional prior state.
 #[inline(never)]
 pub(super) fn get_prior(reader: &mut Reader<'_>) -> Option<Prior> {
     let kind = reader.number(1);

@@ -14,9 +14,9 @@ use alloc::vec::Vec;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Member {
-    /// The state's number: 1 admitted, 2 suspended, 3 excluded; others are newer.
+    /// The state code: 1 admitted, 2 suspended, 3 excluded. Other values need a newer client.
     pub state: u8,
-    /// Bit r − 1 stands for role r.
+    /// Role bitmap: bit r − 1 is set for role r.
     pub roles: u16,
     /// The newest key's number.
     pub newest_key: KeyNumber,
@@ -24,20 +24,20 @@ pub struct Member {
     pub info_hash: Digest,
 }
 
-/// Whether a member may act.
+/// The membership status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum MemberState {
     /// May act in its roles.
     Admitted,
-    /// May not act for now.
+    /// Temporarily barred from acting.
     Suspended,
-    /// May not act any more.
+    /// Permanently barred from acting.
     Excluded,
 }
 
 impl Member {
-    /// The state, if this client knows it.
+    /// Returns the state, if this client knows it.
     pub const fn known_state(&self) -> Option<MemberState> {
         match self.state {
             1 => Some(MemberState::Admitted),
@@ -47,7 +47,7 @@ impl Member {
         }
     }
 
-    /// Whether the member has `role` now.
+    /// Returns true if the member currently has `role`.
     pub fn has_role(&self, role: MemberRole) -> bool {
         role.0.checked_sub(1).and_then(|bit| 1_u16.checked_shl(u32::from(bit))).is_some_and(|bit| self.roles & bit != 0)
     }
@@ -59,23 +59,23 @@ impl Member {
 pub struct Key {
     /// The key.
     pub key: PublicKey,
-    /// From when it counts.
+    /// The time at which the key becomes valid.
     pub valid_from: UnixMillis,
-    /// From when it does not count any more.
+    /// The time at which the key was revoked.
     pub revoked_at: Option<UnixMillis>,
-    /// From when on others may have signed with it.
+    /// The time from which the key is considered compromised.
     pub compromised_since: Option<UnixMillis>,
 }
 
 impl Key {
-    /// Whether others may have signed with this key on `day` or before its end.
+    /// Returns true if the key was compromised at any time up to the end of `day`.
     ///
-    /// The ledger keeps days, so the whole day counts: in doubt the answer is yes.
+    /// The ledger records only days, so the whole day is treated as compromised.
     pub fn is_compromised_on(&self, day: Day) -> bool {
         self.compromised_since.is_some_and(|since| since.0 < day.end_ms())
     }
 
-    /// Whether the key was revoked at `time` or before.
+    /// Returns true if the key was revoked at or before `time`.
     pub fn is_revoked_at(&self, time: UnixMillis) -> bool {
         self.revoked_at.is_some_and(|revoked| revoked <= time)
     }
@@ -130,7 +130,7 @@ impl Field for Key {
     }
 }
 
-/// A time; 0 is none.
+/// Reads an optional time, where 0 means `None`.
 fn time(reader: &mut Reader<'_>) -> Option<UnixMillis> {
     let ms = reader.number(8);
     (ms != 0).then_some(UnixMillis(ms))

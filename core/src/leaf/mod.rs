@@ -1,11 +1,11 @@
-//! The values of the state tree, and where each lies.
+//! The values stored in the state tree and their paths.
 //!
 //! ```text
 //! value = leaf version u8 (0) ‖ leaf type u8 ‖ fields          at most 1,024 bytes
 //! ```
 //!
-//! A leaf of an unknown version or type is not invalid: it asks for a newer client. State codes
-//! are read as numbers for the same reason.
+//! A leaf of an unknown version or type is not invalid; it just needs a newer client. State codes are decoded as plain
+//! numbers for the same reason.
 
 mod chain;
 mod item;
@@ -48,21 +48,21 @@ pub(crate) const RECORD: u8 = 12;
 pub enum Leaf {
     /// A product under its canonical code.
     Product(Product),
-    /// Another code of a product: names the canonical one.
+    /// An alternative product code, pointing to the canonical one.
     ProductAlias(ProductCode),
     /// A lot.
     Lot(Lot),
     /// A pack under its canonical identity.
     Pack(Pack),
-    /// Another code on a pack: names the canonical identity.
+    /// An alternative code on a pack, pointing to the canonical identity.
     PackAlias(PackId),
-    /// A pack long after expiry, shortened by rule.
+    /// The compact form of a long-expired pack.
     RetiredPack(RetiredPack),
     /// The current generation of an SSCC.
     UnitHead(u32),
     /// One generation of a logistic unit.
     Unit(Unit),
-    /// Times out of the storage range.
+    /// Periods spent outside the storage range.
     Exposure(Exposure),
     /// A member.
     Member(Member),
@@ -80,13 +80,13 @@ pub enum Leaf {
     Counter(Counter),
 }
 
-/// Why a value is not a leaf that this client understands.
+/// An error in decoding a leaf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum LeafError {
     /// The version or type is newer than this client.
     Newer,
-    /// The value is no leaf.
+    /// The value is malformed.
     Malformed(DecodeError),
 }
 
@@ -102,7 +102,7 @@ impl core::fmt::Display for LeafError {
 impl core::error::Error for LeafError {}
 
 impl Leaf {
-    /// Reads a value.
+    /// Decodes a leaf from a state tree value.
     pub fn from_value(value: &[u8]) -> Result<Self, LeafError> {
         let mut reader = Reader::new(value);
         if value.first().is_some_and(|version| *version != LEAF_VERSION) {
@@ -115,7 +115,7 @@ impl Leaf {
         Ok(leaf)
     }
 
-    /// The value's bytes.
+    /// Encodes the leaf as a state tree value.
     pub fn to_value(&self) -> Vec<u8> {
         let mut out = alloc::vec![LEAF_VERSION, self.leaf_type()];
         match self {

@@ -1,4 +1,4 @@
-//! Where a leaf lies in the state tree.
+//! Derivation of leaf paths in the state tree.
 //!
 //! ```text
 //! path  = family 4 bits ‖ owner 24 bits ‖ kind 4 bits ‖ first 28 bytes of
@@ -6,8 +6,7 @@
 //! owner = first 24 bits of tagged("medproof owner", chain id ‖ family u8 ‖ owner identity)
 //! ```
 //!
-//! So a pack, its lot and its product lie together, and one multiproof with some forty siblings
-//! answers for all three.
+//! This keeps a pack close to its lot and product, so one multiproof with about forty siblings covers all three.
 //!
 //! | family | kind | owner identity | identity |
 //! |---|---|---|---|
@@ -24,7 +23,7 @@
 //! | 4 chain | 0 validators, 1 parameters, 2 rules | empty | empty |
 //! | | 3 counter | member u32 | member u32 ‖ key number u16 ‖ lane u16 |
 //!
-//! A code has one path whether its leaf is the product (pack) itself or an alias: it cannot be both.
+//! A product or pack code has the same path whether it is canonical or an alias, so it cannot be both.
 
 use super::Parent;
 use crate::{
@@ -60,13 +59,13 @@ pub const KIND_LOT: u8 = 1;
 /// The kind of a pack's leaf or of its alias.
 pub const KIND_PACK: u8 = 2;
 
-/// The last 28 bytes of a lot's path; the first four follow from the pack's own path.
+/// The last 28 bytes of a lot's path. The first four are derived from the pack's path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "28 bytes and nothing else")]
 pub struct LotRef(pub [u8; 28]);
 
 impl LotRef {
-    /// The lot's path, given the path of the pack that names it.
+    /// Returns the lot's full path, given the path of a pack in it.
     pub fn path(&self, pack: &Path) -> Path {
         let mut path = [0; 32];
         let (prefix, rest) = path.split_at_mut(4);
@@ -99,25 +98,25 @@ impl Field for LotRef {
     }
 }
 
-/// The paths of one chain.
+/// A builder for the leaf paths of one chain.
 #[derive(Clone, Copy, Debug)]
 pub struct Paths<'a> {
     chain_id: &'a Digest,
 }
 
 impl<'a> Paths<'a> {
-    /// The paths of the chain `chain_id`.
+    /// Creates a path builder for `chain_id`.
     pub const fn new(chain_id: &'a Digest) -> Self {
         Self { chain_id }
     }
 
-    /// A product, or an alias of one.
+    /// Returns the path of a product or product alias.
     pub fn product(&self, product: &ProductCode) -> Path {
         let identity = product.to_wire();
         self.path(Family::TradeItems, KIND_PRODUCT, &identity, &identity)
     }
 
-    /// A lot of a product.
+    /// Returns the path of a lot.
     pub fn lot(&self, product: &ProductCode, lot: &Lot) -> Path {
         let owner = product.to_wire();
         let mut identity = owner.clone();
@@ -125,44 +124,44 @@ impl<'a> Paths<'a> {
         self.path(Family::TradeItems, KIND_LOT, &owner, &identity)
     }
 
-    /// What a pack's leaf holds to name its lot.
+    /// Returns the lot reference stored in a pack's leaf.
     pub fn lot_ref(&self, product: &ProductCode, lot: &Lot) -> LotRef {
         LotRef(*self.lot(product, lot).as_bytes().last_chunk().unwrap_or(&[0; 28]))
     }
 
-    /// A pack, or an alias of one.
+    /// Returns the path of a pack or pack alias.
     pub fn pack(&self, pack: &PackId) -> Path {
         self.path(Family::TradeItems, KIND_PACK, &pack.product.to_wire(), &pack.to_wire())
     }
 
-    /// The exposure that a pack brought out of a unit.
+    /// Returns the path of the exposure a pack carried over from a unit.
     pub fn pack_exposure(&self, pack: &PackId) -> Path {
         self.path(Family::TradeItems, 3, &pack.product.to_wire(), &pack.to_wire())
     }
 
-    /// The current generation of an SSCC.
+    /// Returns the path of an SSCC's current generation number.
     pub fn unit_head(&self, sscc: Sscc) -> Path {
         let identity = sscc.to_wire();
         self.path(Family::Units, 0, &identity, &identity)
     }
 
-    /// One generation of a unit.
+    /// Returns the path of one generation of a unit.
     pub fn unit(&self, unit: Parent) -> Path {
         self.path(Family::Units, 1, &unit.sscc.to_wire(), &unit.to_wire())
     }
 
-    /// The exposure of one generation of a unit.
+    /// Returns the path of a unit generation's exposure.
     pub fn exposure(&self, unit: Parent) -> Path {
         self.path(Family::Units, 2, &unit.sscc.to_wire(), &unit.to_wire())
     }
 
-    /// A member.
+    /// Returns the path of a member.
     pub fn member(&self, member: MemberId) -> Path {
         let identity = member.0.to_be_bytes();
         self.path(Family::Members, 0, &identity, &identity)
     }
 
-    /// A member's key.
+    /// Returns the path of a member's key.
     pub fn key(&self, member: MemberId, number: KeyNumber) -> Path {
         let owner = member.0.to_be_bytes();
         let mut identity = owner.to_vec();
@@ -170,27 +169,27 @@ impl<'a> Paths<'a> {
         self.path(Family::Members, 1, &owner, &identity)
     }
 
-    /// The commitment to a record.
+    /// Returns the path of a record commitment.
     pub fn record(&self, record_id: &[u8; 32]) -> Path {
         self.path(Family::Records, 0, record_id, record_id)
     }
 
-    /// The hash of the validator set for the next block.
+    /// Returns the path of the next block's validator set hash.
     pub fn validators(&self) -> Path {
         self.path(Family::Chain, 0, &[], &[])
     }
 
-    /// The chain's parameters.
+    /// Returns the path of the chain's parameters.
     pub fn parameters(&self) -> Path {
         self.path(Family::Chain, 1, &[], &[])
     }
 
-    /// The rules version for the next block.
+    /// Returns the path of the next block's rules version.
     pub fn rules(&self) -> Path {
         self.path(Family::Chain, 2, &[], &[])
     }
 
-    /// The event numbers used in one lane of a member's key.
+    /// Returns the path of the event counter for one lane of a member's key.
     pub fn counter(&self, member: MemberId, key: KeyNumber, lane: u16) -> Path {
         let owner = member.0.to_be_bytes();
         let mut identity = owner.to_vec();

@@ -6,13 +6,13 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A patient's record: commitment 32 ‖ issuer commitment 32. It names neither pack nor patient.
+/// A patient record: commitment 32 ‖ issuer commitment 32. It identifies neither the pack nor the patient.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Record {
     /// The commitment to the record's fields.
     pub commitment: Digest,
-    /// The commitment to the member that wrote it, as for a holder.
+    /// The commitment to the member that wrote the record, computed like a holder commitment.
     pub issuer: Digest,
 }
 

@@ -1,4 +1,4 @@
-//! The states of packs, units, lots and products, numbered by how bad they are.
+//! The states of packs, units, lots and products, numbered by severity.
 
 /// A state that this client knows. A higher number is worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -17,9 +17,9 @@ pub enum State {
     Sample = 5,
     /// Left the market.
     Exported = 6,
-    /// Held back by its holder.
+    /// Temporarily blocked.
     Locked = 7,
-    /// Held back by a rule or by quality assurance.
+    /// Quarantined by a rule or by quality assurance.
     Quarantined = 8,
     /// Withdrawn from the market.
     Withdrawn = 9,
@@ -32,7 +32,7 @@ pub enum State {
 }
 
 impl State {
-    /// All states, least bad first.
+    /// All states, in order of increasing severity.
     pub const ALL: [Self; 12] = [
         Self::Active,
         Self::InTransit,
@@ -48,7 +48,7 @@ impl State {
         Self::Destroyed,
     ];
 
-    /// The state's name in reasons and axes.
+    /// Returns the name used in reason codes and verdict axes.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Active => "active",
@@ -67,13 +67,13 @@ impl State {
     }
 }
 
-/// A state as a leaf holds it, perhaps one that a newer client knows.
+/// A raw state code from a leaf, which may be unknown to this client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct StateCode(pub u8);
 
 impl StateCode {
-    /// The state, if this client knows it.
+    /// Returns the state, if this client knows it.
     pub fn known(self) -> Option<State> {
         State::ALL.get(usize::from(self.0).checked_sub(1)?).copied()
     }

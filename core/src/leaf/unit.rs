@@ -1,6 +1,6 @@
 //! Leaves of the units family: generations of logistic units and their exposure.
 //!
-//! What happens to a unit happens to all in it: shipping a pallet changes one leaf.
+//! An action on a unit applies to all of its contents, so shipping a pallet changes only one leaf.
 
 use super::{Prior, StateCode, StorageLimits, item};
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The deepest nesting of units above a pack.
+/// Maximum nesting depth of units above a pack.
 pub const MAX_UNIT_DEPTH: usize = 4;
 
 /// A link to a unit: SSCC u64 ‖ generation u32.
@@ -20,11 +20,11 @@ pub const MAX_UNIT_DEPTH: usize = 4;
 pub struct Parent {
     /// The unit's code.
     pub sscc: Sscc,
-    /// Which use of the code.
+    /// The generation, which distinguishes reuses of the SSCC.
     pub generation: u32,
 }
 
-/// Where a pack is: 0 ‖ holder commitment 32, or 1 ‖ parent.
+/// A pack's location: 0 ‖ holder commitment 32, or 1 ‖ parent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
 pub enum Place {
@@ -34,7 +34,7 @@ pub enum Place {
     Inside(Parent),
 }
 
-/// Where a unit is: as for a pack, or 2 ‖ holder 32 for a dissolved generation.
+/// A unit's location. Encoded like a pack's, or as 2 ‖ holder 32 for a dissolved generation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
 pub enum UnitPlace {
@@ -42,7 +42,7 @@ pub enum UnitPlace {
     Holder(Digest),
     /// Inside another unit.
     Inside(Parent),
-    /// Unpacked: its children inherit this holder until touched.
+    /// Unpacked. Its children inherit this holder until they are next updated.
     Dissolved(Digest),
 }
 
@@ -52,15 +52,15 @@ pub enum UnitPlace {
 pub struct Unit {
     /// The unit's own state.
     pub state: StateCode,
-    /// What an undo or a release goes back to.
+    /// The state that an undo or release restores.
     pub prior: Option<Prior>,
-    /// The day since which the state holds, by header time.
+    /// The day the current state began, by header time.
     pub since: Day,
     /// Holder, parent or dissolved.
     pub place: UnitPlace,
     /// Number of direct children.
     pub children: u32,
-    /// Levels of packing from here down to the packs: 1 where packs are direct children.
+    /// Number of packing levels down to the packs: 1 if packs are direct children.
     pub levels: u8,
     /// The tightest storage limits of the contents.
     pub limits: Option<StorageLimits>,
@@ -70,17 +70,17 @@ pub struct Unit {
     pub custody: Digest,
 }
 
-/// A time out of the storage range.
+/// A period spent outside the storage range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "an interval has two ends")]
 pub struct Interval {
-    /// First millisecond outside.
+    /// The first millisecond out of range.
     pub start: UnixMillis,
-    /// First millisecond inside again.
+    /// The first millisecond back in range.
     pub end: UnixMillis,
 }
 
-/// Merged out-of-range intervals: accepted u32 ‖ count u16 (≤ 60) ‖ count × (start u64 ‖ end u64), apart and ascending.
+/// Merged out-of-range intervals: accepted u32 ‖ count u16 (≤ 60) ‖ count × (start u64 ‖ end u64), disjoint and sorted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exposure {
     accepted_minutes: u32,
@@ -88,18 +88,18 @@ pub struct Exposure {
 }
 
 impl Exposure {
-    /// Takes the minutes that quality assurance accepted, and intervals that ascend and do not touch.
+    /// Creates an exposure from the minutes accepted by quality assurance and sorted intervals that do not touch.
     pub fn new(accepted_minutes: u32, intervals: Vec<Interval>) -> Result<Self, DecodeError> {
         check_intervals(&intervals)?;
         Ok(Self { accepted_minutes, intervals })
     }
 
-    /// Minutes outside that quality assurance has accepted; a release counts from there.
+    /// Returns the out-of-range minutes accepted by quality assurance. After a release, counting restarts from here.
     pub const fn accepted_minutes(&self) -> u32 {
         self.accepted_minutes
     }
 
-    /// The intervals.
+    /// Returns the out-of-range intervals.
     pub fn intervals(&self) -> &[Interval] {
         &self.intervals
     }
@@ -270,7 +270,7 @@ impl Field for Exposure {
     }
 }
 
-/// The most intervals that an exposure leaf holds.
+/// Maximum number of intervals in an exposure leaf.
 pub const MAX_INTERVALS: usize = 60;
 
 #[cfg(test)]
@@ -294,7 +294,7 @@ mod tests {
         assert_eq!(bytes.as_deref().map(Exposure::from_wire), Ok(good.clone()));
         assert_eq!(make(&[(1, 1)]), Err(DecodeError::Value));
         assert_eq!(make(&[(2, 1)]), Err(DecodeError::Value));
-        // Two that touch are one.
+        // Adjacent intervals must be merged.
         assert_eq!(make(&[(0, 1), (1, 2)]), Err(DecodeError::Order));
         assert_eq!(make(&[(0, 3), (2, 5)]), Err(DecodeError::Order));
         assert_eq!(make(&[(4, 5), (0, 1)]), Err(DecodeError::Order));

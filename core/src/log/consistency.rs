@@ -1,4 +1,4 @@
-//! That a log has only grown (RFC 6962, section 2.1.2).
+//! Consistency proofs, which show that a log is append-only (RFC 6962, section 2.1.2).
 
 use super::{
     TreeSize,
@@ -6,13 +6,13 @@ use super::{
     proof::{LogError, LogProof, climb, climb_border, levels},
 };
 
-/// The roots at both sizes that follow from the proof, the older first.
+/// Computes the old and the new root from a consistency proof.
 ///
-/// `root1` is the root at `size1`; where `size1` is a power of two it is part of the computation,
-/// and the first root that comes out equals it.
+/// `root1` is the root at `size1`. If `size1` is a power of two, `root1` is an input to the computation and the
+/// returned old root equals it.
 ///
 /// # Precondition
-/// `1 <= size1 <= size2`, and the proof has as many hashes as the two demand: none if they are equal.
+/// `1 <= size1 <= size2`, and the proof has exactly the number of hashes these sizes require (none if they are equal).
 pub fn roots_from_consistency(
     size1: TreeSize,
     size2: TreeSize,
@@ -50,7 +50,7 @@ pub fn roots_from_consistency(
     Ok((climb_border(older, border), climb_border(newer, border)))
 }
 
-/// Checks that the log with `root2` is the log with `root1` and entries appended to it.
+/// Checks that the log with `root2` extends the log with `root1`.
 pub fn verify_consistency(
     size1: TreeSize,
     size2: TreeSize,

@@ -9,27 +9,27 @@ use sha2::{Digest, Sha256};
 pub struct LogHash([u8; 32]);
 
 impl LogHash {
-    /// A hash that came from elsewhere, such as a header's log root.
+    /// Wraps an existing hash, such as a header's log root.
     pub const fn from_bytes(bytes: [u8; 32]) -> Self {
         Self(bytes)
     }
 
-    /// The 32 bytes.
+    /// Returns the 32 bytes.
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
 
-    /// The root of a log without entries.
+    /// Returns the root of an empty log.
     pub fn empty_root() -> Self {
         Self(Sha256::digest([]).into())
     }
 
-    /// The hash of an entry.
+    /// Hashes an entry.
     pub fn leaf(entry: &[u8]) -> Self {
         Self(Sha256::new().chain_update([0]).chain_update(entry).finalize().into())
     }
 
-    /// The hash of a node over two others.
+    /// Hashes an inner node from its two children.
     pub fn node(left: &Self, right: &Self) -> Self {
         Self(Sha256::new().chain_update([1]).chain_update(left.0).chain_update(right.0).finalize().into())
     }

@@ -1,4 +1,4 @@
-//! That an entry stands in the log at an index (RFC 6962, section 2.1.1).
+//! Inclusion proofs, which show that an entry is in the log at a given index (RFC 6962, section 2.1.1).
 
 use super::{
     LeafIndex, TreeSize,
@@ -6,10 +6,10 @@ use super::{
     proof::{LogError, LogProof, climb, climb_border, levels},
 };
 
-/// The root of a log of `size` entries that has the entry with hash `leaf` at `index`.
+/// Computes the root of a log of `size` entries that has the hash `leaf` at `index`.
 ///
 /// # Precondition
-/// `index < size`, and the proof has as many hashes as the two demand.
+/// `index < size`, and the proof has exactly the number of hashes these values require.
 pub fn root_from_inclusion(
     leaf: &LogHash,
     index: LeafIndex,
@@ -27,7 +27,7 @@ pub fn root_from_inclusion(
     Ok(climb_border(climb(*leaf, inner, index.0), border))
 }
 
-/// Checks that the entry with hash `leaf` stands at `index` in the log with `root`.
+/// Checks that the entry with hash `leaf` is at `index` in the log with `root`.
 pub fn verify_inclusion(
     leaf: &LogHash,
     index: LeafIndex,

@@ -17,9 +17,8 @@
 //! a   b c   d     e
 //! ```
 //!
-//! An inclusion proof shows that an entry stands at an index; a consistency proof shows that a
-//! log has only grown. Both are a [`LogProof`]: at most 64 hashes, exactly as many as the sizes
-//! demand.
+//! An inclusion proof shows that an entry is at an index. A consistency proof shows that a log was only appended to.
+//! Both are a [`LogProof`] with exactly the number of hashes the sizes require, at most 64.
 //!
 //! ```
 //! use medproof_core::log::{LeafIndex, LogHash, LogProof, TreeSize, verify_inclusion};
@@ -47,12 +46,12 @@ pub use prover::{LogNodes, consistency_proof, inclusion_proof, root_at};
 #[cfg(feature = "prove")]
 pub use tree::MemoryLog;
 
-/// The place of an entry in the log, from 0.
+/// The zero-based index of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[expect(clippy::exhaustive_structs, reason = "a unit around one number")]
+#[expect(clippy::exhaustive_structs, reason = "a newtype")]
 pub struct LeafIndex(pub u64);
 
 /// A number of entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[expect(clippy::exhaustive_structs, reason = "a unit around one number")]
+#[expect(clippy::exhaustive_structs, reason = "a newtype")]
 pub struct TreeSize(pub u64);

@@ -1,4 +1,4 @@
-//! The hashes beside a path through the log.
+//! Log proofs: the sibling hashes along a path through the log.
 
 use super::hash::LogHash;
 use crate::encoding::{DecodeError, Field, Reader, Wire, put_number};
@@ -11,15 +11,15 @@ use alloc::vec::Vec;
 pub struct LogProof(Vec<LogHash>);
 
 impl LogProof {
-    /// The greatest number of hashes.
+    /// Maximum number of hashes.
     pub const MAX_HASHES: usize = 64;
 
-    /// A proof of these hashes, unless they are too many.
+    /// Creates a proof, or returns `None` if there are too many hashes.
     pub fn new(hashes: Vec<LogHash>) -> Option<Self> {
         (hashes.len() <= Self::MAX_HASHES).then_some(Self(hashes))
     }
 
-    /// The hashes.
+    /// Returns the hashes.
     pub fn hashes(&self) -> &[LogHash] {
         &self.0
     }
@@ -43,7 +43,7 @@ impl Field for LogProof {
     }
 }
 
-/// Why a proof about the log is refused.
+/// The reason a log proof is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum LogError {
@@ -51,14 +51,14 @@ pub enum LogError {
     Index,
     /// The older size is 0 or greater than the newer one.
     Size,
-    /// The sizes demand another number of hashes.
+    /// The number of hashes does not match the sizes.
     Length,
     /// The proof's root is not the expected one.
     Root,
 }
 
 impl LogError {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::Index => "trust.log.index",
@@ -77,7 +77,7 @@ impl core::fmt::Display for LogError {
 
 impl core::error::Error for LogError {}
 
-/// Folds `hash` with proof hashes, where bit i of `path` says whether the i-th stands left.
+/// Folds `hash` with its siblings. Bit i of `path` is set if the i-th sibling is on the left.
 pub(super) fn climb(hash: LogHash, siblings: &[LogHash], path: u64) -> LogHash {
     siblings.iter().enumerate().fold(hash, |hash, (level, sibling)| {
         if path.checked_shr(level as u32).unwrap_or(0) & 1 == 1 {
@@ -88,12 +88,12 @@ pub(super) fn climb(hash: LogHash, siblings: &[LogHash], path: u64) -> LogHash {
     })
 }
 
-/// Folds `hash` with proof hashes that all stand left of it.
+/// Folds `hash` with siblings that are all on the left.
 pub(super) fn climb_border(hash: LogHash, siblings: &[LogHash]) -> LogHash {
     siblings.iter().fold(hash, |hash, sibling| LogHash::node(sibling, &hash))
 }
 
-/// How many levels of the path to `index` lie inside the log's right border, and how many on it.
+/// Returns the number of levels on the path to `index` that are inside the tree, and the number on its right border.
 ///
 /// # Precondition
 /// `index < size`.

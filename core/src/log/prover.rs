@@ -1,24 +1,24 @@
-//! Proofs from a log, wherever its hashes are kept.
+//! Proof generation for any log storage backend.
 
 use super::{LeafIndex, TreeSize, hash::LogHash, proof::LogProof};
 use alloc::vec::Vec;
 
-/// A log whose complete subtrees can be asked for: in memory, in a store.
+/// Access to the roots of a log's complete subtrees, in memory or in a store.
 pub trait LogNodes {
-    /// Why a hash cannot be read.
+    /// The error returned when a hash cannot be read.
     type Error;
 
-    /// Number of entries.
+    /// Returns the number of entries.
     fn size(&self) -> TreeSize;
 
-    /// The root of the 2^`level` entries from `index` · 2^`level` on.
+    /// Returns the root of the 2^`level` entries starting at `index` · 2^`level`.
     ///
     /// # Precondition
     /// The log has all these entries.
     fn node(&self, level: u32, index: u64) -> Result<LogHash, Self::Error>;
 }
 
-/// The root over the first `size` entries; `None` if there are not as many.
+/// Returns the root of the first `size` entries, or `None` if the log is shorter.
 pub fn root_at<L: LogNodes>(log: &L, size: TreeSize) -> Result<Option<LogHash>, L::Error> {
     match size {
         TreeSize(0) => Ok(Some(LogHash::empty_root())),
@@ -27,7 +27,7 @@ pub fn root_at<L: LogNodes>(log: &L, size: TreeSize) -> Result<Option<LogHash>, 
     }
 }
 
-/// Shows that an entry stands at `index` among the first `size`; `None` if it does not.
+/// Builds an inclusion proof for `index` in the first `size` entries. Returns `None` if either is out of range.
 pub fn inclusion_proof<L: LogNodes>(log: &L, index: LeafIndex, size: TreeSize) -> Result<Option<LogProof>, L::Error> {
     if index.0 >= size.0 || size > log.size() {
         return Ok(None);
@@ -48,9 +48,9 @@ pub fn inclusion_proof<L: LogNodes>(log: &L, index: LeafIndex, size: TreeSize) -
     Ok(LogProof::new(hashes))
 }
 
-/// Shows that the first `size2` entries begin with the first `size1`.
+/// Builds a consistency proof from `size1` to `size2` entries.
 ///
-/// `None` unless `1 <= size1 <= size2` and there are `size2` entries.
+/// Returns `None` unless `1 <= size1 <= size2` and the log has at least `size2` entries.
 pub fn consistency_proof<L: LogNodes>(log: &L, size1: TreeSize, size2: TreeSize) -> Result<Option<LogProof>, L::Error> {
     if size1.0 == 0 || size1 > size2 || size2 > log.size() {
         return Ok(None);
@@ -74,11 +74,10 @@ pub fn consistency_proof<L: LogNodes>(log: &L, size1: TreeSize, size2: TreeSize)
     Ok(LogProof::new(hashes))
 }
 
-/// The root of the entries `from..to`.
+/// Returns the root of the entries `from..to`.
 ///
 /// # Precondition
-/// The range is not empty and a node of some log: `from` is a multiple of the first power of two
-/// not below its length.
+/// The range is a non-empty subtree: `from` is a multiple of the length rounded up to a power of two.
 fn range<L: LogNodes>(log: &L, from: u64, to: u64) -> Result<LogHash, L::Error> {
     let mut roots = Vec::new();
     let mut at = from;
@@ -91,7 +90,7 @@ fn range<L: LogNodes>(log: &L, from: u64, to: u64) -> Result<LogHash, L::Error> 
     Ok(root.unwrap_or_else(LogHash::empty_root))
 }
 
-/// The largest power of two below `len`, which is at least 2.
+/// Returns the largest power of two below `len`. `len` must be at least 2.
 const fn split(len: u64) -> u64 {
     1 << (len - 1).ilog2()
 }

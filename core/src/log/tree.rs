@@ -1,4 +1,4 @@
-//! The event log in memory: for vectors, tests, and as the node's oracle.
+//! An in-memory event log, used for test vectors, tests and as a reference for the node.
 
 use super::{
     LeafIndex, TreeSize,
@@ -11,17 +11,17 @@ use alloc::vec::Vec;
 /// A log with the hashes of all its complete subtrees.
 #[derive(Clone, Debug, Default)]
 pub struct MemoryLog {
-    /// `levels[h][i]` is the root of the 2ʰ entries from i · 2ʰ on.
+    /// `levels[h][i]` is the root of the 2ʰ entries starting at i · 2ʰ.
     levels: Vec<Vec<LogHash>>,
 }
 
 impl MemoryLog {
-    /// A log without entries.
+    /// Creates an empty log.
     pub const fn new() -> Self {
         Self { levels: Vec::new() }
     }
 
-    /// Appends an entry by its leaf hash and says where it stands.
+    /// Appends a leaf hash and returns its index.
     pub fn append(&mut self, leaf: LogHash) -> LeafIndex {
         let index = self.size().0;
         let mut hash = leaf;
@@ -40,34 +40,34 @@ impl MemoryLog {
         LeafIndex(index)
     }
 
-    /// Number of entries.
+    /// Returns the number of entries.
     pub fn size(&self) -> TreeSize {
         TreeSize(self.levels.first().map_or(0, Vec::len) as u64)
     }
 
-    /// The leaf hash of an entry.
+    /// Returns the leaf hash of an entry.
     pub fn leaf(&self, index: LeafIndex) -> Option<LogHash> {
         self.levels.first()?.get(usize::try_from(index.0).ok()?).copied()
     }
 
-    /// The root over all entries.
+    /// Returns the root of all entries.
     pub fn root(&self) -> LogHash {
         self.root_at(self.size()).unwrap_or_else(LogHash::empty_root)
     }
 
-    /// The root over the first `size` entries, if there are as many.
+    /// Returns the root of the first `size` entries, or `None` if the log is shorter.
     pub fn root_at(&self, size: TreeSize) -> Option<LogHash> {
         prover::root_at(self, size).ok()?
     }
 
-    /// Shows that an entry stands at `index` among the first `size`; `None` if it does not.
+    /// Builds an inclusion proof for `index` in the first `size` entries. Returns `None` if either is out of range.
     pub fn inclusion_proof(&self, index: LeafIndex, size: TreeSize) -> Option<LogProof> {
         prover::inclusion_proof(self, index, size).ok()?
     }
 
-    /// Shows that the first `size2` entries begin with the first `size1`.
+    /// Builds a consistency proof from `size1` to `size2` entries.
     ///
-    /// `None` unless `1 <= size1 <= size2` and there are `size2` entries.
+    /// Returns `None` unless `1 <= size1 <= size2` and the log has at least `size2` entries.
     pub fn consistency_proof(&self, size1: TreeSize, size2: TreeSize) -> Option<LogProof> {
         prover::consistency_proof(self, size1, size2).ok()?
     }

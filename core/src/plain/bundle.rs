@@ -1,4 +1,4 @@
-//! What a bundle shows beside the verdict, as flat records.
+//! Flat records for the contents of a verified bundle.
 
 use super::{Client, Policy, Problem, Verdict, read_scan};
 use crate::{client, event::LogEntry, header::UnixMillis, info, verdict};
@@ -7,25 +7,25 @@ use alloc::{string::String, vec::Vec};
 #[cfg(feature = "serde")]
 use serde::Serialize;
 
-/// A verdict with everything that was proved beside it.
+/// A verdict together with the verified parts of its bundle.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Opened {
-    /// The verdict, as from the proof alone.
+    /// The verdict, based on the proof alone.
     pub verdict: Verdict,
-    /// What the product is called; absent unless it is proved.
+    /// The product information, if proved.
     pub product: Option<ProductInfo>,
-    /// Who released the lot; absent unless it is proved.
+    /// The member that released the lot, if proved.
     pub issuer: Option<MemberInfo>,
-    /// What happened, by day; absent unless it is proved to be all.
+    /// The history by day, if proved to be complete.
     pub timeline: Option<Vec<Happening>>,
-    /// Codes of parts that the proof does not bear out: `bundle.product-refused`, `bundle.issuer-refused`,
+    /// Codes of the parts that do not match the proof: `bundle.product-refused`, `bundle.issuer-refused`,
     /// `bundle.timeline-refused`.
     pub refused: Vec<&'static str>,
 }
 
-/// What a product is called, by whom, and how it is kept.
+/// A product's names, marketing details and storage limits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -50,11 +50,11 @@ pub struct ProductInfo {
     pub min_decicelsius: Option<i16>,
     /// Highest storage temperature, in 0.1 °C.
     pub max_decicelsius: Option<i16>,
-    /// Minutes that a pack may spend outside in all.
+    /// Total minutes a pack may spend outside these limits.
     pub cumulative_minutes: Option<u16>,
 }
 
-/// Who a member is.
+/// A member's names, GLN and web domains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -69,12 +69,12 @@ pub struct MemberInfo {
     pub domains: Vec<String>,
 }
 
-/// One event: what, when, by which role. Not by whom: that is for members.
+/// A timeline entry: kind, day and role. Only members can see which member acted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Happening {
-    /// Number of the kind, as in `docs/EVENTS.md`; one that a client does not know is shown as "other".
+    /// The event kind, as in `docs/EVENTS.md`. Clients display an unknown kind as "other".
     pub kind: u16,
     /// The day.
     pub day: u32,
@@ -83,7 +83,7 @@ pub struct Happening {
 }
 
 impl Client {
-    /// The verdict about the text of a scan from a bundle, with what the bundle proves beside it.
+    /// Verifies the text of a scan against a bundle. Returns the verdict and the bundle's proved parts.
     pub fn verify_bundle(
         &mut self,
         scan: &str,

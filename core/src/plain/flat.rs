@@ -1,5 +1,5 @@
-//! The same layer as flat bytes, for bindings through which nothing but bytes passes. Sellers and disclosed records are not
-//! among it: no verifier of few bytes reads them.
+//! The plain-data API as flat bytes, for bindings that can only pass bytes. Sellers and disclosed records are left out,
+//! because the size-constrained verifiers do not use them.
 //!
 //! ```text
 //! request = fields
@@ -8,8 +8,8 @@
 //!           | something optional as 0, or 1 ‖ field | a list as len u32 ‖ fields | a record as its fields
 //! ```
 //!
-//! All little-endian, the fields of a record in the order in which the layer's record declares them. A request that ends early is
-//! answered with the problem `request.malformed`.
+//! All numbers are little-endian, and a record's fields appear in declaration order. A truncated request fails with the
+//! problem `request.malformed`.
 
 mod fields;
 mod records;
@@ -19,7 +19,7 @@ use alloc::vec::Vec;
 use fields::{Answer, Request};
 use records::Put;
 
-/// A problem as an answer.
+/// Encodes a problem as a response.
 #[must_use]
 pub fn problem(problem: &Problem) -> Vec<u8> {
     let mut answer = Answer::new();
@@ -28,7 +28,7 @@ pub fn problem(problem: &Problem) -> Vec<u8> {
     answer.given()
 }
 
-/// A number as an answer.
+/// Encodes a number as a response.
 #[must_use]
 pub fn number(number: u64) -> Vec<u8> {
     answered(&[], &mut |_, answer| {
@@ -37,8 +37,8 @@ pub fn number(number: u64) -> Vec<u8> {
     })
 }
 
-/// Answer: the chain's name, whether it is a demonstration, fingerprint, height and time of the anchor,
-/// newest height, log size for the next update, evidence of a fork.
+/// Returns the chain's name and demo flag, the anchor's fingerprint, height and time, the newest height, the log size
+/// for the next update, and any fork evidence.
 #[must_use]
 pub fn info(client: &Client) -> Vec<u8> {
     answered(&[], &mut |_, answer| {
@@ -50,7 +50,7 @@ pub fn info(client: &Client) -> Vec<u8> {
     })
 }
 
-/// Answer: what the client is to store.
+/// Returns the client state to save.
 #[must_use]
 pub fn memory(client: &Client) -> Vec<u8> {
     answered(&[], &mut |_, answer| {
@@ -59,7 +59,7 @@ pub fn memory(client: &Client) -> Vec<u8> {
     })
 }
 
-/// Request: scan, number of bits. Answer: the prefix to ask for, if the scan names one pack.
+/// Takes a scan and a number of bits. Returns the bucket prefix, if the scan identifies one pack.
 #[must_use]
 pub fn bucket_prefix(client: &Client, request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -68,7 +68,7 @@ pub fn bucket_prefix(client: &Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: update, now. Answer: how it was taken.
+/// Takes an update and the current time. Returns the result of applying it.
 #[must_use]
 pub fn advance(client: &mut Client, request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -77,7 +77,7 @@ pub fn advance(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: scan, proof, now, policy. Answer: a verdict.
+/// Takes a scan, proof, current time and policy. Returns a verdict.
 #[must_use]
 pub fn verify(client: &mut Client, request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -87,8 +87,8 @@ pub fn verify(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: scans, a proof about the codes of all, now, policy. Answer: for each a verdict, the reading that counts and its code;
-/// contents.
+/// Takes scans, a proof for all their codes, the current time and a policy. Returns each scan's verdict, chosen reading
+/// and code, followed by the unit contents.
 #[must_use]
 pub fn settle(client: &mut Client, request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -100,7 +100,7 @@ pub fn settle(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: scan, bucket, now, policy. Answer: a verdict.
+/// Takes a scan, bucket, current time and policy. Returns a verdict.
 #[must_use]
 pub fn verify_bucket(client: &mut Client, request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -110,8 +110,8 @@ pub fn verify_bucket(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: scan, bundle, now, policy. Answer: a verdict, the product's and the issuer's names, the timeline, and what is not
-/// borne out.
+/// Takes a scan, bundle, current time and policy. Returns a verdict, the product and issuer information, the timeline,
+/// and the parts that failed verification.
 #[must_use]
 pub fn verify_bundle(client: &mut Client, request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -121,7 +121,7 @@ pub fn verify_bundle(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: scans, proof, now, policy. Answer: verdicts and contents.
+/// Takes scans, a proof, the current time and a policy. Returns verdicts and unit contents.
 #[must_use]
 pub fn verify_many(client: &mut Client, request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -131,7 +131,7 @@ pub fn verify_many(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: the text of a scan, whether to be strict. Answer: what was read.
+/// Takes the text of a scan and a strictness flag. Returns the parse result.
 #[must_use]
 pub fn parse_scan(request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -140,7 +140,7 @@ pub fn parse_scan(request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: the text of a scan. Answer: a code for each of its readings.
+/// Takes the text of a scan. Returns a code for each reading.
 #[must_use]
 pub fn scan_codes(request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -149,7 +149,7 @@ pub fn scan_codes(request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: fork. Answer: its height.
+/// Takes fork evidence. Returns its height.
 #[must_use]
 pub fn check_fork(request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -158,7 +158,7 @@ pub fn check_fork(request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: the text of a QR code or a URL fragment. Answer: the message in it, if any.
+/// Takes QR code text or a URL fragment. Returns the message in it, if any.
 #[must_use]
 pub fn message_from_text(request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -167,7 +167,7 @@ pub fn message_from_text(request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Request: type, message. Answer: the message encoded again.
+/// Takes a type and a message. Returns the re-encoded message.
 #[must_use]
 pub fn read_message(request: &[u8]) -> Vec<u8> {
     answered(request, &mut |request, answer| {
@@ -202,7 +202,7 @@ mod tests {
     };
     use alloc::{string::String, vec::Vec};
 
-    /// Text or bytes as a field.
+    /// Encodes text or bytes as a field.
     fn field(bytes: &[u8]) -> Vec<u8> {
         let mut field = Vec::from((bytes.len() as u32).to_le_bytes());
         field.extend_from_slice(bytes);
@@ -245,7 +245,7 @@ mod tests {
         (Client::new(&anchor).expect("a client"), anchor)
     }
 
-    /// The fields after those that name the scans: no proof, the header's time, a policy without limits.
+    /// Builds the fields that follow the scans: an invalid proof, the header's time and a default policy.
     fn judged() -> Vec<u8> {
         let now = fields(&set(&[1])).time.0.to_le_bytes();
         [field(b"none"), Vec::from(now), field(b"buyer"), field(b"online"), Vec::from([0; 3])].concat()

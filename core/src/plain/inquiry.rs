@@ -1,11 +1,12 @@
-//! The network flow of a client (`docs/CLIENT.md`) without a network: which requests to send, and what the replies amount to.
+//! The client's network flow (`docs/CLIENT.md`) as a sans-I/O state machine. It decides which requests to send and
+//! evaluates the responses.
 //!
 //! ```text
 //! begin ──► questions ──► the caller sends them, all at once ──► replies ──► next ──► questions …
 //!                                      no questions left: store `memory`, then show `finding`
 //! ```
 //!
-//! The caller hands over the time and the order in which nodes have their turn. Nothing here reads a clock or chance.
+//! The caller supplies the time and the order in which nodes are tried. This module uses no clock or randomness.
 
 mod judge;
 mod question;
@@ -22,104 +23,106 @@ use question::Ask;
 use scanned::Scanned;
 use subject::Subject;
 
-/// How a request ended.
+/// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "callers make one of each request")]
+#[expect(clippy::exhaustive_enums, reason = "callers construct one per request")]
 pub enum Reply {
-    /// The whole body of an answer with a status of success (2xx).
+    /// A complete response with a 2xx status.
     Answered {
         /// The body.
         body: Vec<u8>,
     },
-    /// The node said no.
+    /// The node returned an error status.
     Refused {
         /// The HTTP status.
         status: u16,
         /// The `type` of the problem document, if there is one.
         code: Option<String>,
-        /// Its `bits`: how long a bucket's prefix should be.
+        /// The problem document's `bits`: the suggested bucket prefix length.
         bits: Option<u32>,
     },
-    /// No answer came, or not all of it.
+    /// The response was missing or incomplete.
     Broken {
-        /// What went wrong, for engineers.
+        /// A technical description of the failure.
         cause: String,
     },
 }
 
-/// A question that gave nothing usable.
+/// A request that produced no usable result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Fault {
     /// The node's address, as it was given.
     pub node: String,
-    /// A stable code, or `network: ` and what went wrong on the way.
+    /// A stable code, or `network: ` followed by the transport error.
     pub reason: String,
 }
 
-/// What an inquiry found. Without `verdict`, `many` and `recalled` no node proved anything, and nothing is said.
+/// The result of an inquiry. If `verdict`, `many` and `recalled` are all `None`, no node proved anything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Finding {
-    /// The answer about one scan.
+    /// The verdict for a single scan.
     pub verdict: Option<Verdict>,
-    /// How the scan was read, if one reading counts.
+    /// The chosen reading of the scan, if any.
     pub reading: Option<Reading>,
-    /// A code with this reading alone.
+    /// A code that parses to only this reading.
     pub code: Option<String>,
-    /// What a bundle shows beside the verdict.
+    /// The verified contents of the bundle.
     pub opened: Option<Opened>,
-    /// The answers about several scans.
+    /// The verdicts for several scans.
     pub many: Option<Many>,
-    /// Who recalled a lot or product.
+    /// The recall of a lot or product.
     pub recalled: Option<Recalled>,
-    /// The node whose bytes this rests on; absent if it rests on a carried proof, or on the scan alone.
+    /// The node that supplied the proof, or `None` if the result is based on a carried proof or the scan alone.
     pub node: Option<String>,
-    /// These bytes, or the carried proof.
+    /// The node's proof or the carried proof.
     pub proof: Option<Vec<u8>>,
-    /// What nodes learnt: `bucket`, `exact` or `bundle`; `carried` if the proof was.
+    /// The lookup that nodes saw (`bucket`, `exact` or `bundle`), or `carried` for a carried proof.
     pub lookup: Option<&'static str>,
-    /// Whether a node showed that history was only added to.
+    /// Whether a node proved that the log is append-only.
     pub history_shown: bool,
-    /// The questions that gave nothing usable, in the order in which they were asked.
+    /// The failed requests, in the order they were sent.
     pub faults: Vec<Fault>,
 }
 
-/// Finds out one thing by asking nodes of which none is believed.
+/// A single lookup against untrusted nodes.
 #[derive(Clone, Debug)]
 pub struct Inquiry {
     subject: Subject,
-    /// Nodes whose turn is still to come.
+    /// The nodes not yet tried.
     order: vec::IntoIter<String>,
-    /// What was asked last, and of whom.
+    /// The outstanding requests and their nodes.
     asked: Vec<(String, Ask)>,
-    /// The best that any node sent: a failure later on, of this node or another, takes nothing back.
+    /// The best result so far. Later failures from any node do not replace it.
     best: Option<(Rank, Finding)>,
-    /// Whether any node was asked about a pack, even if another's bucket is the better answer.
+    /// Whether the pack was revealed to any node, even if the best result came from a bucket.
     is_pack_learnt: bool,
     history_shown: bool,
     faults: Vec<Fault>,
 }
 
 impl Inquiry {
-    /// About one scan. `lookup` is what may be asked for: `bucket` (else the pack), `bucket-only`, `exact`, or `bundle`: the pack with
-    /// names and timeline. `carried` is an earlier proof, for when no node sends one.
+    /// Creates an inquiry for one scan. `lookup` is the allowed request type: `bucket` (falls back to the pack),
+    /// `bucket-only`, `exact`, or `bundle` (the pack with names and timeline). `carried` is an earlier proof to use if
+    /// no node sends one.
     pub fn check(scan: &str, purpose: &str, lookup: &str, carried: Option<&[u8]>) -> Result<Self, Problem> {
         Ok(Self::new(Subject::Scan(Scanned::new(scan, purpose, lookup, carried)?)))
     }
 
-    /// About one scan by a carried proof alone: no node is asked.
+    /// Creates an inquiry that checks one scan against a carried proof, without contacting any node.
     pub fn check_carried(scan: &str, purpose: &str, proof: &[u8]) -> Result<Self, Problem> {
         Self::check(scan, purpose, "carried", Some(proof))
     }
 
-    /// About several scans, such as a pallet and its packs, by one proof. What cannot be read is asked of nobody.
+    /// Creates an inquiry for several scans under one proof, such as a pallet and its packs. Unreadable scans are not
+    /// sent to nodes.
     pub fn check_many(scans: &[String], purpose: &str) -> Result<Self, Problem> {
         Ok(Self::new(Subject::scans(scans, purpose)?))
     }
 
-    /// Who recalled a lot, or without `lot` a whole product, when and why. `product` is scheme number, colon, code. Nodes learn no
-    /// pack.
+    /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. `product` has the form `scheme
+    /// number:code`. No pack is revealed to nodes.
     pub fn recalled(product: &str, lot: Option<&str>) -> Self {
         Self::new(Subject::Recall { product: product.into(), lot: lot.map(String::from) })
     }
@@ -136,7 +139,8 @@ impl Inquiry {
         }
     }
 
-    /// The first questions. All `nodes` are asked for their newest header at once; then each in `order` has its turn.
+    /// Returns the first requests. All `nodes` are queried for their newest header at once; then the nodes in `order`
+    /// are tried one by one.
     pub fn begin(&mut self, client: &mut Client, nodes: &[String], order: Vec<String>, now_ms: u64) -> Vec<Question> {
         let mut asked = Vec::new();
         if self.subject.is_asked() {
@@ -147,24 +151,25 @@ impl Inquiry {
         self.ask(client, asked, now_ms)
     }
 
-    /// The next questions, after a reply to each of the last, in their order. There are none when the finding is there.
+    /// Takes one reply per outstanding request, in order, and returns the next requests. An empty list means the
+    /// inquiry is finished.
     pub fn next(&mut self, client: &mut Client, replies: Vec<Reply>, now_ms: u64) -> Vec<Question> {
         let mut further = Vec::new();
         for ((node, ask), reply) in mem::take(&mut self.asked).into_iter().zip(replies) {
             let ask = self.take(client, &node, &ask, reply, now_ms);
             further.extend(ask.map(|ask| (node, ask)));
         }
-        // After a fork no answer counts, and no node has to learn anything more.
+        // After a fork no result can be trusted, so reveal nothing more to nodes.
         further.retain(|_| client.0.forked_at().is_none());
         self.ask(client, further, now_ms)
     }
 
-    /// What is to be stored before the finding is shown; nothing if there was nothing to learn.
+    /// Returns the client state to save before showing the result, or `None` if it cannot have changed.
     pub fn memory(&self, client: &Client) -> Option<Vec<u8>> {
         self.subject.is_learnt_from().then(|| client.memory())
     }
 
-    /// What was found, when no questions are left.
+    /// Returns the result. Call this once no requests are left.
     pub fn finding(&self) -> Finding {
         let best = self.best.as_ref().map(|(_, best)| best.clone()).unwrap_or_default();
         let is_exact = self.is_pack_learnt && best.node.is_some();
@@ -172,7 +177,7 @@ impl Inquiry {
         Finding { lookup, history_shown: self.history_shown, faults: self.faults.clone(), ..best }
     }
 
-    /// Asks `asked`, else the next node of which there is something to ask.
+    /// Issues the given queries or, if there are none, the first query for the next node.
     fn ask(&mut self, client: &mut Client, mut asked: Vec<(String, Ask)>, now_ms: u64) -> Vec<Question> {
         while asked.is_empty() && client.0.forked_at().is_none() && !self.has(Rank::Newest) {
             let Some(node) = self.order.next() else { break };
@@ -186,7 +191,7 @@ impl Inquiry {
         self.asked.iter().map(|(node, ask)| ask.question(client, node)).collect()
     }
 
-    /// What else to ask the same node for.
+    /// Processes a reply and returns the follow-up query for the same node, if any.
     fn take(&mut self, client: &mut Client, node: &str, ask: &Ask, reply: Reply, now_ms: u64) -> Option<Ask> {
         match reply {
             Reply::Answered { body } => self.judge(client, node, ask, body, now_ms),
@@ -224,7 +229,7 @@ impl Inquiry {
         }
     }
 
-    /// Keeps the answer if it is better than those before.
+    /// Evaluates a response and stores it if it is the best so far.
     fn weigh(&mut self, client: &mut Client, node: &str, ask: &Ask, answer: Vec<u8>, now_ms: u64) -> Option<Ask> {
         let Judged { rank, finding, doubt } = self.subject.judge(client, ask, &answer, now_ms);
         if let Some(doubt) = doubt {
@@ -243,7 +248,7 @@ impl Inquiry {
         further
     }
 
-    /// Whether something at least as good is there.
+    /// Returns true if the best result so far has at least this rank.
     fn has(&self, rank: Rank) -> bool {
         self.best.as_ref().is_some_and(|(best, _)| *best >= rank)
     }
@@ -253,7 +258,7 @@ impl Inquiry {
     }
 }
 
-/// Whether a node's word for its refusal can be one of the stable codes: others are not shown.
+/// Returns true if a node's error type looks like a stable code. Any other text is not shown.
 fn is_code(text: &str) -> bool {
     let is_known = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-".contains(&byte);
     (1..=100).contains(&text.len()) && text.bytes().all(is_known)

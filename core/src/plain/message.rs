@@ -1,4 +1,4 @@
-//! Any message, read and written again: what the shared vectors ask of every decoder.
+//! Decoding and re-encoding of any message, as the shared test vectors require of every decoder.
 
 use super::Problem;
 use crate::{
@@ -18,9 +18,9 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The bytes of a message after it was read; `kind` as `tests/VECTORS.md` names it.
+/// Decodes a message and encodes it again. `kind` is a name from `tests/VECTORS.md`.
 ///
-/// It says that the bytes are well-formed, and nothing about whether what they say is true.
+/// This checks only that the bytes are well-formed. It does not verify their contents.
 pub fn read_message(kind: &str, message: &[u8]) -> Result<Vec<u8>, Problem> {
     let read = match kind {
         "genesis" => read::<Genesis>,

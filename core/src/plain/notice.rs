@@ -1,4 +1,4 @@
-//! Who recalled a lot or product, as a flat record.
+//! Flat records for recall notices.
 
 use super::{Client, MemberInfo, Problem};
 use crate::{
@@ -23,18 +23,18 @@ pub struct Recalled {
     pub day: u32,
     /// Number of the member role that ordered it.
     pub role: u8,
-    /// How severe: 1 is the worst, 3 the least, 0 not stated.
+    /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
     pub severity: u8,
-    /// Why, by number; 0 where it is not stated.
+    /// The reason code, or 0 if not stated.
     pub reason: u8,
-    /// Who ordered it; absent unless it is proved.
+    /// The member that ordered it, if proved.
     pub sender: Option<MemberInfo>,
 }
 
 impl Client {
-    /// Who ordered the recall or withdrawal of a lot, or of a whole product, when and why.
+    /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
     ///
-    /// `product` is scheme number, colon, code, as readings have it.
+    /// `product` has the form `scheme number:code`, as in readings.
     pub fn verify_notice(
         &mut self,
         product: &str,

@@ -1,4 +1,4 @@
-//! What is proved about a seller, as a flat record.
+//! Flat records for seller verification.
 
 use super::{Client, MemberInfo, Policy, Problem, member_state};
 use crate::{client, event::MemberRole, header::UnixMillis, leaf};
@@ -7,41 +7,41 @@ use alloc::vec::Vec;
 #[cfg(feature = "serde")]
 use serde::Serialize;
 
-/// Whether the seller at a domain is a member that may give medicines to patients, and who that is.
+/// The result of checking that the seller at a domain is a member that may dispense to patients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Seller {
-    /// Whether the seller is proved. Where it is not, that says nothing bad about the shop.
+    /// Whether the seller was verified. False does not mean that the shop is illegitimate.
     pub proved: bool,
-    /// Why not, as a stable code.
+    /// The stable reason code, if verification failed.
     pub reason: Option<&'static str>,
-    /// Whether a quorum vouches for the member's leaf.
+    /// The trust status of the member's leaf.
     pub trust: &'static str,
-    /// The check that failed, if trust is `invalid` or could not be reached.
+    /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
     /// `fresh`, `carried`, `stale` or `future`.
     pub freshness: Option<&'static str>,
-    /// Age of the header; how far ahead it is, if freshness is `future`.
+    /// Age of the header or, if freshness is `future`, how far it is ahead.
     pub age_ms: Option<u64>,
     /// Height of the header.
     pub height: Option<u64>,
     /// Time of the header.
     pub time_ms: Option<u64>,
-    /// The number of the member that the proof is about, if it has a leaf.
+    /// The ID of the member in the proof, if it has a leaf.
     pub member: Option<u32>,
     /// `admitted`, `suspended` or `excluded`.
     pub state: Option<&'static str>,
     /// Numbers of the member's roles, ascending.
     pub roles: Vec<u16>,
-    /// Who the member is; absent unless it is proved and holds the domain.
+    /// The member's information, if it is proved and lists the domain.
     pub info: Option<MemberInfo>,
 }
 
 impl Client {
-    /// Whether the seller at `domain` is a member that may give medicines to patients, from a bundle about one member.
+    /// Checks, using a bundle for one member, that the seller at `domain` may dispense to patients.
     ///
-    /// `domain` is a host name in lower case, without port; a name in other letters as `xn--`.
+    /// `domain` is a lowercase host name without a port. Internationalized names must be in Punycode (`xn--`).
     pub fn verify_seller(
         &mut self,
         domain: &str,

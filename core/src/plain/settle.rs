@@ -7,20 +7,20 @@ use alloc::{string::String, vec::Vec};
 #[cfg(feature = "serde")]
 use serde::Serialize;
 
-/// The answer about a scan, and how it was read.
+/// The verdict for a scan and the reading it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Settled {
-    /// The verdict about the reading that counts.
+    /// The verdict for the chosen reading.
     pub verdict: Verdict,
-    /// The reading that counts; absent where none does.
+    /// The chosen reading, if any.
     pub reading: Option<Reading>,
-    /// A code with this reading alone. To confirm what was typed is to ask about this code.
+    /// A code that parses to only this reading. Look it up to confirm a typed code.
     pub code: Option<String>,
 }
 
-/// Answers about several scans.
+/// The results for several scans.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -31,8 +31,8 @@ pub struct ManySettled {
     pub contents: Vec<Contents>,
 }
 
-/// The codes to ask a node for, each with one reading of `scan`: the scan itself where it has only one and was not typed, none
-/// if it is unreadable.
+/// Returns the codes to request from a node, one per reading of `scan`. A scan that has one reading and was not typed
+/// is returned unchanged. An unreadable scan yields no codes.
 pub fn scan_codes(scan: &str) -> Vec<String> {
     match read_scan(scan, false).plausible().as_slice() {
         [only] => {
@@ -44,13 +44,13 @@ pub fn scan_codes(scan: &str) -> Vec<String> {
 }
 
 impl Client {
-    /// The answer about a scan, from one proof about all its [codes](scan_codes).
+    /// Verifies a scan against one proof for all its [codes](scan_codes).
     pub fn settle(&mut self, scan: &str, proof: &[u8], now_ms: u64, policy: &Policy) -> Result<Settled, Problem> {
         let mut many = self.settle_many(&[String::from(scan)], proof, now_ms, policy)?;
         many.settled.pop().ok_or_else(|| Problem::new("request.malformed"))
     }
 
-    /// The answers about several scans, from one proof about the codes of all.
+    /// Verifies several scans against one proof for all their codes.
     pub fn settle_many(
         &mut self,
         scans: &[String],

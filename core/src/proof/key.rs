@@ -1,4 +1,4 @@
-//! What a proof can be asked for.
+//! The lookup keys of a proof.
 
 use crate::{
     encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_number},
@@ -6,7 +6,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// One thing that a proof answers for.
+/// An item that a proof can cover.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Key {
@@ -20,16 +20,16 @@ pub enum Key {
     Unit(Sscc),
     /// A patient's record, by its random id.
     Record([u8; 32]),
-    /// A member. No scan asks for one: it is the key of a seller's proof.
+    /// A member. Used only in seller proofs, never for scans.
     Member(MemberId),
 }
 
 impl Key {
-    /// The fewest bytes that a key takes; of a member, whose key is a byte shorter, a proof has one.
+    /// Minimum encoded size of a key. A member key is one byte shorter, but a proof contains only one of those.
     pub(crate) const SMALLEST_LEN_BYTES: usize = 6;
 }
 
-/// Keys are ordered as their encodings are.
+/// Keys are ordered by their encodings.
 impl Ord for Key {
     fn cmp(&self, other: &Self) -> core::cmp::Ordering {
         self.to_wire().cmp(&other.to_wire())

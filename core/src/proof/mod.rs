@@ -8,8 +8,8 @@
 //!       | 5 ‖ record id 32 | 6 ‖ member u32
 //! ```
 //!
-//! The keys say what the proof was asked for. A verifier derives them from the scans and compares;
-//! which leaves are needed follows from the leaves themselves ([`crate::facts`]).
+//! The keys list what was requested. A verifier derives them from the scans and compares. The required leaves are then
+//! determined by the leaves themselves ([`crate::facts`]).
 
 mod key;
 mod qr;
@@ -26,10 +26,10 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The most keys that one proof may answer.
+/// Maximum number of keys in one proof.
 pub const MAX_KEYS: usize = 10_000;
 
-/// A proof in its full form; well-formed, nothing in it believed yet.
+/// A decoded full proof that has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
     keys: Keys,
@@ -40,7 +40,7 @@ pub struct Proof {
 }
 
 impl Proof {
-    /// A proof from its parts; `keys` must ascend strictly.
+    /// Creates a proof from its parts. `keys` must be strictly ascending.
     pub fn new(
         keys: Vec<Key>,
         hand_overs: Vec<HandOver>,
@@ -56,12 +56,12 @@ impl Proof {
         Ok(Self { keys: Keys::of(&keys), hand_overs, header, certificate, state })
     }
 
-    /// What the proof was asked for, ascending.
+    /// Returns the requested keys in ascending order.
     pub fn keys(&self) -> Vec<Key> {
         self.keys.to_vec()
     }
 
-    /// Whether the proof was asked for exactly these keys, encoded and strictly ascending.
+    /// Returns true if the proof has exactly these keys, given as strictly ascending encodings.
     pub(crate) fn answers(&self, keys: &[Vec<u8>]) -> bool {
         let mut rest = self.keys.bytes.as_slice();
         for key in keys {
@@ -71,22 +71,22 @@ impl Proof {
         rest.is_empty()
     }
 
-    /// Changes of the validator set before the header.
+    /// Returns the validator set changes before the header.
     pub fn hand_overs(&self) -> &[HandOver] {
         &self.hand_overs
     }
 
-    /// The header that the leaves are proved against.
+    /// Returns the header that the leaves are proved against.
     pub const fn header(&self) -> &Header {
         &self.header
     }
 
-    /// The quorum certificate over the header.
+    /// Returns the header's quorum certificate.
     pub const fn certificate(&self) -> &Certificate {
         &self.certificate
     }
 
-    /// The leaves with their multiproof.
+    /// Returns the leaves and their multiproof.
     pub const fn state(&self) -> &StateProof {
         &self.state
     }
@@ -117,10 +117,10 @@ impl Message for Proof {
     const TYPE: MessageType = MessageType::Proof;
 }
 
-/// No key requires more leaves than this; it bounds the hashing that a hostile proof can cause.
+/// Maximum number of leaves a key can require. This bounds the hashing a malicious proof can cause.
 const MAX_ENDS_PER_KEY: usize = 16;
 
-/// Keys as they are encoded: 10,000 of them hold no more memory than they take in the message.
+/// Keys in encoded form, so that they take no more memory than they do in the message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Keys {
     count: usize,
@@ -164,7 +164,7 @@ impl Keys {
     }
 }
 
-/// What was read of `rest`, the bytes that were left before.
+/// Returns the bytes consumed since the reader's remaining input was `rest`.
 fn read_since<'a>(rest: &'a [u8], reader: &Reader<'a>) -> &'a [u8] {
     rest.get(..rest.len() - reader.rest().len()).unwrap_or_default()
 }

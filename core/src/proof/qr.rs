@@ -1,4 +1,4 @@
-//! The form of a proof that fits one QR code: what the client knows or can derive is left out.
+//! The compact proof that fits in one QR code. It omits everything the client knows or can derive.
 //!
 //! ```text
 //! qr proof = prelude(6) ‖ keys: count u8 (1..=5) ‖ count × key
@@ -9,10 +9,10 @@
 //!          ‖ compact state proof to the end
 //! ```
 //!
-//! Left out: chain id and set hash (the client's), the next set's hash where it is the same, the
-//! state root (the fold yields it, and the signatures stand over it), the certificate's height and
-//! header hash, and the paths of present leaves: answers come in the order in which the verifier
-//! derives the paths. It carries no hand-over and the fewest signatures that make a quorum.
+//! It omits the chain ID and set hash (known to the client), the next set hash if unchanged, the state root
+//! (recomputed, and covered by the signatures), the certificate's height and header hash, and the paths of present
+//! leaves. Answers are listed in the order in which the verifier derives their paths. The proof has no hand-overs and
+//! only as many signatures as a quorum needs.
 //!
 //! [`QrProof::expand`] restores the full form, which is then verified like any other.
 
@@ -29,16 +29,16 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// One answer, in the order of derivation: a leaf's value, or nothing.
+/// The value at one derived path, or `None` if there is no leaf.
 pub type Answer = Option<Vec<u8>>;
 
-/// A proof in the form for one QR code; well-formed, nothing in it believed yet.
+/// A decoded QR proof that has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QrProof {
     keys: Vec<Key>,
-    /// Zeros for what is left out.
+    /// The header, with omitted fields set to zero.
     header: HeaderFields,
-    /// Whether the next set's hash is there.
+    /// Whether the next set hash is included.
     is_hand_over: bool,
     round: u32,
     signers: Signers,
@@ -47,7 +47,7 @@ pub struct QrProof {
 }
 
 impl QrProof {
-    /// The short form of `proof`, if it has one: no hand-overs and at most five keys of one scan.
+    /// Converts a full proof. It must have no hand-overs and at most five keys, all from one scan.
     pub fn from_proof(proof: &Proof) -> Option<Self> {
         let mut header = proof.header.fields()?;
         if !proof.hand_overs.is_empty() || proof.keys.count > MAX_KEYS {
@@ -78,17 +78,17 @@ impl QrProof {
         })
     }
 
-    /// What the proof was asked for.
+    /// Returns the requested keys.
     pub fn keys(&self) -> &[Key] {
         &self.keys
     }
 
-    /// The height of the header that the leaves are proved against.
+    /// Returns the height of the header that the leaves are proved against.
     pub const fn height(&self) -> Height {
         self.header.height
     }
 
-    /// Restores the full form for a client of `chain_id` for which `set_hash` is in force at the height.
+    /// Restores the full proof, given the client's `chain_id` and the `set_hash` active at this height.
     pub fn expand(self, chain_id: &Digest, set_hash: &Digest) -> Result<Proof, ProofGap> {
         if self.is_hand_over && self.header.next_set_hash == *set_hash {
             return Err(ProofGap::Malformed(DecodeError::Value));
@@ -117,7 +117,7 @@ impl QrProof {
         Ok(state)
     }
 
-    /// Whether a newer client might derive other paths from these answers.
+    /// Returns true if a newer client might derive different paths from these answers.
     fn has_newer_leaf(&self) -> bool {
         self.answers.iter().flatten().any(|value| matches!(Leaf::from_value(value), Err(LeafError::Newer)))
     }
@@ -194,7 +194,7 @@ fn read_answers(reader: &mut Reader<'_>) -> Vec<Answer> {
     answers
 }
 
-/// Gives answers in the order in which paths are derived.
+/// A leaf source that yields answers in the order in which paths are derived.
 struct InOrder<'a> {
     rest: core::slice::Iter<'a, Answer>,
     asked: Vec<(Path, Option<&'a [u8]>)>,
@@ -211,7 +211,7 @@ impl<'a> Source<'a> for InOrder<'a> {
     }
 }
 
-/// Records which paths are derived and what was found there.
+/// A leaf source that records each derived path and its value.
 struct Asked<'a> {
     source: &'a state::StateProof,
     answers: Vec<(Path, Answer)>,

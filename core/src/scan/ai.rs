@@ -1,21 +1,20 @@
-//! GS1 Application Identifiers: which there are, and what a value must look like.
+//! GS1 Application Identifiers and the formats of their values.
 //!
-//! A value is a *head* of digits, which may hold a check digit or a date, and a *tail* of one
-//! character class. No identifier is the beginning of another, so that at most one fits the
-//! front of a text.
+//! A value consists of a *head* of digits, which may contain a check digit or a date, and a *tail* of one character
+//! class. No identifier is a prefix of another, so at most one matches the start of a text.
 //!
 //! ```text
 //! 17   head 6 (a date)            00    head 18 (check digit)
 //! 10   tail 1 to 20 characters    253   head 13 (check digit), tail 0 to 17 characters
 //! ```
 //!
-//! Limits: values of currency, country, coupon, IBAN and global model number are checked for
-//! length and characters only; none of them takes part in an identity.
+//! Limitation: currency, country, coupon, IBAN and global model number values are checked only for length and character
+//! set. None of them is part of an identity.
 
 use super::{ai_table::ROWS, error::ScanError, split::is_digits};
 use crate::identity::{Day, IdentityError, check_mod10, is_cset82};
 
-/// The row of the identifier at the front of `data`, and the length of the identifier in bytes.
+/// Looks up the identifier at the start of `data`. Returns its row and its length in bytes.
 pub(super) fn find(data: &[u8]) -> Option<(&'static Row, usize)> {
     ROWS.iter().map(|row| (row, row.label_len_bytes())).find(|(row, len)| {
         let number = data.get(..*len).and_then(number).unwrap_or(u16::MAX);
@@ -23,12 +22,12 @@ pub(super) fn find(data: &[u8]) -> Option<(&'static Row, usize)> {
     })
 }
 
-/// The row of `label`, where the whole of it is an identifier.
+/// Returns the row for `label`, if it is exactly one identifier.
 pub(super) fn row_of(label: &[u8]) -> Option<&'static Row> {
     find(label).filter(|(_, len)| *len == label.len()).map(|(row, _)| row)
 }
 
-/// One identifier, or several with one format.
+/// The format of one identifier or a range of identifiers.
 #[derive(Debug)]
 pub(super) struct Row {
     first: u16,
@@ -38,7 +37,7 @@ pub(super) struct Row {
     tail: Tail,
 }
 
-/// What follows the head: a character class, and the lengths that it may have.
+/// The part of a value after the head: a character class and the allowed lengths.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Tail {
     class: Class,
@@ -56,22 +55,22 @@ enum Class {
 }
 
 impl Row {
-    /// Whether the length is predefined, so that no separator need follow (General Specifications section 7.8).
+    /// Returns true if the length is predefined, so no separator is needed (General Specifications section 7.8).
     pub(super) const fn is_predefined(&self) -> bool {
         self.flags & FIXED != 0
     }
 
-    /// Whether the identifier may stand in the query of a Digital Link.
+    /// Returns true if the identifier is allowed in the query of a Digital Link.
     pub(super) const fn is_link_attribute(&self) -> bool {
         self.flags & LINK != 0
     }
 
-    /// The length of the longest value, in bytes.
+    /// Returns the maximum value length, in bytes.
     pub(super) fn max_len_bytes(&self) -> usize {
         self.head_len_bytes() + usize::from(self.tail.max)
     }
 
-    /// The length of the head, in bytes.
+    /// Returns the length of the head, in bytes.
     pub(super) fn head_len_bytes(&self) -> usize {
         usize::from(self.head)
     }
@@ -90,7 +89,7 @@ impl Row {
         if is_dated && is_timed { Ok(()) } else { Err(ScanError::BadValue) }
     }
 
-    /// The length of the identifier itself: two digits below 100, three below 1000, else four.
+    /// Returns the length of the identifier itself: two digits below 100, three below 1000, otherwise four.
     const fn label_len_bytes(&self) -> usize {
         match self.first {
             0..100 => 2,
@@ -114,11 +113,10 @@ impl Tail {
     }
 }
 
-/// The day of a date `YYMMDD…` in the years 2000 to 2099; with `day0`, day `00` is the last of the month.
+/// Parses a `YYMMDD…` date in the years 2000 to 2099. With `day0`, day `00` means the last day of the month.
 ///
-/// The century is fixed, since nothing here reads a clock. The General Specifications (section
-/// 7.12) choose it by a window that slides with the current year; both agree on every
-/// expiry date until 2050.
+/// The century is fixed because this crate has no clock. The General Specifications (section 7.12) use a sliding window
+/// based on the current year. Both methods agree on every expiry date until 2050.
 pub(super) fn date(text: &[u8], day0: bool) -> Option<Day> {
     let part = |at: usize| text.get(at..at + 2).and_then(number).map(u32::from);
     let year = 2000 + part(0)?;
@@ -142,7 +140,7 @@ fn is_time(text: &[u8]) -> bool {
     number(text).is_some_and(|time| time / 100 < 24 && time % 100 < 60)
 }
 
-/// The value of at most four digits.
+/// Parses up to four digits.
 fn number(digits: &[u8]) -> Option<u16> {
     let value =
         digits.iter().fold(0_u16, |number, c| number.wrapping_mul(10).wrapping_add(u16::from(c.wrapping_sub(b'0'))));
@@ -151,7 +149,7 @@ fn number(digits: &[u8]) -> Option<u16> {
 
 /// The length is predefined.
 pub(super) const FIXED: u8 = 1;
-/// May stand in the query of a Digital Link.
+/// The identifier is allowed in the query of a Digital Link.
 pub(super) const LINK: u8 = 2;
 /// The head ends with a check digit.
 pub(super) const CHECK: u8 = 4;
@@ -167,7 +165,7 @@ pub(super) const TO5: u8 = 64;
 /// No tail.
 pub(super) const NONE: Tail = digits(0, 0);
 
-/// The identifiers from `first` to `last`.
+/// Creates a row for the identifiers from `first` to `last`.
 pub(super) const fn row(first: u16, last: u16, flags: u8, head: u8, tail: Tail) -> Row {
     Row { first, last, flags, head, tail }
 }

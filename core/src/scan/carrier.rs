@@ -2,34 +2,34 @@
 
 use super::error::ScanError;
 
-/// A scan parted into symbology identifier and data.
+/// A scan split into symbology identifier and data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Carrier<'a> {
-    /// The three characters of the symbology identifier, if there are any.
+    /// The three-character symbology identifier, if present.
     pub symbology: Option<[u8; 3]>,
-    /// What the identifier says about the data.
+    /// The kind of data that the identifier indicates.
     pub kind: CarrierKind,
-    /// What follows the identifier.
+    /// The data after the identifier.
     pub data: &'a [u8],
 }
 
-/// What a symbology identifier says about the data behind it.
+/// The kind of data indicated by a symbology identifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum CarrierKind {
     /// There is no identifier.
     Unknown,
-    /// Data without GS1 meaning of their own.
+    /// Data that is not marked as GS1.
     Plain,
     /// A GS1 element string: `]C1 ]e0 ]d2 ]d8 ]Q3 ]J1`.
     Gs1,
-    /// A GTIN of so many digits: `]E0` 13, `]E4` 8, `]I0` and `]I1` 14.
+    /// A GTIN with the given number of digits: 13 for `]E0`, 8 for `]E4`, 14 for `]I0` and `]I1`.
     Gtin(u8),
 }
 
 impl<'a> Carrier<'a> {
-    /// Parts `scan`, which has an identifier if it begins with `]`.
+    /// Splits `scan`. It has a symbology identifier if it starts with `]`.
     pub fn open(scan: &'a [u8]) -> Result<Self, ScanError> {
         if scan.first() != Some(&b']') {
             return Ok(Self { symbology: None, kind: CarrierKind::Unknown, data: scan });
@@ -54,7 +54,7 @@ impl<'a> Carrier<'a> {
     }
 }
 
-/// Whether it is one of the letters of the symbologies in use on medicines and their cases, Code 39 to Aztec.
+/// Returns true for the code letter of a symbology used on medicines and their cases, from Code 39 to Aztec.
 const fn is_letter(letter: u8) -> bool {
     matches!(letter, b'A' | b'C' | b'E'..=b'G' | b'I'..=b'L' | b'O' | b'Q' | b'U' | b'X' | b'Z' | b'd' | b'e' | b'z')
 }

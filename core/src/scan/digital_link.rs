@@ -6,9 +6,8 @@
 //! query = { attribute "=" value | word [ "=" text ] } joined by "&"
 //! ```
 //!
-//! The rightmost identifier that is a key begins the data; what stands before it is the
-//! stem. Only the path identifies. A link is data: nothing here, and nothing that uses it,
-//! contacts the host.
+//! The data starts at the rightmost primary key, and everything before it is the stem. Only the path identifies the
+//! item. A link is treated purely as data: its host is never contacted.
 
 use super::{
     Mode,
@@ -30,21 +29,22 @@ pub struct Link {
     pub host: String,
     /// The elements of the path, then those of the query.
     pub elements: Elements,
-    /// How many elements the path has.
+    /// The number of elements in the path.
     pub path_len: usize,
-    /// What was written in the way of older editions: short GTINs, words.
+    /// The legacy syntax that was accepted: short GTINs and word aliases.
     pub repairs: Repairs,
 }
 
-/// The qualifiers that may follow the key `ai`, in their order, alternatives behind `|`; `None` if it is no key.
+/// Returns the ordered qualifiers allowed after the key `ai`, with alternatives separated by `|`. Returns `None` if
+/// `ai` is not a key.
 pub fn qualifiers(ai: &str) -> Option<&'static str> {
     look_up(KEYS, ai.as_bytes()).and_then(|sequences| core::str::from_utf8(sequences).ok())
 }
 
-/// Takes `uri` apart; with `older` also in the ways of older editions.
+/// Parses `uri`. With `older`, the syntax of older editions is also accepted.
 ///
-/// These write GTINs of 8, 12 and 13 digits, and the words `gtin`, `itip`, `cpid`, `sscc`, `cpv`, `lot`, `ser` and `exp`
-/// for 01, 8006, 8010, 00, 22, 10, 21 and 17.
+/// Older editions allow GTINs of 8, 12 and 13 digits, and the words `gtin`, `itip`, `cpid`, `sscc`, `cpv`, `lot`, `ser`
+/// and `exp` for 01, 8006, 8010, 00, 22, 10, 21 and 17.
 pub fn parse(uri: &str, older: bool) -> Result<Link, ScanError> {
     let mut draft = Draft::new(if older { Mode::Tolerant } else { Mode::Strict });
     let path_len = read_into(uri.as_bytes(), &mut draft)?;
@@ -52,20 +52,20 @@ pub fn parse(uri: &str, older: bool) -> Result<Link, ScanError> {
     Ok(Link { host: host.unwrap_or_default(), elements, path_len, repairs })
 }
 
-/// What follows the scheme, which is in lower case or in upper case, not mixed.
+/// Returns the text after the scheme, which must be all lowercase or all uppercase.
 pub(super) fn after_scheme(uri: &[u8]) -> Option<&[u8]> {
     let (scheme, rest) = cut(uri, b':');
     let rest = rest?.strip_prefix(b"//")?;
     matches!(scheme, b"http" | b"https" | b"HTTP" | b"HTTPS").then_some(rest)
 }
 
-/// Reads a link; tolerant mode takes those of older editions.
+/// Parses a link. Tolerant mode also accepts older editions.
 pub(super) fn read(uri: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     let path_len = read_into(uri, draft)?;
     draft.finish_with(path_len)
 }
 
-/// Fills `draft` and tells how many elements the path has.
+/// Fills `draft` and returns the number of elements in the path.
 fn read_into(uri: &[u8], draft: &mut Draft) -> Result<usize, ScanError> {
     draft.begin(Form::DigitalLink);
     let rest = after_scheme(uri).filter(|_| uri.iter().all(is_uri_character)).ok_or(ScanError::Link)?;
@@ -88,12 +88,12 @@ fn read_into(uri: &[u8], draft: &mut Draft) -> Result<usize, ScanError> {
 struct Reader<'a> {
     draft: &'a mut Draft,
     older: bool,
-    /// The qualifiers of the key in the path: the alternative that its first qualifier chose, or all.
+    /// The allowed qualifier sequences for the path's key. The first qualifier narrows them to one.
     sequences: &'static [u8],
 }
 
 impl Reader<'_> {
-    /// Reads the data that begin at the rightmost key.
+    /// Parses the path, starting at the rightmost key.
     fn read_path(&mut self, path: &[u8]) -> Result<(), ScanError> {
         let mut path = path;
         while let Some(shorter) = path.strip_suffix(b"/").filter(|_| self.older) {
@@ -119,7 +119,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// What may follow `ai` in a path where `sequences` may stand; `None` if `ai` may not.
+    /// Returns the qualifiers allowed after `ai` in `sequences`, or `None` if `ai` itself is not allowed.
     fn open_after(&mut self, sequences: &'static [u8], ai: &[u8]) -> Option<&'static [u8]> {
         let mut alternatives = Some(sequences);
         while let Some(text) = alternatives {
@@ -138,7 +138,7 @@ impl Reader<'_> {
         None
     }
 
-    /// Why `ai` may not stand here: it has its place before another, or none.
+    /// Returns the error for a qualifier that is out of order or not allowed at all.
     fn misplaced(&self, ai: &[u8]) -> ScanError {
         let is_of = |names: &[u8]| any_part(names, b',', &mut |name| name == ai);
         let is_new = self.draft.elements.first(Label::of(ai), self.draft.elements.len()).is_none();
@@ -161,7 +161,7 @@ impl Reader<'_> {
                 continue;
             }
             let row = row_of(ai).filter(|row| row.is_link_attribute()).ok_or(ScanError::UnknownAi)?;
-            // A qualifier of the key belongs into the path.
+            // Qualifiers of the key belong in the path.
             if any_part(self.sequences, b'|', &mut |names| any_part(names, b',', &mut |name| name == ai)) {
                 return Err(ScanError::Link);
             }
@@ -184,7 +184,7 @@ impl Reader<'_> {
         self.draft.elements.add(ai, &value)
     }
 
-    /// The identifier that a path segment or query key names.
+    /// Resolves a path segment or query key to an Application Identifier.
     fn ai_of<'a>(&mut self, label: &'a [u8]) -> &'a [u8] {
         match look_up(WORDS, label).filter(|_| self.older) {
             Some(ai) => {
@@ -196,7 +196,7 @@ impl Reader<'_> {
     }
 }
 
-/// The part of `path` from its rightmost key on: every second segment from the end may be one.
+/// Returns `path` from its rightmost key onward, checking every second segment from the end.
 fn key_part(path: &[u8], older: bool) -> Result<&[u8], ScanError> {
     let mut rest = Some(path);
     while let Some(text) = rest {
@@ -214,7 +214,8 @@ fn key_part(path: &[u8], older: bool) -> Result<&[u8], ScanError> {
     Err(if is_base64url && last.len() >= 10 { ScanError::CompressedLink } else { ScanError::NoKey })
 }
 
-/// A registered name, an IPv4 or a bracketed IPv6 address, with a port or without (RFC 3986 section 3.2), and no user information.
+/// Returns true for a registered name, IPv4 address or bracketed IPv6 address with an optional port (RFC 3986 section
+/// 3.2). User information is rejected.
 fn is_host(host: &[u8]) -> bool {
     let (name, port) = match host.strip_prefix(b"[") {
         Some(inner) => {
@@ -237,13 +238,13 @@ fn is_host(host: &[u8]) -> bool {
     !name.is_empty() && name.iter().all(is_name) && port.is_none_or(is_port)
 }
 
-/// The characters of a URI (RFC 3986 section 2).
+/// Returns true for characters allowed in a URI (RFC 3986 section 2).
 fn is_uri_character(c: &u8) -> bool {
     c.is_ascii_alphanumeric()
         || matches!(c, b'!' | b'#'..=b'/' | b':' | b';' | b'=' | b'?' | b'@' | b'[' | b']' | b'_' | b'~')
 }
 
-/// Resolves `%hh`, and `+` as a space in a query (RFC 3986 section 2.1).
+/// Decodes `%hh` escapes and, in a query, `+` as a space (RFC 3986 section 2.1).
 pub(super) fn unescape(text: &[u8], query: bool) -> Result<Vec<u8>, ScanError> {
     let mut out = Vec::with_capacity(text.len());
     let mut bytes = text.iter();

@@ -5,9 +5,8 @@
 //! element        = identifier value
 //! ```
 //!
-//! A separator must follow a value whose length is not predefined, unless it is the last. One
-//! that is superfluous, behind a predefined length or at the end, is read over, as the General
-//! Specifications ask of readers.
+//! A variable-length value must be followed by a separator unless it is the last one. A redundant separator, after a
+//! predefined-length value or at the end, is skipped as the General Specifications require.
 
 use super::{
     ai::find,
@@ -16,7 +15,7 @@ use super::{
     split::{GS, cut},
 };
 
-/// The elements of `data`, which begins with its first identifier.
+/// Parses an element string that starts with its first identifier.
 pub fn elements(data: &str) -> Result<Elements, ScanError> {
     let mut elements = Elements::new();
     read_into(data.as_bytes(), &mut elements)?;

@@ -1,4 +1,4 @@
-//! Identifiers with their values, in the order of a scan.
+//! Identifiers and their values, in scan order.
 
 use super::{MAX_ELEMENTS, error::ScanError};
 use alloc::vec::Vec;
@@ -27,39 +27,39 @@ pub struct Element<'a> {
     pub value: &'a str,
 }
 
-/// A GS1 Application Identifier (`01`), an ASC MH10 data identifier (`9N`), or nothing for a Chinese trace code.
+/// A GS1 Application Identifier (`01`) or ASC MH10 data identifier (`9N`). It is empty for a Chinese trace code.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Label([u8; 4]);
 
 impl Elements {
-    /// No elements.
+    /// Creates an empty list.
     pub const fn new() -> Self {
         Self { text: Vec::new(), parts: Vec::new() }
     }
 
-    /// The number of elements.
+    /// Returns the number of elements.
     pub const fn len(&self) -> usize {
         self.parts.len()
     }
 
-    /// Whether there are none.
+    /// Returns true if there are no elements.
     pub const fn is_empty(&self) -> bool {
         self.parts.is_empty()
     }
 
-    /// The elements in their order.
+    /// Iterates over the elements in order.
     pub fn iter(&self) -> impl Iterator<Item = Element<'_>> {
         self.parts.iter().map(|part| Element { label: part.label, value: self.text_of(*part) })
     }
 
-    /// The value of the first element with `label`.
+    /// Returns the value of the first element with `label`.
     pub fn get(&self, label: &str) -> Option<&str> {
         self.first(Label::of(label.as_bytes()), self.len())
     }
 
-    /// Appends an element, of whose label at most four bytes are kept.
+    /// Appends an element. The label is truncated to four bytes.
     ///
-    /// There are at most 64 elements with 65,535 bytes of values.
+    /// Fails beyond 64 elements or 65,535 bytes of values.
     pub fn push(&mut self, label: &str, value: &str) -> Result<(), ScanError> {
         self.add(label.as_bytes(), value.as_bytes())
     }
@@ -89,12 +89,12 @@ impl Elements {
         }
     }
 
-    /// The value of the first element with `label` among the first `count`.
+    /// Returns the value of the first element with `label` among the first `count`.
     pub(super) fn first(&self, label: Label, count: usize) -> Option<&str> {
         self.parts.iter().take(count).find(|part| part.label == label).map(|part| self.text_of(*part))
     }
 
-    /// Whether `test` holds for the label of an element.
+    /// Returns true if any element's label satisfies `test`.
     pub(super) fn any_label(&self, test: &mut dyn FnMut(Label) -> bool) -> bool {
         self.parts.iter().any(|part| test(part.label))
     }
@@ -106,7 +106,7 @@ impl Elements {
 }
 
 impl Label {
-    /// Keeps the first four bytes of `text`.
+    /// Creates a label from the first four bytes of `text`.
     pub(super) const fn of(text: &[u8]) -> Self {
         Self(match *text {
             [] => [0; 4],
@@ -117,17 +117,17 @@ impl Label {
         })
     }
 
-    /// The four bytes, with zeros behind a shorter label.
+    /// Returns the label zero-padded to four bytes.
     pub(super) const fn padded(self) -> [u8; 4] {
         self.0
     }
 
-    /// The label as text.
+    /// Returns the label as text.
     pub fn as_str(&self) -> &str {
         core::str::from_utf8(self.bytes()).unwrap_or("")
     }
 
-    /// The bytes of the text.
+    /// Returns the label's bytes without padding.
     pub(super) fn bytes(&self) -> &[u8] {
         let len = self.0.iter().position(|byte| *byte == 0).unwrap_or(4);
         self.0.get(..len).unwrap_or(&self.0)

@@ -6,9 +6,9 @@
 //!          | { digit } letter value            in format 06
 //! ```
 //!
-//! A German pack by the IFA coding rules carries in format 06: `9N` the PPN, `1T` the lot, `D` the
-//! expiry as `YYMMDD` (day `00`: last of the month), `S` the serial; `8P` may name the GTIN beside
-//! or instead of the PPN. Fields with other identifiers are shown and otherwise left alone.
+//! Under the IFA coding rules, a German pack uses format 06 with `9N` for the PPN, `1T` for the lot, `D` for the expiry
+//! as `YYMMDD` (day `00` is the last of the month) and `S` for the serial. `8P` may give the GTIN in addition to or
+//! instead of the PPN. Other fields are displayed but otherwise ignored.
 //!
 //! ```text
 //! PPN   = "11" ‖ PZN-8 ‖ check          check = Σ (i + 2)·ASCII(cᵢ) mod 97 over the first ten, i from 0
@@ -23,10 +23,10 @@ use super::{
 };
 use crate::identity::{ProductCode, Scheme};
 
-/// What begins every envelope.
+/// The prefix of every envelope.
 pub(super) const OPENING: &[u8] = b"[)>\x1e";
 
-/// Reads what follows [`OPENING`].
+/// Parses the text after [`OPENING`].
 pub(super) fn read(text: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     draft.begin(Form::IfaPpn);
     let mut body = text.strip_suffix(b"\x1e\x04");
@@ -46,7 +46,7 @@ pub(super) fn read(text: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     draft.finish()
 }
 
-/// The fields of format 06 in `data`, of whose head something is missing: they begin with a product code.
+/// Returns the format 06 fields of an envelope whose header is incomplete. They must start with a product code.
 pub(super) fn without_head(data: &[u8]) -> Option<&[u8]> {
     let mut fields = data;
     for part in [b"[)>".as_slice(), b"\x1e", b"06", &[GS]] {
@@ -55,7 +55,7 @@ pub(super) fn without_head(data: &[u8]) -> Option<&[u8]> {
     (fields.starts_with(b"9N11") || fields.starts_with(b"8P")).then_some(fields)
 }
 
-/// Reads what [`without_head`] found.
+/// Parses the fields returned by [`without_head`].
 pub(super) fn read_headless(fields: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     draft.begin(Form::IfaPpn);
     draft.repaired(Repair::EnvelopeEnd);
@@ -64,7 +64,7 @@ pub(super) fn read_headless(fields: &[u8], draft: &mut Draft) -> Result<(), Scan
     draft.finish()
 }
 
-/// Reads the fields: each begins with its data identifier, at most three digits and a capital letter.
+/// Parses the fields. Each starts with a data identifier: up to three digits and a capital letter.
 fn read_fields(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     let mut rest = Some(data);
     while let Some(text) = rest {
@@ -80,7 +80,7 @@ fn read_fields(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     Ok(())
 }
 
-/// The pharmacy product number of a PZN of at most eight digits.
+/// Builds the pharmacy product number for a PZN of at most eight digits.
 pub(super) fn ppn_of(pzn: &[u8]) -> [u8; 12] {
     let mut ppn = *b"110000000000";
     for (slot, digit) in ppn.iter_mut().take(10).rev().zip(pzn.iter().rev()) {
@@ -92,13 +92,13 @@ pub(super) fn ppn_of(pzn: &[u8]) -> [u8; 12] {
     ppn
 }
 
-/// The check number over the first ten characters of a pharmacy product number.
+/// Computes the check number from the first ten characters of a pharmacy product number.
 fn check_of(ppn: &[u8]) -> u8 {
     let sum = ppn.iter().take(10).zip(2..).fold(0, |sum, (c, weight)| sum + u32::from(*c) * weight);
     (sum % 97) as u8
 }
 
-/// The PZN in a pharmacy product number of agency `11`.
+/// Extracts the PZN from a pharmacy product number with agency code `11`.
 pub(super) fn product_of_ppn(ppn: &[u8]) -> Result<ProductCode, ScanError> {
     let &[b'1', b'1', .., tens, ones] = ppn else { return Err(ScanError::BadValue) };
     if ppn.len() != 12 || !is_digits(ppn) {

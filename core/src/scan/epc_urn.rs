@@ -19,13 +19,13 @@ use super::{
 use crate::identity::is_cset82;
 use alloc::vec::Vec;
 
-/// What follows `urn:epc:`, if `text` begins so; the case of `urn` does not matter (RFC 8141 section 3.1).
+/// Strips the `urn:epc:` prefix, if present. `urn` is case-insensitive (RFC 8141 section 3.1).
 pub(super) fn strip(text: &[u8]) -> Option<&[u8]> {
     let (scheme, rest) = cut(text, b':');
     rest?.strip_prefix(b"epc:").filter(|_| scheme.eq_ignore_ascii_case(b"urn"))
 }
 
-/// Reads what follows `urn:epc:`.
+/// Parses the text after `urn:epc:`.
 pub(super) fn read(urn: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     let (class, rest) = cut(urn, b':');
     let (scheme, body) = cut(rest.ok_or(ScanError::Urn)?, b':');
@@ -43,7 +43,8 @@ pub(super) fn read(urn: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     draft.finish()
 }
 
-/// The first digit of the reference, the company prefix of 6 to 12 digits, the rest of the reference, the check digit.
+/// Builds a GS1 key from the reference's first digit, the company prefix (6 to 12 digits), the rest of the reference
+/// and the check digit.
 fn key(prefix: &[u8], reference: &[u8], len: usize) -> Result<Vec<u8>, ScanError> {
     let (first, rest) = reference.split_at_checked(1).ok_or(ScanError::Urn)?;
     let mut digits = Vec::from(first);
@@ -56,7 +57,7 @@ fn key(prefix: &[u8], reference: &[u8], len: usize) -> Result<Vec<u8>, ScanError
     Ok(digits)
 }
 
-/// A serial or lot, in which `" % & / < > ?` stand escaped (EPC Tag Data Standard).
+/// Decodes a serial or lot, in which `" % & / < > ?` must be escaped (EPC Tag Data Standard).
 fn component(text: &[u8]) -> Result<Vec<u8>, ScanError> {
     if text.iter().any(|c| matches!(c, b'"' | b'&' | b'/' | b'<' | b'>' | b'?')) {
         return Err(ScanError::Urn);
@@ -66,7 +67,7 @@ fn component(text: &[u8]) -> Result<Vec<u8>, ScanError> {
     if fits { Ok(value) } else { Err(ScanError::BadValue) }
 }
 
-/// The modulo-10 check digit that belongs behind `digits` (General Specifications section 7.9).
+/// Computes the modulo-10 check digit for `digits` (General Specifications section 7.9).
 pub(super) fn check_digit(digits: &[u8]) -> u8 {
     let mut sum = 0;
     let mut weight = 3;

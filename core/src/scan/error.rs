@@ -1,6 +1,6 @@
-//! Why a scan cannot be read.
+//! Scan parsing errors.
 
-/// Why text names no medicine pack, lot, product or logistic unit.
+/// The reason a text does not identify a medicine pack, lot, product or logistic unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ScanError {
@@ -8,58 +8,58 @@ pub enum ScanError {
     Empty,
     /// The text is longer than [`MAX_LEN_BYTES`](super::MAX_LEN_BYTES), or holds more than 64 elements.
     TooLong,
-    /// The symbology identifier is malformed, or does not go with what follows it.
+    /// The symbology identifier is malformed or does not match the data.
     Symbology,
-    /// Strict mode: a form that does not identify itself came without its symbology identifier.
+    /// Strict mode: the notation needs a symbology identifier, but there is none.
     NoSymbology,
-    /// The text is in none of the forms that name medicines.
+    /// The text is not in any notation used for medicines.
     NotMedicine,
-    /// The data are well-formed and name neither a pack, a lot, a product nor a logistic unit.
+    /// The data is well-formed but identifies no pack, lot, product or logistic unit.
     NoKey,
-    /// The data name a trade item and a logistic unit at once.
+    /// The data identifies both a trade item and a logistic unit.
     TwoKeys,
     /// An Application Identifier that GS1 has not allocated.
     UnknownAi,
-    /// A value does not have the length or the characters of its identifier, or is no date.
+    /// A value has the wrong length or characters, or is not a valid date.
     BadValue,
-    /// A check digit does not fit.
+    /// A check digit is wrong.
     CheckDigit,
-    /// The data hold a patient's identifier (AI 7250–7259, 8018), which no lookup takes.
+    /// The data contains a patient identifier (AI 7250–7259, 8018), which is never looked up.
     PatientData,
-    /// One identifier stands twice with different values, or two that must agree do not.
+    /// An identifier appears twice with different values, or two related values disagree.
     Contradiction,
-    /// One identifier stands twice in a Digital Link.
+    /// An identifier appears twice in a Digital Link.
     Repeated,
-    /// Strict mode: an identifier lacks one that it needs, or stands beside one that it excludes.
+    /// Strict mode: a required identifier is missing, or two identifiers exclude each other.
     Pairing,
-    /// A web address that is no GS1 Digital Link URI.
+    /// A URL that is not a GS1 Digital Link URI.
     Link,
     /// A compressed Digital Link, which this version does not expand.
     CompressedLink,
-    /// An EPC URN of a kind, or with a form, that names no medicine.
+    /// An EPC URN that is malformed or of a kind not used for medicines.
     Urn,
     /// An ISO/IEC 15434 envelope that is broken, or of a format other than 05 and 06.
     Envelope,
     /// More than four product codes.
     TooManyCodes,
-    /// The data are damaged and can be read in more than 16 ways.
+    /// The data is damaged and has more than 16 possible readings.
     TooManyReadings,
     /// Tolerant mode: two scans arrived as one.
     TwoScans,
-    /// Tolerant mode: a keyboard showed characters that no scanner sends, such as Cyrillic or Greek letters.
+    /// Tolerant mode: the keyboard layout produced characters that no scanner sends, such as Cyrillic or Greek letters.
     Keyboard,
-    /// Tolerant mode: a separator was lost, and nothing says where.
+    /// Tolerant mode: a separator was lost and its position cannot be determined.
     SeparatorLost,
     /// Tolerant mode: lot, expiry or serial without a product, as in the second code of some packs.
     NoProduct,
     /// Tolerant mode: an Italian product code (AIC) in Code 32.
     Code32,
-    /// The parts of a Digital Link's path stand in another order than lot before serial.
+    /// The qualifiers in a Digital Link's path are out of order. The lot must precede the serial.
     LinkOrder,
 }
 
 impl ScanError {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::Empty => "identifier.scan.empty",

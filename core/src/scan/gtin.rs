@@ -2,7 +2,7 @@
 
 use super::{ai::check_digit, element_string, error::ScanError, reading::Form, split::is_digits, target::Draft};
 
-/// Reads a GTIN of `len` digits, and the elements of a composite symbol behind `|]e0`.
+/// Parses a GTIN of `len` digits and any composite symbol elements after `|]e0`.
 pub(super) fn read(data: &[u8], len: usize, draft: &mut Draft) -> Result<(), ScanError> {
     let (digits, composite) = data.split_at_checked(len).ok_or(ScanError::BadValue)?;
     draft.begin(Form::Gtin);
@@ -14,7 +14,7 @@ pub(super) fn read(data: &[u8], len: usize, draft: &mut Draft) -> Result<(), Sca
     draft.finish()
 }
 
-/// The GTIN-14 of 8, 12, 13 or 14 digits with a right check digit.
+/// Validates a GTIN of 8, 12, 13 or 14 digits and pads it to a GTIN-14.
 pub(super) fn gtin14(digits: &[u8]) -> Result<[u8; 14], ScanError> {
     if !matches!(digits.len(), 8 | 12 | 13 | 14) || !is_digits(digits) {
         return Err(ScanError::BadValue);

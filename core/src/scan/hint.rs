@@ -1,4 +1,4 @@
-//! Why a scan could not be read, in the way that helps most.
+//! Selection of the most helpful error for an unreadable scan.
 
 use super::{
     ai::find,
@@ -10,7 +10,7 @@ use super::{
     split::{GS, cut, is_digits},
 };
 
-/// The reason to give where `text` has no reading and `error` is what was found wrong with it as it stands.
+/// Refines `error`, the error from parsing the unrepaired `text`, into a more specific one if possible.
 pub(super) fn reason(text: &[u8], error: ScanError) -> ScanError {
     let is_general = matches!(
         error,
@@ -35,12 +35,12 @@ pub(super) fn reason(text: &[u8], error: ScanError) -> ScanError {
     }
 }
 
-/// Whether most of a code's digits are there, and letters that no scanner sends.
+/// Returns true if the text has at least eight digits and also non-ASCII characters, which no scanner sends.
 fn is_of_another_keyboard(text: &[u8]) -> bool {
     !text.is_ascii() && text.iter().filter(|c| c.is_ascii_digit()).count() >= 8
 }
 
-/// Six characters for the nine digits of an Italian AIC number, or that number as it is printed.
+/// Returns true for an Italian AIC number, either as six Code 32 characters or in its printed nine-digit form.
 fn is_code_32(data: &[u8]) -> bool {
     let is_letter = |c: &u8| c.is_ascii_alphanumeric() && !matches!(c | 0x20, b'a' | b'e' | b'i' | b'o');
     match data {
@@ -50,7 +50,7 @@ fn is_code_32(data: &[u8]) -> bool {
     }
 }
 
-/// Whether a value runs on beyond its greatest length, or an envelope came without what parts its fields.
+/// Returns true if a value exceeds its maximum length or an envelope has no field separators.
 fn lacks_separator(data: &[u8]) -> bool {
     if data.contains(&GS) {
         return false;
@@ -66,7 +66,7 @@ fn lacks_separator(data: &[u8]) -> bool {
     data.starts_with(b"[)>")
 }
 
-/// Whether `data` are elements about a pack whose product stands in another code.
+/// Returns true if `data` has a lot, expiry or serial, so the product is presumably in another barcode.
 fn names_no_product(data: &[u8]) -> bool {
     let mut elements = Elements::new();
     let (first, _) = cut(data, 0);

@@ -1,13 +1,13 @@
-//! A scanner that types like a keyboard, and a computer set to another one.
+//! Correction of keyboard-wedge scans made with the wrong keyboard layout.
 //!
-//! A layout is what a keyboard shows for the American ` ` to `~`, in that order.
+//! A layout lists the characters produced by the US keys ` ` to `~`, in that order.
 
 use super::reading::{Repair, Repairs};
 use alloc::vec::Vec;
 
-/// What was typed, for each keyboard under which `text` could have arrived and would differ; no two are the same.
+/// Returns the distinct texts the scanner may have sent, one per keyboard setting that would turn it into `text`.
 ///
-/// Of a text that `is_readable` as it stands, Caps Lock is thought of only where it [may have been on](may_be_swapped).
+/// If the text `is_readable` unchanged, Caps Lock is considered only if it [may have been on](may_be_swapped).
 pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
     let mut variants = Vec::new();
     if !is_readable || may_be_swapped(text) {
@@ -20,7 +20,7 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)
     }
     for (at, layout) in LAYOUTS.iter().enumerate() {
         let has_digits = at < WITH_DIGITS;
-        // Where digits need the shift key, no code begins with one.
+        // If a layout needs Shift for digits, its output never starts with a digit.
         if !has_digits && is_digit_first {
             break;
         }
@@ -42,8 +42,8 @@ fn add(variants: &mut Vec<(Vec<u8>, Repairs)>, text: &[u8], typed: Vec<u8>, repa
     }
 }
 
-/// Whether a readable text looks as if Caps Lock had swapped its letters: it has a small one, and none where a capital
-/// is usual. In brackets a capital speaks against it; in a link or URN, a small letter before the path.
+/// Returns true if Caps Lock may have inverted a readable text, meaning that it has a lowercase letter. Any capital in
+/// bracketed text rules this out, as does a lowercase letter before the path of a link or URN.
 fn may_be_swapped(text: &[u8]) -> bool {
     let has_small = |text: &[u8]| text.iter().any(u8::is_ascii_lowercase);
     let front = match text.first() {
@@ -54,12 +54,12 @@ fn may_be_swapped(text: &[u8]) -> bool {
     has_small(text) && !text.get(..front).is_some_and(has_small)
 }
 
-/// Whether a character is on the same key of all keyboards that [show digits](WITH_DIGITS) as the American one does.
+/// Returns true if `c` is on the same key as in the US layout in all layouts with [unshifted digits](WITH_DIGITS).
 const fn is_everywhere(c: u8) -> bool {
     c < b' ' || c.is_ascii_alphanumeric() && !matches!(c, b'Y' | b'Z' | b'i' | b'y' | b'z')
 }
 
-/// `text` as the scanner sent it; `None` if the keyboard could not have shown it.
+/// Maps `text` back to what the scanner sent. Returns `None` if `layout` cannot produce it.
 fn typed_on(text: &[u8], layout: &str, has_digits: bool) -> Option<Vec<u8>> {
     let mut typed = Vec::with_capacity(text.len());
     for shown in core::str::from_utf8(text).ok()?.chars() {
@@ -69,7 +69,7 @@ fn typed_on(text: &[u8], layout: &str, has_digits: bool) -> Option<Vec<u8>> {
     Some(typed)
 }
 
-/// The character of the American keyboard on the key that shows `shown`.
+/// Returns the US character on the key that produces `shown` in `layout`.
 fn key_of(shown: char, layout: &str) -> Option<u8> {
     (b' '..).zip(layout.chars()).find(|(_, character)| *character == shown).map(|(key, _)| key)
 }
@@ -82,7 +82,7 @@ pub(super) const QWERTZ: &str =
 pub(super) const AZERTY: &str =
     " 1%3457ù908+;):!à&é\"'(-è_çMm.=/§2QBCDEFGHIJKL?NOPARSTUVZXYW^*$6°²qbcdefghijkl,noparstuvzxyw¨µ£~";
 
-/// How many of [`LAYOUTS`], the first ones, show digits without the shift key.
+/// The number of leading entries in [`LAYOUTS`] that produce digits without Shift.
 const WITH_DIGITS: usize = 14;
 
 /// Keyboards with Latin letters.

@@ -1,4 +1,4 @@
-//! From the text of a scan to identities: one identity for every notation of a pack.
+//! The scan parser. Every notation of a pack parses to the same identity.
 //!
 //! ```text
 //! scan ── carrier ── notation ── elements ── target
@@ -11,12 +11,12 @@
 //!                    (01)… as printed or typed
 //! ```
 //!
-//! *Strict* reads conforming data and nothing else. *Tolerant* reads what scanners and keyboards
-//! make of them: what is readable as it stands is never changed, and what is not is repaired only where
-//! exactly one reading is left. Otherwise the answer is *ambiguous* with all readings.
+//! *Strict* mode accepts only conforming data. *Tolerant* mode also handles damage from scanners and keyboards. It
+//! never changes text that is already readable, and repairs other text only if exactly one reading results. Otherwise
+//! the result is *ambiguous* and lists all readings.
 //!
-//! Lot and serial are opaque and case-sensitive. A link is data: its host is shown as untrusted,
-//! and nothing is contacted. The two-digit years of GS1 dates are 2000 to 2099.
+//! Lot and serial numbers are opaque and case-sensitive. A link's host is displayed as untrusted and never contacted.
+//! Two-digit years in GS1 dates mean 2000 to 2099.
 //!
 //! ```
 //! use medproof_core::scan::{Mode, Scan, Target, parse};
@@ -25,9 +25,8 @@
 //! assert!(matches!(reading.target, Target::Pack(packs) if packs[0].serial.as_str() == "ABC123"));
 //! ```
 //!
-//! Limits: at most 2,048 bytes, 64 elements, 16 readings; repairs of lost separators for at
-//! most 256 bytes. Time and memory are linear in the input but for those repairs, which are bounded
-//! by a fixed number of steps.
+//! Limits: 2,048 bytes, 64 elements and 16 readings. Lost separators are restored only in scans of up to 256 bytes.
+//! Time and memory are linear in the input, except for that repair, which has a fixed step limit.
 
 pub mod carrier;
 pub mod digital_link;
@@ -64,25 +63,25 @@ pub use elements::{Element, Elements, Label};
 pub use error::ScanError;
 pub use reading::{CryptoTail, Form, Reading, Repair, Repairs, Scan, Target};
 
-/// The longest scan that is read, in bytes.
+/// Maximum length of a scan, in bytes.
 pub const MAX_LEN_BYTES: usize = 2048;
 
-/// The most readings that an ambiguous scan has.
+/// Maximum number of readings of an ambiguous scan.
 pub const MAX_READINGS: usize = 16;
 
 const MAX_ELEMENTS: usize = 64;
 
-/// What the parser accepts.
+/// The strictness of the parser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Mode {
     /// Conforming data with a symbology identifier, or in a form that identifies itself.
     Strict,
-    /// Also data without symbology identifier, of older editions, or damaged on the way.
+    /// Also accepts data that has no symbology identifier, follows older editions or was damaged in transmission.
     Tolerant,
 }
 
-/// Reads the text of a scan.
+/// Parses the text of a scan.
 pub fn parse(text: &str, mode: Mode) -> Scan {
     if text.is_empty() {
         return Scan::Unreadable(ScanError::Empty);

@@ -1,9 +1,9 @@
-//! Control characters that arrived written out.
+//! Control characters that arrive as text, such as `<GS>`.
 
 use super::split::{GS, any_part};
 use alloc::vec::Vec;
 
-/// What stands for each control character, in any letter case. The last names of GS are what screens show for it.
+/// Case-insensitive spellings of each control character. The last ones for GS are the glyphs that screens show for it.
 const NAMES: [(&str, u8); 3] = [
     (
         "{GS}/<GS>/[GS]/(GS)/{FNC1}/<FNC1>/[FNC1]/(FNC1)/%1D/\\x1D/\\u001D/<0x1D>/&#29;/&#x1D;/^]/\u{241d}/\u{fffd}/\u{2194}/\u{25a1}/\u{25af}",
@@ -13,7 +13,7 @@ const NAMES: [(&str, u8); 3] = [
     ("{EOT}/<EOT>/[EOT]/(EOT)/%04/\\x04/\\u0004/<0x04>/&#4;/&#x4;/\u{2404}", 0x04),
 ];
 
-/// `text` with the names of control characters exchanged for them; `None` where there are none.
+/// Replaces spelled-out control characters with the real ones. Returns `None` if there are none.
 pub(super) fn exchanged(text: &[u8]) -> Option<Vec<u8>> {
     let mut out = Vec::with_capacity(text.len());
     let mut rest = text;
@@ -25,7 +25,7 @@ pub(super) fn exchanged(text: &[u8]) -> Option<Vec<u8>> {
     (out.len() < text.len()).then_some(out)
 }
 
-/// The control character whose name `text` begins with, and the length of the name.
+/// Returns the control character spelled out at the start of `text`, and the length of that spelling.
 fn control_at(text: &[u8]) -> Option<(u8, usize)> {
     if !matches!(text.first(), Some(b'{' | b'<' | b'[' | b'(' | b'%' | b'\\' | b'&' | b'^' | 0xe2 | 0xef)) {
         return None;

@@ -1,4 +1,4 @@
-//! Which notation a scan is written in.
+//! Detection of a scan's notation.
 
 use super::{
     Mode,
@@ -14,7 +14,7 @@ use super::{
 use alloc::vec::Vec;
 
 impl Scan {
-    /// The answer of `readings`, which are distinct.
+    /// Builds the result from a list of distinct readings.
     pub(super) fn of(mut readings: Vec<Reading>) -> Self {
         if readings.len() > 1 {
             return Self::Ambiguous(readings);
@@ -23,7 +23,7 @@ impl Scan {
     }
 }
 
-/// All readings of `text` as it stands: one, or two where a trace code is also an element string.
+/// Returns the readings of the unrepaired `text`: one, or two if a trace code is also a valid element string.
 pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
     let Carrier { symbology, kind, data } = Carrier::open(text)?;
     let mut draft = Draft::new(mode);
@@ -48,7 +48,7 @@ pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
     Ok(draft.readings)
 }
 
-/// Reads brackets, and the forms that only the symbology could tell apart.
+/// Parses bracketed text and the notations that only a symbology identifier could distinguish.
 fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut Draft) -> Result<(), ScanError> {
     if printed::is_bracketed(data, draft.mode) {
         return printed::read(data, draft);
@@ -74,14 +74,14 @@ fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut Draft) -> Result<(), S
             reading.repairs = reading.repairs.and(Repair::Unmarked);
         }
     }
-    // The same characters may be a trace code as well: both readings stand.
+    // The same characters may also be a trace code, in which case both readings are returned.
     if trace_code::read(data, draft).is_ok() || result.is_err() && gtin::read(data, data.len(), draft).is_ok() {
         return Ok(());
     }
     result
 }
 
-/// Reads an element string; tolerant mode reads over a separator before it.
+/// Parses an element string. Tolerant mode skips a leading separator.
 fn read_elements(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     if draft.mode == Mode::Tolerant && printed::is_bracketed(data, draft.mode) {
         return printed::read(data, draft);

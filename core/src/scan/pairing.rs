@@ -1,12 +1,10 @@
-//! Which Application Identifiers may, must and must not stand together.
+//! Required and forbidden combinations of Application Identifiers.
 //!
-//! General Specifications section 4.13, as the GS1 Barcode Syntax Dictionary states
-//! them. A rule reads `identifiers>required/excluded`; in an identifier `#` is any digit, `+` joins
-//! those that are needed together, `,` separates alternatives, and `=` excludes the others of
-//! the same first three digits.
+//! The rules are from General Specifications section 4.13, as given in the GS1 Barcode Syntax Dictionary. Each has the
+//! form `identifiers>required/excluded`. `#` matches any digit, `+` joins identifiers that are required together, `,`
+//! separates alternatives, and `=` excludes other identifiers with the same first three digits.
 //!
-//! The rules hold for all codes on one item together, so that only strict parsing applies them
-//! to a single scan.
+//! The rules apply to all barcodes on an item together, so only strict mode applies them to a single scan.
 
 use super::{
     ai::row_of,
@@ -15,13 +13,13 @@ use super::{
     split::{any_part, cut, look_up, matches},
 };
 
-/// Refuses an identifier that stands twice with different values.
+/// Rejects an identifier that appears twice with different values.
 pub fn check_repeats(elements: &Elements) -> Result<(), ScanError> {
     let differs = |a: Element<'_>| elements.iter().any(|b| a.label == b.label && a.value != b.value);
     if elements.iter().any(differs) { Err(ScanError::Contradiction) } else { Ok(()) }
 }
 
-/// Refuses identifiers that exclude each other.
+/// Rejects identifiers that exclude each other.
 pub fn check_exclusions(elements: &Elements) -> Result<(), ScanError> {
     let excluded = |element: Element<'_>| {
         let ai = element.label.bytes();
@@ -34,7 +32,7 @@ pub fn check_exclusions(elements: &Elements) -> Result<(), ScanError> {
     if elements.iter().any(excluded) { Err(ScanError::Pairing) } else { Ok(()) }
 }
 
-/// Refuses an identifier that lacks another which it needs.
+/// Rejects an identifier whose required companions are missing.
 pub fn check_requisites(elements: &Elements) -> Result<(), ScanError> {
     let satisfied = |element: Element<'_>| {
         let (alternatives, _) = rule_of(element.label.bytes());
@@ -47,7 +45,7 @@ pub fn check_requisites(elements: &Elements) -> Result<(), ScanError> {
     if elements.iter().all(satisfied) { Ok(()) } else { Err(ScanError::Pairing) }
 }
 
-/// Refuses a digital signature (AI 8030) beside a key of documents, coupons or assets without its serial component.
+/// Rejects a digital signature (AI 8030) with a document, coupon or asset key that has no serial component.
 pub fn check_signature_key(elements: &Elements) -> Result<(), ScanError> {
     let unserialised = |element: Element<'_>| {
         let label = element.label.bytes();
@@ -57,14 +55,14 @@ pub fn check_signature_key(elements: &Elements) -> Result<(), ScanError> {
     if elements.get("8030").is_some() && elements.iter().any(unserialised) { Err(ScanError::Pairing) } else { Ok(()) }
 }
 
-/// All rules for conforming data.
+/// Applies the exclusion, requisite and signature rules.
 pub(super) fn check(elements: &Elements) -> Result<(), ScanError> {
     check_exclusions(elements)?;
     check_requisites(elements)?;
     check_signature_key(elements)
 }
 
-/// The required and excluded lists of `ai`.
+/// Returns the required and excluded lists for `ai`.
 fn rule_of(ai: &[u8]) -> (&'static [u8], &'static [u8]) {
     let (required, excluded) = cut(look_up(RULES, ai).unwrap_or_default(), b'/');
     (required, excluded.unwrap_or_default())

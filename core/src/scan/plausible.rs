@@ -1,4 +1,4 @@
-//! The readings of a scan that are worth asking a ledger about.
+//! The readings of a scan that are worth looking up on the ledger.
 
 use super::{
     MAX_READINGS, Mode, parse,
@@ -9,8 +9,8 @@ use super::{
 use alloc::{string::String, vec::Vec};
 
 impl Scan {
-    /// All readings, and of what was typed with brackets also those in capital, in small and in exchanged letters; at most
-    /// [`MAX_READINGS`], and none if the scan is unreadable. Where there are several, each has a [code](Reading::code).
+    /// Returns all readings, plus uppercase, lowercase and swapped-case variants of typed bracketed text. There are at
+    /// most [`MAX_READINGS`], and none for an unreadable scan. If there are several, each has a [code](Reading::code).
     pub fn plausible(&self) -> Vec<Reading> {
         let mut all = match self {
             Self::Read(reading) => Vec::from([reading.clone()]),
@@ -37,19 +37,19 @@ impl Scan {
 }
 
 impl Reading {
-    /// Whether the code was typed, or handed over as people read it.
+    /// Returns true if the code was typed or given in human-readable bracketed form.
     pub const fn is_typed(&self) -> bool {
         self.repairs.contains(Repair::Brackets)
     }
 
-    /// A code that has this reading alone, as a scanner would send it; `None` where there is none.
+    /// Returns a code in scanner format that parses to only this reading, if one exists.
     pub fn code(&self) -> Option<String> {
         let codes = match self.form {
             Form::ChinaTrace => [self.elements.get("").map(|code| write::joined("]C0", code)), None],
             Form::IfaPpn => [Some(write::envelope(&self.elements)), None],
             _ => {
                 let mut string = write::element_string(&self.elements).map(|data| write::joined("]d2", &data));
-                // A separator at the end shows that separators arrive.
+                // A trailing separator signals that separators were not lost.
                 string.iter_mut().for_each(|code| code.push('\u{1d}'));
                 [string.ok(), write::digital_link(&self.elements, write::CANONICAL_STEM).ok()]
             }
@@ -67,7 +67,7 @@ const fn exchanged(c: &u8) -> u8 {
     if c.is_ascii_alphabetic() { *c ^ 0x20 } else { *c }
 }
 
-/// `reading` with every character of its values changed.
+/// Returns `reading` with `change` applied to every character of its values.
 fn changed(reading: &Reading, change: impl Fn(&u8) -> u8) -> Option<Reading> {
     let mut draft = Draft::new(Mode::Tolerant);
     draft.begin(reading.form);

@@ -4,10 +4,11 @@
 //! printed = "(" identifier ")" value { "(" identifier ")" value }
 //! ```
 //!
-//! A bracket belongs to a value unless an identifier that GS1 has allocated stands in it; one behind a backslash always does.
-//! Tolerant mode takes square brackets too, reads over blanks, adds the zeros that a GTIN lacks, and drops characters that no
-//! value can end with. A dash, comma or semicolon before a bracket may be the value's or the typist's: both readings are
-//! given, but for a number of four or more digits, which ends where its digits do, and which strict mode refuses.
+//! A bracket is part of a value unless it encloses an allocated GS1 identifier. A bracket after a backslash is always
+//! part of the value. Tolerant mode also accepts square brackets, skips whitespace, pads short GTINs with zeros and
+//! drops invalid trailing characters. A dash, comma or semicolon before a bracket may be part of the value or a typed
+//! separator, so both readings are returned. The exception is after a number of four or more digits: there it is always
+//! a separator, which strict mode rejects.
 
 use super::{
     Mode,
@@ -21,12 +22,12 @@ use super::{
 use crate::identity::is_cset82;
 use alloc::vec::Vec;
 
-/// Whether `data` begins with a number in brackets.
+/// Returns true if `data` starts with a number in brackets.
 pub(super) fn is_bracketed(data: &[u8], mode: Mode) -> bool {
     opening(data, mode).is_some()
 }
 
-/// Reads `data`, which [`is_bracketed`].
+/// Parses `data`, for which [`is_bracketed`] must be true.
 pub(super) fn read(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     let parts = parts(data, draft.mode);
     let dashed = || parts.iter().filter(|part| part.undashed().len() < part.value.len());
@@ -46,7 +47,7 @@ struct Part<'a> {
 }
 
 impl Part<'_> {
-    /// The value without a dash before the next bracket.
+    /// Returns the value without a dash, comma or semicolon before the next bracket.
     fn undashed(&self) -> &[u8] {
         match self.value.as_slice() {
             [value @ .., b'-' | b',' | b';'] if !self.is_last => value,
@@ -55,7 +56,7 @@ impl Part<'_> {
     }
 }
 
-/// Makes a reading of `parts`.
+/// Adds a reading built from `parts`.
 fn add(parts: &[Part<'_>], is_undashed: bool, draft: &mut Draft) -> Result<(), ScanError> {
     draft.begin(Form::ElementString);
     draft.repaired(Repair::Brackets);
@@ -87,7 +88,7 @@ fn parts(data: &[u8], mode: Mode) -> Vec<Part<'_>> {
     parts
 }
 
-/// The value at the front of `text`, and the bracket behind it with all that follows.
+/// Splits `text` into the leading value and the rest, which starts at the next bracket.
 fn value(text: &[u8], mode: Mode) -> (Vec<u8>, &[u8]) {
     let is_tolerant = mode == Mode::Tolerant;
     let (mut value, mut rest) = (Vec::new(), text);
@@ -108,7 +109,7 @@ fn value(text: &[u8], mode: Mode) -> (Vec<u8>, &[u8]) {
     (value, rest)
 }
 
-/// The two to four digits in brackets at the front of `text`, and what follows.
+/// Splits `text` into a leading bracketed label of two to four digits and the rest.
 fn opening(text: &[u8], mode: Mode) -> Option<(&[u8], &[u8])> {
     let (bracket, inner) = text.split_first()?;
     let closing = match (bracket, mode) {

@@ -1,6 +1,6 @@
-//! The German PZN of a Code 39 symbol: a dash and eight digits, of older packs seven.
+//! The German PZN in Code 39: a dash and eight digits, or seven on older packs.
 //!
-//! Also as it stands below the bars: `PZN-12345678`, `PZN 12345678`.
+//! The printed forms `PZN-12345678` and `PZN 12345678` are also accepted.
 
 use super::{
     envelope::{ppn_of, product_of_ppn},
@@ -10,7 +10,7 @@ use super::{
     target::Draft,
 };
 
-/// The digits of `data`, if it looks like a PZN.
+/// Returns the digits if `data` looks like a PZN.
 pub(super) fn strip(data: &[u8]) -> Option<&[u8]> {
     let rest = match data.split_first_chunk::<3>() {
         Some((word, rest)) if word.eq_ignore_ascii_case(b"PZN") => rest,
@@ -21,7 +21,7 @@ pub(super) fn strip(data: &[u8]) -> Option<&[u8]> {
     (matches!(digits.len(), 7 | 8) && is_digits(digits)).then_some(digits)
 }
 
-/// Reads the digits that [`strip`] found.
+/// Parses the digits returned by [`strip`].
 pub(super) fn read(digits: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
     draft.begin(Form::IfaPpn);
     let ppn = ppn_of(digits);

@@ -1,16 +1,16 @@
-//! What was read from a scan.
+//! The result types of the scan parser.
 
 use super::{elements::Elements, error::ScanError};
 use crate::identity::{Day, Lot, PackId, ProductCode, Sscc};
 use alloc::{string::String, vec::Vec};
 
-/// The answer of the parser.
+/// The result of parsing a scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Scan {
     /// Exactly one reading.
     Read(Reading),
-    /// Two to sixteen readings, the scan as it stands first; none of them is preferred.
+    /// Two to sixteen readings. The unrepaired one comes first, but none is preferred.
     Ambiguous(Vec<Reading>),
     /// No reading.
     Unreadable(ScanError),
@@ -24,17 +24,17 @@ pub struct Reading {
     pub form: Form,
     /// The symbology identifier (`]d2`) where the scanner sent one.
     pub symbology: Option<[u8; 3]>,
-    /// The parts in the order of the scan, for display.
+    /// The elements in scan order, for display.
     pub elements: Elements,
-    /// What the scan names.
+    /// The item that the scan identifies.
     pub target: Target,
-    /// The lot as it stands on the pack.
+    /// The lot number on the pack.
     pub lot: Option<Lot>,
-    /// The last day of use as it stands on the pack.
+    /// The expiry date on the pack.
     pub expiry: Option<Day>,
-    /// What was repaired; nothing for a scan read as it is.
+    /// The repairs applied, if any.
     pub repairs: Repairs,
-    /// Whether a Russian verification code stands behind the identifier.
+    /// Whether a Russian verification code follows the identifier.
     pub crypto_tail: CryptoTail,
     /// The host of a Digital Link, to be shown as untrusted; it is never contacted.
     pub host: Option<String>,
@@ -58,11 +58,11 @@ pub enum Form {
     ChinaTrace,
 }
 
-/// What a scan names.
+/// The item that a scan identifies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Target {
-    /// A pack: its main identity, then those by national codes on the same pack; at most four.
+    /// A pack: its main identity, followed by its identities under national codes. At most four in total.
     Pack(Vec<PackId>),
     /// A lot of a product.
     Lot {
@@ -77,42 +77,42 @@ pub enum Target {
     Unit(Sscc),
 }
 
-/// What was done to a scan to make it readable.
+/// A correction applied to a scan to make it readable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 #[repr(u8)]
 pub enum Repair {
     /// Characters before the data were dropped: a separator, a space, a control character.
     LeadingByte,
-    /// Characters behind the data were dropped: a line end, a space.
+    /// Characters after the data were dropped, such as a line ending or a space.
     TrailingByte,
     /// A separator that arrived as another character was put back.
     SeparatorReplaced,
     /// A separator that did not arrive was put back.
     SeparatorRestored,
-    /// Upper and lower case were exchanged by Caps Lock.
+    /// Letter case was inverted by Caps Lock.
     CapsLock,
     /// The keyboard was set to German: `y` for `z`, `ß` for `-`.
     KeyboardQwertz,
     /// The keyboard was set to French: `&é"` for `123`, `q` for `a`.
     KeyboardAzerty,
-    /// GS1 data stood in a symbol that is not marked as GS1.
+    /// GS1 data was in a symbol that is not marked as GS1.
     Unmarked,
-    /// The envelope lacked its end, or its head.
+    /// The envelope's header or trailer was missing.
     EnvelopeEnd,
-    /// A GTIN in a Digital Link or behind a bracket was written without its leading zeros.
+    /// A GTIN in a Digital Link or in bracketed text lacked its leading zeros.
     ShortGtin,
     /// A Digital Link used a word (`gtin`) for an Application Identifier.
     LinkWord,
     /// The keyboard was set to another Latin layout: Swiss, Italian, Spanish, Nordic …
     KeyboardOther,
-    /// The identifiers stand in brackets, as they are printed on the pack.
+    /// The identifiers were in brackets, as printed on the pack.
     Brackets,
-    /// Full-width characters of an Asian keyboard were exchanged for usual ones.
+    /// Full-width characters from an Asian keyboard were converted to ASCII.
     FullWidth,
-    /// The digits of the product's EAN, from another code of the pack, were dropped before or behind the data.
+    /// The product's EAN, scanned from another barcode on the pack, was dropped from before or after the data.
     OtherCode,
-    /// What was typed has its letters in another case.
+    /// The letter case of typed text was changed.
     LetterCase,
 }
 
@@ -146,27 +146,27 @@ impl Repairs {
     /// No repairs.
     pub const NONE: Self = Self(0);
 
-    /// Whether nothing was repaired.
+    /// Returns true if nothing was repaired.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Whether `repair` was made.
+    /// Returns true if `repair` was applied.
     pub const fn contains(self, repair: Repair) -> bool {
         self.0 & 1 << repair as u8 != 0
     }
 
-    /// The repairs, in the order in which [`Repair`] lists them.
+    /// Iterates over the repairs in the declaration order of [`Repair`].
     pub fn iter(self) -> impl Iterator<Item = Repair> {
         Repair::ALL.into_iter().filter(move |repair| self.contains(*repair))
     }
 
-    /// These and `repair`.
+    /// Returns this set with `repair` added.
     pub(super) const fn and(self, repair: Repair) -> Self {
         Self(self.0 | 1 << repair as u8)
     }
 
-    /// These and `others`.
+    /// Returns the union of both sets.
     pub(super) const fn union(self, others: Self) -> Self {
         Self(self.0 | others.0)
     }
@@ -178,9 +178,9 @@ impl core::fmt::Debug for Repairs {
     }
 }
 
-/// The Russian verification code behind an identifier: AI 91 and 92, or AI 93.
+/// The Russian verification code after an identifier: AI 91 and 92, or AI 93.
 ///
-/// Its lengths are all that can be checked here, so that it is never called valid.
+/// Only its length can be checked here, so it is never reported as valid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum CryptoTail {
@@ -193,7 +193,7 @@ pub enum CryptoTail {
 }
 
 impl Repair {
-    /// The repair's stable name.
+    /// Returns the repair's stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::LeadingByte => "leading-byte",
@@ -217,7 +217,7 @@ impl Repair {
 }
 
 impl CryptoTail {
-    /// The value's stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Absent => "absent",

@@ -1,17 +1,16 @@
-//! What scanners, keyboards and people do to a scan, undone; every reading that is left is given.
+//! Repair of damage done to a scan by scanners, keyboards and typing. All remaining readings are returned.
 //!
-//! In this order:
+//! The steps are:
 //!
-//! 1. full-width characters become usual ones, and blanks and control characters around the scan are dropped;
-//! 2. the product's EAN, where it ran into the code, is dropped if the rest can be read;
-//! 3. nothing is missing: the scan as it stands, also with separators that arrived as something else;
-//! 4. separators are missing: they are put back everywhere where the result conforms.
+//! 1. Convert full-width characters to ASCII, and trim whitespace and control characters.
+//! 2. Drop the product's EAN if it was joined to the code and the rest can be parsed.
+//! 3. Parse the scan as is, allowing for separators that arrived as other characters.
+//! 4. Restore missing separators wherever the result conforms.
 //!
-//! Steps 3 and 4 also read what was typed if the keyboard was another one, or Caps Lock was on. Only a symbology identifier
-//! that arrived whole shows that it was not. Step 4 is taken where step 3 gave nothing, and where a value of step 3 may have
-//! swallowed others.
+//! Steps 3 and 4 also try other keyboard layouts and Caps Lock, unless an intact symbology identifier rules them out.
+//! Step 4 runs if step 3 found nothing, or if a value from step 3 may contain further elements.
 //!
-//! A scan that holds a patient's identifier is refused at step 3 and never repaired.
+//! A scan that contains a patient identifier is rejected in step 3 and never repaired.
 
 use super::{
     MAX_READINGS, Mode,
@@ -25,7 +24,7 @@ use super::{
 use crate::identity::is_cset82;
 use alloc::{string::String, vec::Vec};
 
-/// Reads `text` with repairs.
+/// Parses `text` with repairs.
 pub(super) fn read(text: &str) -> Scan {
     let (text, edges) = cleaned(text);
     match without_ean(text.as_bytes()) {
@@ -38,11 +37,11 @@ pub(super) fn read(text: &str) -> Scan {
     }
 }
 
-/// Step 2, and those behind it.
+/// Runs step 2 and the later steps.
 fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let shorter = together::without_ean(text);
     let mut found = Found::default();
-    // Behind a symbology identifier the digits may be the code's own.
+    // After a symbology identifier, the digits may belong to the code itself.
     if !shorter.is_empty() && text.starts_with(b"]") {
         found.add(steps(text).unwrap_or_default(), Repairs::NONE);
     }
@@ -52,7 +51,7 @@ fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     if found.readings.is_empty() { steps(text) } else { Ok(found.readings) }
 }
 
-/// Steps 3 and 4.
+/// Runs steps 3 and 4.
 fn steps(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let shown = whole(text, true);
     if let Err(error @ (ScanError::PatientData | ScanError::TwoKeys | ScanError::TooManyReadings)) = shown {
@@ -91,7 +90,7 @@ struct Found {
 }
 
 impl Found {
-    /// Adds those of `readings` that are new.
+    /// Adds the readings that are not in the set yet.
     fn add(&mut self, readings: Vec<Reading>, repairs: Repairs) {
         for mut reading in readings {
             reading.repairs = reading.repairs.union(repairs);
@@ -102,7 +101,7 @@ impl Found {
     }
 }
 
-/// Step 1.
+/// Runs step 1: normalizes and trims the text.
 fn cleaned(text: &str) -> (String, Repairs) {
     let (mut usual, mut repairs) = (String::with_capacity(text.len()), Repairs::NONE);
     for c in text.chars() {
@@ -129,12 +128,12 @@ fn cleaned(text: &str) -> (String, Repairs) {
     (String::from(data), repairs)
 }
 
-/// Blanks, control characters, and characters without width: no notation begins or ends with them.
+/// Returns true for whitespace, control and zero-width characters. No notation starts or ends with them.
 const fn is_blank(c: char) -> bool {
     matches!(c, '\0'..=' ' | '\u{7f}'..='\u{a0}' | '\u{2000}'..='\u{200f}' | '\u{2028}'..='\u{202f}' | '\u{2060}' | '\u{feff}')
 }
 
-/// What was typed if the keyboard was another one, which a symbology identifier in a readable text rules out.
+/// Returns the text's variants under other keyboard settings. A readable text with a symbology identifier has none.
 fn typed(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
     if is_readable && text.starts_with(b"]") {
         return Vec::new();
@@ -148,7 +147,7 @@ fn typed(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
     typed
 }
 
-/// Step 3 for one text: separators may have arrived written out and, in a text `as_shown`, as one other character.
+/// Runs step 3 on one text. Separators may be spelled out or, if `as_shown`, replaced by one other character.
 fn whole(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError> {
     let shown = notation::read(text, Mode::Tolerant);
     let named = names::exchanged(text);
@@ -165,7 +164,7 @@ fn whole(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError> {
     }
 }
 
-/// Adds what a value may have swallowed where no separator arrived.
+/// Adds readings in which a value is split into further elements, if the scan has no separators.
 fn with_swallowed(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading>, ScanError> {
     if let [reading] = readings.as_slice()
         && reading.form == Form::ElementString
@@ -175,7 +174,7 @@ fn with_swallowed(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading
         let others = restore::restored(text).map(|others| others.into_iter().filter(|other| says_more(other, reading)));
         match others.map(Vec::from_iter) {
             Ok(others) if others.len() < MAX_READINGS => readings.extend(marked(others, Repair::SeparatorRestored)),
-            // Data with a symbology identifier conform, and are never refused for what else they might be.
+            // Data with a symbology identifier conforms, so it is never rejected for having too many other readings.
             _ if text.starts_with(b"]") => {}
             _ => return Err(ScanError::TooManyReadings),
         }
@@ -183,7 +182,7 @@ fn with_swallowed(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading
     Ok(readings)
 }
 
-/// Whether `other` is a pack with what `reading` lacks: a serial, an expiry, or a lot beside an expiry.
+/// Returns true if `other` is a pack and adds a serial, an expiry, or a lot together with an expiry.
 fn says_more(other: &Reading, reading: &Reading) -> bool {
     let is_pack = |reading: &Reading| matches!(reading.target, Target::Pack(_));
     is_pack(other)
@@ -191,7 +190,7 @@ fn says_more(other: &Reading, reading: &Reading) -> bool {
             || other.expiry.is_some() && (reading.expiry.is_none() || reading.lot.is_none() && other.lot.is_some()))
 }
 
-/// Step 4 for one text.
+/// Runs step 4 on one text.
 fn restored(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let replaced = names::exchanged(text).or_else(|| foreign(text));
     let readings = restore::restored(replaced.as_deref().unwrap_or(text)).map_err(|_| ScanError::TooManyReadings)?;
@@ -206,7 +205,7 @@ fn marked(mut readings: Vec<Reading>, repair: Repair) -> Vec<Reading> {
     readings
 }
 
-/// The one ASCII character that no value holds, exchanged for separators, where there is no separator.
+/// Replaces a character with GS if it is ASCII and the only one in the text that is invalid in values.
 fn foreign(text: &[u8]) -> Option<Vec<u8>> {
     let (id, data) = text.split_at_checked(if text.starts_with(b"]") { 3 } else { 0 })?;
     let first = *data.iter().find(|c| !is_cset82(**c))?;

@@ -1,7 +1,7 @@
-//! Lost separators, put back wherever the result conforms.
+//! Restoration of lost separators wherever the result conforms.
 //!
-//! Something else may still stand in the place of one: a character that could belong to a value, such as `_`, or the digits
-//! `029` of a keyboard that was to type the character of this number. Both readings are found then.
+//! A separator may have been replaced by a character that is also valid in a value, such as `_`, or by the digits `029`
+//! from a keyboard Alt code. In that case both readings are returned.
 
 use super::{
     MAX_READINGS, Mode,
@@ -14,23 +14,23 @@ use super::{
 };
 use alloc::{vec, vec::Vec};
 
-/// The longest text in which missing separators are looked for, in bytes.
+/// Maximum length of a text that is searched for missing separators, in bytes.
 const MAX_LEN_BYTES: usize = 256;
 
-/// The most elements of a reading with restored separators: also the depth of the recursion.
+/// Maximum number of elements in a restored reading, and thus the recursion depth.
 const MAX_DEPTH: usize = 16;
 
-/// The most places that one search looks at.
+/// Maximum number of steps in one search.
 const MAX_STEPS: u32 = 20_000;
 
-/// More readings than may be told, or more places than may be looked at.
+/// The search exceeded the limit on readings or steps.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct TooMany;
 
-/// All readings of `text` as an element string, with separators put back before AI 01, 10, 11, 17, 21, 7003,
+/// Returns all readings of `text` as an element string, with separators restored before AI 01, 10, 11, 17, 21, 7003,
 /// 710–717, 91, 92 and 93.
 ///
-/// Each reading conforms: no identifier stands twice, the pairing rules hold, and AI 91, 92 and 93 have the lengths of a
+/// Every reading conforms: no identifier repeats, the pairing rules hold, and AI 91, 92 and 93 have the lengths of a
 /// Russian verification code.
 pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, TooMany> {
     let Ok(Carrier { symbology, kind, data }) = Carrier::open(text) else { return Ok(Vec::new()) };
@@ -51,7 +51,7 @@ pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, TooMany> {
 
 struct Search<'a> {
     data: &'a [u8],
-    /// Whether the text from each place on can be read at all.
+    /// For each offset, whether the rest of the text can be parsed.
     readable: Vec<bool>,
     steps: u32,
     path: Elements,
@@ -59,18 +59,18 @@ struct Search<'a> {
     draft: Draft,
 }
 
-/// A character before an identifier that is either everywhere a separator or everywhere part of a value.
+/// A character before an identifier. It must consistently be either a separator or part of a value.
 #[derive(Clone, Copy)]
 struct Mark {
     character: u8,
     is_separator: bool,
 }
 
-/// An element that may stand at some place.
+/// A possible element at some offset.
 struct Candidate<'a> {
     label: &'a [u8],
     value: &'a [u8],
-    /// The place behind it and its separator.
+    /// The offset after the element and its separator.
     next: usize,
     mark: Option<Mark>,
 }
@@ -86,12 +86,12 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Follows every way to read the text from `at` on.
+    /// Explores every way to parse the text from offset `at`.
     fn walk(&mut self, at: usize) -> Result<(), TooMany> {
         if at == self.data.len() {
             self.draft.begin(Form::ElementString);
             self.draft.elements = self.path.clone();
-            // A way that does not conform is none.
+            // Discard a reading that does not conform.
             let _ = self.draft.finish();
             let readings = &mut self.draft.readings;
             readings.pop_if(|reading| reading.crypto_tail == CryptoTail::WrongLength);
@@ -121,7 +121,7 @@ impl<'a> Search<'a> {
         one.character == other.character && one.is_separator != other.is_separator
     }
 
-    /// The first element that may stand at `at` with a value of at least `len` bytes.
+    /// Returns the first possible element at `at` with a value of at least `len` bytes.
     fn candidate(&self, at: usize, len: usize) -> Option<Candidate<'a>> {
         let rest = self.data.get(at..)?;
         let (row, label_len) = find(rest)?;
@@ -143,9 +143,9 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Whether a separator may be put back before `rest`.
+/// Returns true if a separator may be restored before `rest`.
 fn is_restored(rest: &[u8]) -> bool {
-    // No identifier is the beginning of another.
+    // No identifier is a prefix of another.
     matches!(
         rest,
         [b'0', b'1', ..]
@@ -157,7 +157,7 @@ fn is_restored(rest: &[u8]) -> bool {
     )
 }
 
-/// The length of what stands for a separator at the front of `tail`: the separator itself, or something before an identifier.
+/// Returns the length of the separator, or of its substitute, at the start of `tail`.
 fn stand_in(tail: &[u8]) -> usize {
     match tail {
         [GS, ..] => 1,
@@ -167,7 +167,7 @@ fn stand_in(tail: &[u8]) -> usize {
     }
 }
 
-/// The character that stands before an identifier, behind `value` or as its last.
+/// Returns the non-alphanumeric character before the next identifier, which either follows `value` or ends it.
 fn mark(value: &[u8], tail: &[u8], stand_in: usize) -> Option<Mark> {
     let is_separator = stand_in == 1;
     let character = *if is_separator { tail.first() } else { value.last() }?;

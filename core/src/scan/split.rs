@@ -1,9 +1,9 @@
-//! Cutting text at a separator byte, and small tables of text.
+//! Helpers for splitting text and searching small text tables.
 
-/// Group separator: what a scanner sends for FNC1 between two elements (General Specifications section 7.8).
+/// Group separator, which scanners send for FNC1 between elements (General Specifications section 7.8).
 pub(super) const GS: u8 = 0x1d;
 
-/// Cuts `text` at the first `separator`, which belongs to neither part.
+/// Splits `text` at the first `separator`, which is dropped.
 pub(super) fn cut(text: &[u8], separator: u8) -> (&[u8], Option<&[u8]>) {
     match text.iter().position(|byte| *byte == separator) {
         Some(at) => (text.get(..at).unwrap_or(text), text.get(at + 1..)),
@@ -11,7 +11,7 @@ pub(super) fn cut(text: &[u8], separator: u8) -> (&[u8], Option<&[u8]>) {
     }
 }
 
-/// Cuts `text` at the last `separator`, which belongs to neither part; all of it is the second where there is none.
+/// Splits `text` at the last `separator`, which is dropped. Without one, the whole text is the second part.
 pub(super) fn cut_last(text: &[u8], separator: u8) -> (Option<&[u8]>, &[u8]) {
     match text.iter().rposition(|byte| *byte == separator) {
         Some(at) => (text.get(..at), text.get(at + 1..).unwrap_or_default()),
@@ -19,7 +19,7 @@ pub(super) fn cut_last(text: &[u8], separator: u8) -> (Option<&[u8]>, &[u8]) {
     }
 }
 
-/// The second column of the line of `table` whose first, a list of patterns, has `name`.
+/// Returns the value of the first line in `table` with a pattern that matches `name`.
 ///
 /// A table has lines `pattern,pattern>value`.
 pub(super) fn look_up(table: &'static [u8], name: &[u8]) -> Option<&'static [u8]> {
@@ -35,7 +35,7 @@ pub(super) fn look_up(table: &'static [u8], name: &[u8]) -> Option<&'static [u8]
     None
 }
 
-/// Whether `test` holds for a part of `list` between separators.
+/// Returns true if any item in the `separator`-delimited `list` satisfies `test`.
 pub(super) fn any_part<'a>(list: &'a [u8], separator: u8, test: &mut dyn FnMut(&'a [u8]) -> bool) -> bool {
     let mut rest = Some(list);
     while let Some(text) = rest {
@@ -48,14 +48,14 @@ pub(super) fn any_part<'a>(list: &'a [u8], separator: u8, test: &mut dyn FnMut(&
     false
 }
 
-/// Whether `name` begins as `pattern` says, in which `#` is any byte.
+/// Returns true if `name` starts with `pattern`, in which `#` matches any byte.
 pub(super) fn matches(pattern: &[u8], name: &[u8]) -> bool {
     !pattern.is_empty()
         && pattern.len() <= name.len()
         && pattern.iter().zip(name).all(|(wanted, byte)| *wanted == b'#' || wanted == byte)
 }
 
-/// Whether all of `text` are decimal digits.
+/// Returns true if `text` contains only decimal digits.
 pub(super) fn is_digits(text: &[u8]) -> bool {
     text.iter().all(u8::is_ascii_digit)
 }

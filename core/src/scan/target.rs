@@ -1,6 +1,6 @@
-//! From elements to what they name: the one place where identities are made.
+//! Conversion of elements to identities. This is the only place where the parser builds identities.
 //!
-//! The identifiers of all notations are distinct, so that one rule serves them all:
+//! The notations use distinct identifiers, so one rule covers them all:
 //!
 //! | | GS1 | IFA | Chinese trace code |
 //! |---|---|---|---|
@@ -22,7 +22,7 @@ use super::{
 use crate::identity::{Day, Lot, PackId, ProductCode, Scheme, Serial, Sscc};
 use alloc::{string::String, vec::Vec};
 
-/// A reading in the making, and those that are made.
+/// A builder that holds the reading in progress and the finished readings.
 #[derive(Debug)]
 pub(super) struct Draft {
     pub(super) mode: Mode,
@@ -34,7 +34,7 @@ pub(super) struct Draft {
 }
 
 impl Draft {
-    /// A draft without elements or readings.
+    /// Creates an empty builder.
     pub(super) fn new(mode: Mode) -> Self {
         let (elements, readings) = (Elements::new(), Vec::new());
         Self { mode, form: Form::ElementString, elements, repairs: Repairs::NONE, host: None, readings }
@@ -47,19 +47,19 @@ impl Draft {
         self.repairs = Repairs::NONE;
     }
 
-    /// Notes a repair.
+    /// Records a repair.
     pub(super) fn repaired(&mut self, repair: Repair) {
         self.repairs = self.repairs.and(repair);
     }
 
-    /// Makes a reading of the elements, all of which may identify.
+    /// Finishes the reading, using all elements for identification.
     pub(super) fn finish(&mut self) -> Result<(), ScanError> {
         self.finish_with(self.elements.len())
     }
 
-    /// Makes a reading of the elements, of which the first `keys` may identify; those behind them are particulars.
+    /// Finishes the reading, using only the first `keys` elements for identification. The rest are attributes.
     ///
-    /// In a Digital Link the path identifies and the query does not.
+    /// In a Digital Link, only the path identifies the item.
     pub(super) fn finish_with(&mut self, keys: usize) -> Result<(), ScanError> {
         let elements = &self.elements;
         if elements.any_label(&mut is_patient_data) {
@@ -116,7 +116,7 @@ fn target(elements: &Elements, keys: usize) -> Result<Target, ScanError> {
     }
 }
 
-/// The main code, then the others in the order of the scan, none of them twice; empty without a main code.
+/// Returns the main code, then the other distinct codes in scan order. The list is empty without a main code.
 fn products(elements: &Elements, keys: usize) -> Result<Vec<ProductCode>, ScanError> {
     let mut products = Vec::new();
     for label in [b"".as_slice(), b"9N", b"01", b"8P"] {
@@ -144,7 +144,7 @@ fn add(products: &mut Vec<ProductCode>, product: ProductCode) {
     }
 }
 
-/// The code of AI 710 (a PZN-8, otherwise ignored) or of AI 711 to 717 (country and code).
+/// Parses AI 710 (a PZN-8, ignored if invalid) or AI 711 to 717 (country and code).
 fn national_code(element: Element<'_>) -> Option<ProductCode> {
     let [b'7', b'1', index, 0] = element.label.padded() else { return None };
     if index == b'0' {
@@ -156,13 +156,13 @@ fn national_code(element: Element<'_>) -> Option<ProductCode> {
     ProductCode::new(Scheme::National, &code).ok()
 }
 
-/// The value of the first of two labels that is among the first `count` elements.
+/// Returns the value for the first of `labels` that occurs among the first `count` elements.
 fn first_of<'a>(elements: &'a Elements, labels: [&[u8]; 2], count: usize) -> Option<&'a str> {
     let [one, other] = labels;
     elements.first(Label::of(one), count).or_else(|| elements.first(Label::of(other), count))
 }
 
-/// The expiry of AI 17 or DI D, or the day of AI 7003; where two stand they must agree.
+/// Parses the expiry from AI 17, AI 7003 or DI D. If several are present, they must agree.
 fn expiry(elements: &Elements) -> Result<Option<Day>, ScanError> {
     let mut expiry = None;
     for (label, len, day0) in [("17", 6, true), ("7003", 10, false), ("D", 6, true)] {

@@ -1,4 +1,4 @@
-//! One pack in every notation, damage, and refusals.
+//! Scan parser tests: notations, damaged scans and errors.
 
 use super::{CryptoTail, Form, Mode, Reading, Repair, Scan, ScanError, Target, keyboard, parse, write};
 use crate::identity::{Day, ProductCode, Scheme};
@@ -27,7 +27,7 @@ fn ambiguous(text: &str) -> Vec<Reading> {
     }
 }
 
-/// Scheme, code and serial of every identity of a pack.
+/// Returns the scheme, code and serial of every identity of a pack.
 fn packs(reading: &Reading) -> Vec<(Scheme, &str, &str)> {
     let Target::Pack(packs) = &reading.target else { panic!("{:?}", reading.target) };
     packs.iter().map(|pack| (pack.product.scheme(), pack.product.code(), pack.serial.as_str())).collect()
@@ -210,7 +210,7 @@ fn separators_that_arrived_as_another_character() {
     }
     let several = read("]d20109504000059101^21A1|17280101~10L", Mode::Tolerant);
     assert_eq!((packs(&several)[0].2, lot(&several)), ("A1", Some("L")));
-    // These characters may stand in a serial, so that both readings are told.
+    // These characters are valid in a serial, so both readings are returned.
     let readings = ambiguous(&scan.replace(GS, "<GS>"));
     assert_eq!(packs(&readings[0])[0].2, "A1<GS>1728010110L");
     assert_eq!((&readings[1].elements, repairs(&readings[1])), (&expected.elements, vec![Repair::SeparatorReplaced]));
@@ -225,19 +225,19 @@ fn separators_that_did_not_arrive() {
     let one = read("]d2010950400005910121ABCDEFGHJKLMNPQRSTUV10L5", Mode::Tolerant);
     assert_eq!(repairs(&one), [Repair::SeparatorRestored]);
     assert_eq!((packs(&one)[0].2, lot(&one)), ("ABCDEFGHJKLMNPQRSTUV", Some("L5")));
-    // With 17 between, the lot may begin before it or behind it.
+    // The lot may or may not include what looks like AI 17.
     let lots: Vec<String> = ambiguous("]d2010950400005910121ABCDEFGHJKLMNPQRSTUV10LX17280101")
         .iter()
         .map(|reading| lot(reading).unwrap_or_default().to_string())
         .collect();
     assert_eq!(lots, ["LX", "LX17280101"]);
-    // What can be read as it stands is not changed, but no scanner is trusted with separators that sent none.
+    // The unrepaired reading is unchanged, but a scan without any separators may have lost them.
     for symbology in ["", "]d2"] {
         let readings = ambiguous(&format!("{symbology}01095040000591011728010110LX21S1"));
         assert!(matches!(readings[0].target, Target::Lot { .. }) && readings[0].repairs.is_empty());
         assert_eq!((packs(&readings[1])[0].2, lot(&readings[1])), ("S1", Some("LX")));
     }
-    // A serial may hold `10` all the same.
+    // A serial may still contain `10`.
     assert_eq!(packs(&read("]d2010950400005910121AA1BB1001", Mode::Tolerant))[0].2, "AA1BB1001");
 }
 
@@ -269,7 +269,7 @@ fn keyboards() {
     let lost = ambiguous(&lost);
     assert_eq!(repairs(&lost[0]), [Repair::SeparatorRestored, Repair::KeyboardQwertz]);
     assert_eq!(packs(&lost[0])[0].2, "ZBCDEFGHJKLMNPQRSTUV");
-    // An Italian keyboard shows the same mark, and leaves the letters where they are.
+    // The Italian layout produces the same symbol but does not swap Y and Z.
     assert_eq!((repairs(&lost[1])[1], packs(&lost[1])[0].2), (Repair::KeyboardOther, "YBCDEFGHJKLMNPQRSTUV"));
 }
 

@@ -1,12 +1,13 @@
-//! Two codes of a pack that a scanner sent as one text.
+//! Detection of two barcodes that a scanner sent as one text.
 
 use super::{ai::check_digit, gtin::gtin14, split::is_digits};
 use alloc::vec::Vec;
 
-/// `text` without the digits of its product's EAN before or behind it; several where zeros may be the EAN's or not.
+/// Returns `text` without a leading or trailing EAN of the same product. There are several results if it is unclear
+/// which zeros belong to the EAN.
 ///
-/// Whoever scans both codes of a pack into one field gets them. The EAN has the digits of the GTIN, apart from the first,
-/// which tells packages of the same goods apart, and the check digit.
+/// This happens when both barcodes on a pack are scanned into one field. The EAN matches the GTIN except for the
+/// packaging indicator (the first digit) and the check digit.
 pub(super) fn without_ean(text: &[u8]) -> Vec<Vec<u8>> {
     let mut shorter = Vec::new();
     let Some((at, gtin)) = gtins(text).next().filter(|_| matches!(text.first(), Some(b']' | b'0'..=b'9'))) else {
@@ -14,7 +15,7 @@ pub(super) fn without_ean(text: &[u8]) -> Vec<Vec<u8>> {
     };
     let is_ean = |digits: &[u8]| gtin14(digits).is_ok_and(|other| other.get(1..13) == gtin.get(1..13));
     let (front, behind) = text.split_at_checked(at).unwrap_or_default();
-    // Each of the two may have come with its symbology identifier.
+    // Either code may have its own symbology identifier.
     let front = front.strip_prefix(b"]E0").unwrap_or(front);
     for len in [14, 13, 12, 8] {
         if front.get(..len).is_some_and(is_ean) {
@@ -34,7 +35,7 @@ pub(super) fn without_ean(text: &[u8]) -> Vec<Vec<u8>> {
     shorter
 }
 
-/// `text` without a symbology identifier at its end.
+/// Strips a trailing symbology identifier from `text`.
 fn without_identifier(text: &[u8]) -> &[u8] {
     match text {
         [rest @ .., b']', _, b'0'..=b'9'] => rest,
@@ -42,7 +43,7 @@ fn without_identifier(text: &[u8]) -> &[u8] {
     }
 }
 
-/// Whether two packs' codes stand in `text`, or one code twice.
+/// Returns true if `text` contains the codes of two packs, or the same code twice.
 pub(super) fn is_two(text: &[u8]) -> bool {
     let (front, back) = text.split_at(text.len() / 2);
     let is_identifier =
@@ -51,12 +52,12 @@ pub(super) fn is_two(text: &[u8]) -> bool {
     let composites = text.windows(4).filter(|four| four == b"|]e0").count();
     let mut products = gtins(text).map(|(at, gtin)| (gtin, text.get(at + 16..).unwrap_or_default()));
     let first = products.next().map(|(gtin, _)| gtin);
-    // Digits may look like a product now and then, but hardly like the same one, or one before a serial.
+    // Digits can resemble a GTIN by chance, but are unlikely to repeat the first one or to precede a serial.
     let is_again = products.any(|(gtin, behind)| Some(gtin) == first || behind.starts_with(b"21"));
     front.len() >= 8 && front == back || identifiers > composites || is_again
 }
 
-/// The places of `01` with a GTIN behind it, none within another, and these GTINs.
+/// Finds non-overlapping occurrences of `01` followed by a valid GTIN. Yields each offset and GTIN.
 fn gtins(text: &[u8]) -> impl Iterator<Item = (usize, &[u8])> {
     let mut from = 0;
     text.windows(16).enumerate().filter_map(move |(at, window)| {

@@ -1,7 +1,7 @@
 //! The Chinese drug trace code of 20 characters (NMPAB/T 1002): 7 for the drug, 13 for the unit.
 //!
-//! The check scheme of the issuing platforms is not public, so that length and characters (digits
-//! and capital letters) are all that is checked.
+//! The check scheme of the issuing platforms is not public, so only the length and character set (digits and capital
+//! letters) are validated.
 
 use super::{error::ScanError, reading::Form, target::Draft};
 

@@ -1,6 +1,6 @@
-//! The other direction: elements as bracketed text, element string, Digital Link and scan.
+//! Formatting of elements as bracketed text, element strings, Digital Links and scanner output.
 //!
-//! Nothing of this is in the verifier for the web unless it is called.
+//! This code is linked into the web verifier only if it is called.
 //!
 //! ```
 //! use medproof_core::scan::write;
@@ -55,7 +55,7 @@ pub enum Symbol {
     Ean8,
 }
 
-/// Takes bracketed text `(01)…(10)…` apart; `\(` is a bracket within a value. Values are not checked.
+/// Parses bracketed text `(01)…(10)…`. `\(` is a literal bracket in a value. Values are not validated.
 pub fn split_bracketed(text: &str) -> Result<Elements, ScanError> {
     let mut elements = Elements::new();
     let mut rest = text.strip_prefix('(');
@@ -71,7 +71,7 @@ pub fn split_bracketed(text: &str) -> Result<Elements, ScanError> {
     if elements.is_empty() { Err(ScanError::Empty) } else { Ok(elements) }
 }
 
-/// The element string of `elements`, with separators where they are needed.
+/// Formats `elements` as an element string, with separators where needed.
 pub fn element_string(elements: &Elements) -> Result<String, ScanError> {
     let mut out = String::new();
     let mut needs_separator = false;
@@ -88,7 +88,8 @@ pub fn element_string(elements: &Elements) -> Result<String, ScanError> {
     Ok(out)
 }
 
-/// The Digital Link of `elements` under `stem`: the first key, its qualifiers, predefined-length attributes, others.
+/// Formats `elements` as a Digital Link under `stem`: the first key, its qualifiers, predefined-length attributes, then
+/// other attributes.
 pub fn digital_link(elements: &Elements, stem: &str) -> Result<String, ScanError> {
     element_string(elements)?;
     super::pairing::check_repeats(elements)?;
@@ -128,7 +129,7 @@ pub fn digital_link(elements: &Elements, stem: &str) -> Result<String, ScanError
     Ok(out)
 }
 
-/// The canonical Digital Link of what `reading` names, for display; `None` for codes that have no GTIN.
+/// Returns the canonical Digital Link for `reading`, for display. Returns `None` for codes without a GTIN.
 ///
 /// A PZN is shown as its NTIN.
 pub fn canonical_link(reading: &Reading) -> Option<String> {
@@ -158,7 +159,7 @@ pub fn canonical_link(reading: &Reading) -> Option<String> {
     Some(out)
 }
 
-/// The envelope of format 06 around `fields`.
+/// Wraps `fields` in a format 06 envelope.
 pub(super) fn envelope(fields: &Elements) -> String {
     let mut out = String::from("[)>\u{1e}06");
     for field in fields.iter() {
@@ -170,10 +171,10 @@ pub(super) fn envelope(fields: &Elements) -> String {
     out
 }
 
-/// What a scanner sends for `message` in a symbol of kind `symbol`.
+/// Returns the text a scanner sends for `message` in the given kind of symbol.
 ///
-/// In a message `^` is FNC1, `|` stands before a composite symbol, and plain data that begin with
-/// backslashes and `^` have one backslash more.
+/// In `message`, `^` means FNC1 and `|` starts a composite symbol. Plain data that starts with `^`, or with backslashes
+/// and then `^`, is escaped with one more backslash.
 pub fn scan_string(symbol: Symbol, message: &str) -> Result<String, ScanError> {
     match symbol {
         Symbol::Qr => matrix(message, "]Q1", "]Q3"),
@@ -185,7 +186,7 @@ pub fn scan_string(symbol: Symbol, message: &str) -> Result<String, ScanError> {
     }
 }
 
-/// `digits` with their check digit; `None` unless they are 7, 11, 12 or 13 digits.
+/// Appends the check digit. Returns `None` unless the input is 7, 11, 12 or 13 digits.
 pub fn with_check_digit(digits: &str) -> Option<String> {
     let fits = matches!(digits.len(), 7 | 11 | 12 | 13) && digits.bytes().all(|c| c.is_ascii_digit());
     fits.then(|| {
@@ -257,14 +258,14 @@ fn retail(symbol: Symbol, message: &str) -> Result<String, ScanError> {
     Ok(out)
 }
 
-/// Checked element data with GS for `^`.
+/// Replaces `^` with GS and validates the element string.
 fn fnc1_data(data: &str) -> Result<String, ScanError> {
     let out: String = data.chars().map(|c| if c == '^' { GS as char } else { c }).collect();
     elements(&out)?;
     Ok(out)
 }
 
-/// The value at the front of `body`, and what follows the bracket behind it.
+/// Splits `body` into the leading value and the text after the next opening bracket.
 fn bracketed_value(body: &str) -> (String, Option<&str>) {
     let mut value = String::new();
     let mut rest = body;
@@ -298,7 +299,7 @@ pub(super) fn joined(front: &str, back: &str) -> String {
     out
 }
 
-/// The text before and behind the first `separator`.
+/// Splits `text` at the first `separator`.
 fn cut(text: &str, separator: char) -> (&str, Option<&str>) {
     text.split_once(separator).map_or((text, None), |(before, behind)| (before, Some(behind)))
 }
@@ -307,7 +308,7 @@ fn gtin14(digits: &str) -> Result<[u8; 14], ScanError> {
     gtin::gtin14(digits.as_bytes())
 }
 
-/// Appends `before label between value`, the value with all but unreserved characters escaped (RFC 3986 section 2.3).
+/// Appends `before`, `label`, `between` and the percent-encoded `value` (RFC 3986 section 2.3).
 pub(crate) fn put(out: &mut String, before: char, label: &str, between: char, value: &str) {
     out.push(before);
     out.push_str(label);

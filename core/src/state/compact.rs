@@ -1,6 +1,6 @@
-//! A state proof for a reader who knows the asked paths and their values.
+//! The compact state proof, for a reader that already knows the requested paths and their values.
 //!
-//! In the form that fits one QR code, paths and values stand elsewhere or are derived:
+//! In a QR proof, paths and values are stored elsewhere or derived:
 //!
 //! ```text
 //! compact = count u8 (1..=255) ‖ end… ‖ bitmap ‖ siblings
@@ -9,9 +9,9 @@
 //!             kind 2 other   : path 32 ‖ value hash 32
 //! ```
 //!
-//! The asked paths, sorted, are dealt to the ends in turn: the first path not dealt yet and the
-//! end's depth give the end's prefix, and all paths under it belong to it. If one of them is
-//! present, the end is that leaf; two present paths under one end are refused.
+//! The sorted paths are assigned to the ends in order. The first unassigned path and the end's depth give the end's
+//! prefix, and all paths under that prefix belong to the end. If one of them is present, the end is that leaf. Two
+//! present paths under one end are rejected.
 
 use super::{
     end::{End, Terminal},
@@ -22,13 +22,13 @@ use super::{
 use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_count16};
 use alloc::vec::Vec;
 
-/// An asked path, with its value where the leaf is present.
+/// A requested path and, if the leaf is present, its value.
 type Key<'a> = (Path, Option<&'a [u8]>);
 
-/// Reads a compact proof about `keys`: asked paths, each with its value if it is present.
+/// Decodes a compact proof for `keys`: the requested paths, each with its value if present.
 ///
-/// The keys need not be sorted; a key that stands twice counts once. The values are taken as they
-/// are: that they are in the tree shows the root of the result.
+/// The keys may be unsorted and may repeat. The values are not verified here; the caller must check the root of the
+/// result.
 pub fn expand(keys: &[(Path, Option<&[u8]>)], reader: &mut Reader<'_>) -> Result<StateProof, DecodeError> {
     let keys = sorted(keys);
     let mut rest = keys.as_slice();
@@ -47,9 +47,9 @@ pub fn expand(keys: &[(Path, Option<&[u8]>)], reader: &mut Reader<'_>) -> Result
     reader.sound(proof)
 }
 
-/// Writes `proof` for a reader who knows `keys`: asked paths, each with its value if it is present.
+/// Encodes `proof` for a reader that knows `keys`: the requested paths, each with its value if present.
 ///
-/// `None` where the proof is not one about exactly these keys or has more than 255 ends.
+/// Returns `None` if the proof is not for exactly these keys or has more than 255 ends.
 pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Vec<u8>> {
     let mut out = Vec::new();
     out.push(u8::try_from(proof.end_count()).ok()?);
@@ -72,7 +72,7 @@ pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Ve
     (read_back == *proof && reader.finish().is_ok()).then_some(out)
 }
 
-/// Reads one end and takes the keys under it off `rest`.
+/// Reads one end and removes the keys under it from `rest`.
 fn get_end<'a>(rest: &mut &[Key<'a>], reader: &mut Reader<'_>) -> Result<End<'a>, DecodeError> {
     let depth_bits = reader.number(1) as u8;
     reader.sound(())?;

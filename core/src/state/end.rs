@@ -1,4 +1,4 @@
-//! The ends of a state proof: what lies under each prefix.
+//! The ends of a state proof. Each describes the contents of the tree under one prefix.
 //!
 //! ```text
 //! end  = kind u8 ‖ depth u8 ‖ fields
@@ -18,7 +18,7 @@ use super::{
 use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_bytes16, put_count16, put_number};
 use alloc::vec::Vec;
 
-/// What lies under a prefix.
+/// The contents of the tree under a prefix.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Terminal<'a> {
@@ -26,7 +26,7 @@ pub enum Terminal<'a> {
     Nothing,
     /// One leaf, with its value.
     Leaf(&'a [u8]),
-    /// One leaf that was not asked for, with the hash of its value.
+    /// One leaf that was not requested, with the hash of its value.
     Other(ValueHash),
     /// All leaves, two or more.
     Subtree(Leaves<'a>),
@@ -36,26 +36,26 @@ pub enum Terminal<'a> {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct End<'a> {
-    /// The leaf's path, or the prefix with zeros behind it where the end is nothing or a subtree.
+    /// The leaf's path or, for an empty end or a subtree, the zero-padded prefix.
     pub path: Path,
-    /// Length of the prefix for which the end answers, in bits.
+    /// Length of the prefix that the end covers, in bits.
     pub depth_bits: u8,
-    /// What lies there.
+    /// The contents under the prefix.
     pub terminal: Terminal<'a>,
 }
 
 impl<'a> End<'a> {
-    /// The prefix for which the end answers.
+    /// Returns the prefix that the end covers.
     pub fn prefix(&self) -> Prefix {
         Prefix::new(&self.path, self.depth_bits)
     }
 
-    /// Whether `path` lies under the end's prefix.
+    /// Returns true if `path` is under the end's prefix.
     pub fn covers(&self, path: &Path) -> bool {
         self.path.shares_prefix(path, self.depth())
     }
 
-    /// Whether the end is the leaf at `path` or, as another leaf, names it.
+    /// Returns true if the end is the leaf at `path`, given by value or by value hash.
     pub fn names(&self, path: &Path) -> bool {
         matches!(self.terminal, Terminal::Leaf(_) | Terminal::Other(_)) && self.path == *path
     }
@@ -64,7 +64,7 @@ impl<'a> End<'a> {
         usize::from(self.depth_bits)
     }
 
-    /// The hash of what lies there.
+    /// Returns the hash of the end's contents.
     pub(super) fn hash(&self) -> NodeHash {
         match &self.terminal {
             Terminal::Nothing => NodeHash::EMPTY,
@@ -106,7 +106,7 @@ impl<'a> End<'a> {
         }
     }
 
-    /// Reads an end up to a subtree's count; the leaves behind that are left in the reader.
+    /// Reads an end. For a subtree it stops after the count and leaves the leaves unread.
     #[inline(never)]
     pub(super) fn read(reader: &mut Reader<'a>) -> Self {
         let kind = reader.number(1);
@@ -140,7 +140,7 @@ pub struct Leaves<'a> {
 
 #[cfg(feature = "prove")]
 impl<'a> Leaves<'a> {
-    /// The `count` leaves that stand encoded in `bytes`.
+    /// Creates an iterator over the `count` leaves encoded in `bytes`.
     pub(super) const fn encoded(bytes: &'a [u8], count: usize) -> Self {
         Self { reader: Reader::new(bytes), left: count }
     }

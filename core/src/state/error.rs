@@ -1,6 +1,6 @@
-//! Why a state proof shows nothing.
+//! State proof errors.
 
-/// Why a well-formed state proof is refused.
+/// The reason a well-formed state proof is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum StateError {
@@ -8,18 +8,18 @@ pub enum StateError {
     Forged,
     /// The proof's root is not the expected one.
     Root,
-    /// An end names an asked path as another leaf, and so withholds its value.
+    /// An end gives only the value hash for a requested path.
     Withheld,
-    /// An asked path lies under none of the ends.
+    /// A requested path is not covered by any end.
     Incomplete,
-    /// An end answers for nothing that was asked.
+    /// An end covers no requested path.
     Superfluous,
     /// A value is empty or longer than [`MAX_VALUE_BYTES`](super::MAX_VALUE_BYTES).
     ValueLength,
 }
 
 impl StateError {
-    /// The stable reason code.
+    /// Returns the stable reason code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::Forged => "trust.state.forged",

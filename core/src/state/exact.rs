@@ -1,4 +1,4 @@
-//! Whether a proof answers what was asked: nothing less, nothing more.
+//! Checks that a proof covers exactly the requested paths.
 
 use super::{
     end::{End, Terminal},
@@ -9,21 +9,20 @@ use super::{
 use alloc::vec;
 
 impl StateProof {
-    /// Checks that every asked path is answered and that every end is needed for it.
+    /// Checks that every requested path is covered and that every end is needed.
     ///
-    /// A leaf is needed if its own path is asked; nothing and another leaf are needed if an asked
-    /// path lies under them. `asked` need not be sorted, and may name a path twice.
+    /// A leaf end is needed if its own path was requested. An empty end or an unrequested leaf is needed if a requested
+    /// path is under it. `asked` may be unsorted and may contain duplicates.
     pub fn check_exact(&self, asked: &[Path]) -> Result<(), StateError> {
         check(self, None, asked)
     }
 }
 
 impl BucketProof {
-    /// Checks that the proof holds all leaves under `bucket`, answers every asked path besides,
-    /// and has no end that is not needed for that.
+    /// Checks that the proof contains all leaves under `bucket`, covers every requested path, and has no unneeded end.
     ///
-    /// Two leaves or more under `bucket` are a subtree of exactly that prefix; one leaf or none is
-    /// an ordinary end, which may lie above the prefix.
+    /// Two or more leaves under `bucket` must form a subtree with exactly that prefix. One leaf or none is an ordinary
+    /// end, which may be above the prefix.
     pub fn check_exact(&self, bucket: &Prefix, asked: &[Path]) -> Result<(), StateError> {
         check(&self.0, Some(bucket), asked)
     }
@@ -52,7 +51,7 @@ fn check(proof: &StateProof, bucket: Option<&Prefix>, asked: &[Path]) -> Result<
     Ok(())
 }
 
-/// Whether `end` is needed because it answers for `bucket` as a whole.
+/// Returns true if `end` is needed because it covers the whole of `bucket`.
 fn check_bucket(end: &End<'_>, bucket: &Prefix) -> Result<bool, StateError> {
     let prefix = end.prefix();
     if prefix.len_bits() > bucket.len_bits() && bucket.contains(&end.path) {
@@ -80,7 +79,7 @@ mod tests {
     const BESIDE: Path = Path::new([0x88; 32]);
     const RIGHT: Path = Path::new([0x99; 32]);
 
-    /// The leaf `c` at `LEFT` and, as another leaf, the one at `RIGHT`, both at depth 1.
+    /// Builds a proof with the leaf `c` at `LEFT` and a hash-only leaf at `RIGHT`, both at depth 1.
     fn proof() -> StateProof {
         let mut bytes = Vec::from([0, 2, 1, 1]);
         LEFT.put(&mut bytes);

@@ -1,16 +1,15 @@
-//! From ends and siblings up to the root.
+//! Computation of the root from a proof's ends and siblings.
 //!
-//! The siblings of a proof stand in the order in which a walk from the root meets their levels:
-//! node before children, left before right. Read backwards, that is the order in which a walk
-//! from the last end to the first needs them, so one pass with a stack of finished right-hand
-//! subtrees computes the root.
+//! A proof lists its siblings in pre-order: node before children, left before right. Reversed, this is the order in
+//! which a walk from the last end to the first needs them. The root can therefore be computed in one pass with a stack
+//! of finished right subtrees.
 
 use super::{error::StateError, node::NodeHash, path::Path};
 use alloc::vec::Vec;
 
-/// The bitmap and siblings of a proof, read from their ends.
+/// The bitmap and siblings of a proof, read back to front.
 ///
-/// When the bitmap is used up every further sibling is empty: a complete subtree has no bitmap.
+/// Once the bitmap is exhausted, every further sibling is empty. A complete subtree has no bitmap at all.
 #[derive(Default)]
 pub(super) struct Siblings<'a> {
     bitmap: &'a [u8],
@@ -19,7 +18,7 @@ pub(super) struct Siblings<'a> {
 }
 
 impl<'a> Siblings<'a> {
-    /// The siblings of `levels` one-sided levels.
+    /// Creates a reader for the siblings of `levels` one-sided levels.
     pub(super) const fn new(bitmap: &'a [u8], levels: usize, hashes: &'a [[u8; 32]]) -> Self {
         Self { bitmap, levels, hashes }
     }
@@ -42,12 +41,12 @@ impl<'a> Siblings<'a> {
 #[derive(Default)]
 pub(super) struct Fold<'a> {
     siblings: Siblings<'a>,
-    /// Right-hand subtrees that wait for what lies left of them, with the depth of their roots.
+    /// Finished right subtrees and their root depths, waiting for their left siblings.
     pending: Vec<(usize, NodeHash)>,
 }
 
 impl<'a> Fold<'a> {
-    /// A fold with these siblings.
+    /// Starts a fold with these siblings.
     pub(super) const fn new(siblings: Siblings<'a>) -> Self {
         Self { siblings, pending: Vec::new() }
     }
@@ -55,7 +54,7 @@ impl<'a> Fold<'a> {
     /// Folds `node`, which lies at depth `from` under `path`, up to depth `to`.
     ///
     /// # Precondition
-    /// What lies right of it, down to the next end, was climbed and kept before.
+    /// Everything to its right has already been folded and pushed.
     pub(super) fn climb(
         &mut self,
         path: &Path,
@@ -74,13 +73,13 @@ impl<'a> Fold<'a> {
         Ok(node)
     }
 
-    /// Keeps a right-hand subtree whose root lies at `depth`.
+    /// Pushes a finished right subtree whose root is at `depth`.
     pub(super) fn keep(&mut self, depth: usize, node: NodeHash) {
         self.pending.push((depth, node));
     }
 }
 
-/// The root at `depth` of a subtree with exactly these leaves.
+/// Computes the root at `depth` of a subtree with exactly these leaves.
 ///
 /// # Precondition
 /// The leaves ascend strictly and share their first `depth` bits.
@@ -93,7 +92,7 @@ pub(super) fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHa
         let shared_before = before.last().map(|(previous, _)| previous.shared_bits(path));
         let from = shared_before.max(shared_after).map_or(depth, |shared| shared + 1);
         let to = shared_before.map_or(depth, |shared| shared + 1);
-        // A leaf's depth is one below where it parts from its nearest neighbour: no level is lonely.
+        // A leaf sits one level below where it diverges from its nearest neighbour, so this cannot fail.
         root = fold.climb(path, *leaf, from, to).unwrap_or(NodeHash::EMPTY);
         fold.keep(to, root);
         shared_after = shared_before;

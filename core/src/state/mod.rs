@@ -12,7 +12,7 @@
 //! root(S, d)     = empty | the one leaf | combine(root(S, bit d = 0), root(S, bit d = 1))
 //! ```
 //!
-//! So a leaf sits at the shallowest depth at which it is alone:
+//! A leaf therefore sits at the shallowest depth at which it is alone:
 //!
 //! ```text
 //!            ●             depth 0
@@ -24,11 +24,10 @@
 //!         C   D            C = leaf 010…, D = leaf 011…
 //! ```
 //!
-//! A [`StateProof`] names *ends*, each with the prefix under which it answers: a leaf, nothing,
-//! or another leaf that shares the prefix of what was asked. The verifier folds ends and sibling
-//! hashes with `internal` only, never with `combine`, and refuses a node of which one child is
-//! empty and the other is empty or a leaf: no honest tree has one, and with it absence could be
-//! forged for any present path.
+//! A [`StateProof`] lists *ends*. Each covers a prefix and holds a requested leaf, nothing, or another leaf that shares
+//! the requested path's prefix. The verifier folds ends and sibling hashes with `internal` only, never with `combine`.
+//! It rejects a node with one empty child whose other child is empty or a leaf. No honest tree has such a node, and
+//! allowing it would let a prover forge the absence of any path.
 //!
 //! ```
 //! use medproof_core::encoding::Wire;
@@ -71,15 +70,15 @@ pub use simulate::simulate;
 #[cfg(feature = "prove")]
 pub use tree::MemoryTree;
 
-/// The longest value of a leaf, in bytes; the shortest is 1.
+/// Maximum size of a leaf value, in bytes. The minimum is 1.
 pub const MAX_VALUE_BYTES: usize = 1024;
 
-/// The greatest number of ends in a proof; the least is 1.
+/// Maximum number of ends in a proof. The minimum is 1.
 pub const MAX_ENDS: usize = 32_768;
 
-/// The greatest number of one-sided levels in a bucket proof. A client folds so many in half a second; the largest honest
-/// bucket, each of its packs in four units of its own, has fewer.
+/// Maximum number of one-sided levels in a bucket proof. A client folds this many in half a second. The largest honest
+/// bucket, with every pack in four units of its own, has fewer.
 pub const MAX_BUCKET_LEVELS: usize = 1 << 18;
 
-/// The greatest number of leaves in a complete subtree; the least is 2.
+/// Maximum number of leaves in a complete subtree. The minimum is 2.
 pub const MAX_SUBTREE_LEAVES: usize = 1024;

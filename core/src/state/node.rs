@@ -11,17 +11,17 @@ impl NodeHash {
     /// A subtree without leaves: 32 zero bytes.
     pub const EMPTY: Self = Self([0; 32]);
 
-    /// A hash that came from elsewhere, such as a header's state root.
+    /// Wraps an existing hash, such as a header's state root.
     pub const fn from_bytes(bytes: [u8; 32]) -> Self {
         Self(bytes)
     }
 
-    /// The 32 bytes.
+    /// Returns the 32 bytes.
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
 
-    /// A leaf: SHA-256(path ‖ value hash) with the first bit set to 1.
+    /// Hashes a leaf: SHA-256(path ‖ value hash) with the first bit set to 1.
     pub fn leaf(path: &Path, value: &ValueHash) -> Self {
         let mut node = Self::of_pair(path.as_bytes(), &value.0);
         if let Some(first) = node.0.first_mut() {
@@ -30,7 +30,7 @@ impl NodeHash {
         node
     }
 
-    /// An internal node: SHA-256(left ‖ right) with the first bit set to 0.
+    /// Hashes an internal node: SHA-256(left ‖ right) with the first bit set to 0.
     pub fn internal(left: &Self, right: &Self) -> Self {
         let mut node = Self::of_pair(&left.0, &right.0);
         if let Some(first) = node.0.first_mut() {
@@ -39,9 +39,9 @@ impl NodeHash {
         node
     }
 
-    /// An internal node on the way from an end to the root.
+    /// Hashes an internal node while verifying a proof.
     ///
-    /// Refuses children of which one is empty and the other is empty or a leaf.
+    /// Fails if one child is empty and the other is empty or a leaf.
     pub fn folded(left: &Self, right: &Self) -> Result<Self, StateError> {
         let lonely = |one: &Self, other: &Self| one.is_empty() && (other.is_empty() || other.is_leaf());
         if lonely(left, right) || lonely(right, left) {
@@ -50,12 +50,12 @@ impl NodeHash {
         Ok(Self::internal(left, right))
     }
 
-    /// Whether the hash stands for a subtree without leaves.
+    /// Returns true for the hash of an empty subtree.
     pub fn is_empty(&self) -> bool {
         *self == Self::EMPTY
     }
 
-    /// Whether the hash is that of a leaf.
+    /// Returns true for the hash of a leaf.
     pub fn is_leaf(&self) -> bool {
         self.0.first().is_some_and(|first| first & 0x80 != 0)
     }
@@ -75,12 +75,12 @@ impl ValueHash {
         Self(Sha256::digest(value).into())
     }
 
-    /// A hash that came from elsewhere.
+    /// Wraps an existing hash.
     pub const fn from_bytes(bytes: [u8; 32]) -> Self {
         Self(bytes)
     }
 
-    /// The 32 bytes.
+    /// Returns the 32 bytes.
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
@@ -95,7 +95,7 @@ mod tests {
         bytes.iter().map(|byte| format!("{byte:02x}")).collect()
     }
 
-    /// A leaf whose path is 32 times 01 and whose value is `v`.
+    /// Returns the hash of the leaf with path `[1; 32]` and value `v`.
     fn leaf() -> NodeHash {
         NodeHash::leaf(&Path::new([1; 32]), &ValueHash::of(b"v"))
     }

@@ -1,4 +1,4 @@
-//! Where a leaf lies in the state tree.
+//! Paths and prefixes in the state tree.
 
 use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_number};
 use alloc::vec::Vec;
@@ -11,22 +11,22 @@ impl Path {
     /// Length of a path, in bits.
     pub const LEN_BITS: usize = 256;
 
-    /// A path of these 32 bytes.
+    /// Creates a path from 32 bytes.
     pub const fn new(bytes: [u8; 32]) -> Self {
         Self(bytes)
     }
 
-    /// The 32 bytes.
+    /// Returns the 32 bytes.
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
 
-    /// Bit `index`, 0 to 255: false goes left, true goes right. Bits from 256 on are false.
+    /// Returns bit `index`: false means left, true means right. Bits beyond 255 are false.
     pub fn bit(&self, index: usize) -> bool {
         self.0.get(index / 8).is_some_and(|byte| byte >> (7 - index % 8) & 1 == 1)
     }
 
-    /// How many leading bits both paths have in common: 256 if they are equal.
+    /// Returns the number of leading bits the paths share, or 256 if they are equal.
     pub fn shared_bits(&self, other: &Self) -> usize {
         let pairs = self.0.iter().zip(&other.0);
         let mut shared = 0;
@@ -39,12 +39,12 @@ impl Path {
         shared
     }
 
-    /// Whether the first `depth_bits` bits are the same.
+    /// Returns true if the first `depth_bits` bits are equal.
     pub fn shares_prefix(&self, other: &Self, depth_bits: usize) -> bool {
         self.shared_bits(other) >= depth_bits
     }
 
-    /// The first `depth_bits` bits, with zeros behind them.
+    /// Returns the first `depth_bits` bits, padded with zeros.
     pub fn truncated(&self, depth_bits: usize) -> Self {
         let mut bytes = self.0;
         for (index, byte) in bytes.iter_mut().enumerate() {
@@ -72,9 +72,9 @@ impl Field for Path {
     }
 }
 
-/// All paths that begin with the same bits, 0 to 255 of them.
+/// A path prefix of 0 to 255 bits.
 ///
-/// Its encoding is `bits u8 ‖ the bits`, in as few bytes as hold them, padding bits zero.
+/// It is encoded as `bits u8 ‖ the bits`, zero-padded to whole bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Prefix {
     path: Path,
@@ -82,22 +82,22 @@ pub struct Prefix {
 }
 
 impl Prefix {
-    /// The first `len_bits` bits of `path`.
+    /// Creates a prefix from the first `len_bits` bits of `path`.
     pub fn new(path: &Path, len_bits: u8) -> Self {
         Self { path: path.truncated(usize::from(len_bits)), len_bits }
     }
 
-    /// The lowest path under the prefix: its bits, then zeros.
+    /// Returns the lowest path under the prefix: its bits followed by zeros.
     pub const fn first(&self) -> &Path {
         &self.path
     }
 
-    /// Number of bits.
+    /// Returns the length in bits.
     pub const fn len_bits(&self) -> u8 {
         self.len_bits
     }
 
-    /// Whether `path` begins with the prefix.
+    /// Returns true if `path` starts with the prefix.
     pub fn contains(&self, path: &Path) -> bool {
         self.path.shares_prefix(path, usize::from(self.len_bits))
     }

@@ -16,7 +16,7 @@ use crate::encoding::{DecodeError, Field, Reader, Wire, put};
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-/// What a proof says about a path.
+/// The result of looking up a path in a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Lookup<'a> {
@@ -24,32 +24,32 @@ pub enum Lookup<'a> {
     Present(&'a [u8]),
     /// The tree has no leaf at the path.
     Absent,
-    /// The proof does not say: no end answers for the path, or one names it without its value.
+    /// The proof is inconclusive: no end covers the path, or the leaf's value is not included.
     Missing,
 }
 
 /// A proof about one or more paths, without complete subtrees.
 ///
-/// One that exists is well-formed: ends ascend strictly, none is a prefix of another, the bitmap
-/// has exactly one bit per one-sided level and no empty sibling is spelled out. Whether it is
-/// *true* shows [`verify_root`](Self::verify_root), and that it has no end too many [`check_exact`](Self::check_exact).
-/// The levels to fold are bounded by the number of ends.
+/// Every instance is well-formed: its ends ascend strictly, none is a prefix of another, the bitmap has exactly one bit
+/// per one-sided level, and no empty sibling is encoded explicitly. Use [`verify_root`](Self::verify_root) to check it
+/// against a root and [`check_exact`](Self::check_exact) to check that it has no extra ends. The number of levels is
+/// bounded by the number of ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateProof {
     /// The encoding.
     bytes: Vec<u8>,
-    /// Where each end begins.
+    /// The offset of each end.
     ends: Vec<u32>,
-    /// Where the path of each present leaf begins, those of subtrees among them.
+    /// The offset of each present leaf's path, including leaves in subtrees.
     leaves: Vec<u32>,
-    /// Where the bitmap begins.
+    /// The offset of the bitmap.
     bitmap_at: usize,
     /// Number of one-sided levels.
     levels: usize,
 }
 
 impl StateProof {
-    /// The root that follows from ends and siblings.
+    /// Computes the root from the ends and siblings.
     pub fn root(&self) -> Result<NodeHash, StateError> {
         let mut fold = Fold::new(self.siblings());
         let mut root = NodeHash::EMPTY;
@@ -69,10 +69,10 @@ impl StateProof {
         if self.root()? == *expected { Ok(()) } else { Err(StateError::Root) }
     }
 
-    /// What the proof says about `path`.
+    /// Looks up `path` in the proof.
     ///
     /// # Precondition
-    /// The answer holds for the tree whose root is [`root`](Self::root), and for no other.
+    /// The result is valid only for the tree whose root is [`root`](Self::root).
     pub fn lookup(&self, path: &Path) -> Lookup<'_> {
         let found = self.leaves.binary_search_by(|at| self.leaf_at(*at).0.cmp(path));
         let leaf = found.ok().and_then(|index| self.leaves.get(index)).map(|at| self.leaf_at(*at));
@@ -83,27 +83,27 @@ impl StateProof {
         }
     }
 
-    /// The ends, ascending.
+    /// Iterates over the ends in ascending order.
     pub fn ends(&self) -> impl DoubleEndedIterator<Item = End<'_>> {
         self.ends.iter().map(|at| self.end_at(*at))
     }
 
-    /// All leaves whose values the proof carries, ascending.
+    /// Iterates over all leaves whose values are included, in ascending order.
     pub fn leaves(&self) -> impl DoubleEndedIterator<Item = (Path, &[u8])> {
         self.leaves.iter().map(|at| self.leaf_at(*at))
     }
 
-    /// Number of ends.
+    /// Returns the number of ends.
     pub const fn end_count(&self) -> usize {
         self.ends.len()
     }
 
-    /// Length of the encoding, in bytes.
+    /// Returns the encoded length, in bytes.
     pub const fn len_bytes(&self) -> usize {
         self.bytes.len()
     }
 
-    /// The end that answers for `path`, with its number.
+    /// Returns the end that covers `path`, with its index.
     pub(super) fn covering(&self, path: &Path) -> Option<(usize, End<'_>)> {
         let index = self
             .ends
@@ -115,7 +115,7 @@ impl StateProof {
         Some((index, self.end_at(*self.ends.get(index)?)))
     }
 
-    /// Bitmap and siblings, encoded.
+    /// Returns the encoded bitmap and siblings.
     pub(super) fn siblings_bytes(&self) -> &[u8] {
         self.from(self.bitmap_at)
     }
@@ -162,7 +162,7 @@ impl Field for StateProof {
 pub struct BucketProof(pub(super) StateProof);
 
 impl BucketProof {
-    /// The proof as one about paths.
+    /// Returns the underlying state proof.
     pub const fn as_state_proof(&self) -> &StateProof {
         &self.0
     }
@@ -186,7 +186,7 @@ impl Field for BucketProof {
     }
 }
 
-/// Reads a proof with at most so many complete subtrees.
+/// Reads a proof with at most `max_subtrees` complete subtrees.
 fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProof {
     let mut scan = Scan::new(reader.rest());
     let count = reader.count(2, 1, MAX_ENDS, MIN_END_BYTES);
@@ -195,7 +195,7 @@ fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProo
         scan.end(reader);
     }
     let bitmap_at = scan.at(reader);
-    // Each end but the first hangs below one level that has ends on both sides.
+    // Each end except the first adds one two-sided level.
     let levels = (scan.nodes + 1).saturating_sub(count);
     let (_, count_siblings) = reader.bitmap(levels);
     let siblings = reader.next(count_siblings * 32);
@@ -205,7 +205,7 @@ fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProo
     StateProof { bytes, ends: scan.ends, leaves: scan.leaves, bitmap_at, levels }
 }
 
-/// Where ends and leaves stand, and how many levels they hang from.
+/// Collects the offsets of ends and leaves and counts the levels while a proof is decoded.
 struct Scan<'a> {
     start: &'a [u8],
     ends: Vec<u32>,
@@ -247,7 +247,7 @@ impl<'a> Scan<'a> {
         self.last = Some(end);
     }
 
-    /// The depth of the first node that the end does not share with the one before.
+    /// Returns the depth of the first node that the end does not share with the previous end.
     fn first_own_depth(&self, end: &End<'_>, reader: &mut Reader<'a>) -> usize {
         let Some(last) = &self.last else { return 0 };
         let shared = last.path.shared_bits(&end.path);
@@ -273,12 +273,12 @@ impl<'a> Scan<'a> {
     }
 }
 
-/// One-sided levels that a proof may have for each end, and besides: honest ends lie some forty levels deep, where there
-/// are as many packs as there will ever be.
+/// Maximum number of one-sided levels per end, to which a fixed allowance is added. Honest ends are about forty levels
+/// deep even at the largest realistic number of packs.
 const MAX_LEVELS_AN_END: usize = 64;
 const MAX_LEVELS_BESIDES: usize = 256;
 
-/// Kind and depth stand before a leaf's path.
+/// Offset of a leaf's path within its end, after the kind and depth bytes.
 const PATH_OFFSET_BYTES: u32 = 2;
 
 const MIN_END_BYTES: usize = 2;

@@ -1,4 +1,4 @@
-//! Proofs from a tree, wherever its nodes are kept.
+//! Proof generation for any state tree storage backend.
 
 use super::{
     MAX_ENDS, MAX_SUBTREE_LEAVES,
@@ -13,41 +13,42 @@ use crate::encoding::{Wire, put_count16};
 use alloc::vec::Vec;
 use core::convert::Infallible;
 
-/// A subtree with at least one leaf, of a tree that is kept somewhere: in memory, in a store.
+/// A non-empty subtree of a tree in memory or in a store.
 pub trait Subtree: Sized {
-    /// Why a node cannot be read.
+    /// The error returned when a node cannot be read.
     type Error;
 
-    /// What lies left and right of bit `depth`; `None` where the subtree is a single leaf.
+    /// Splits the subtree at bit `depth`. Returns `None` if it is a single leaf.
     ///
     /// # Precondition
-    /// The subtree's root lies at `depth`.
+    /// The subtree's root is at `depth`.
     fn fork(&self, depth: usize) -> Result<Option<Fork<Self>>, Self::Error>;
 
-    /// The hash of the subtree.
+    /// Returns the hash of the subtree.
     ///
     /// # Precondition
-    /// The subtree's root lies at `depth`.
+    /// The subtree's root is at `depth`.
     fn hash_at(&self, depth: usize) -> Result<NodeHash, Self::Error>;
 
-    /// The first leaves, ascending, at most `limit` of them.
+    /// Returns up to `limit` leaves in ascending order.
     fn leaves(&self, limit: usize) -> Result<Vec<(Path, Vec<u8>)>, Self::Error>;
 }
 
-/// The left and the right half of a subtree, where there are leaves.
+/// The left and right halves of a subtree. An empty half is `None`.
 pub type Fork<S> = (Option<S>, Option<S>);
 
-/// The one minimal proof about `asked`, in any order, from the tree whose root is `tree`.
+/// Builds the unique minimal proof for the paths `asked`, given in any order, from the tree rooted at `tree`.
 ///
-/// `None` for no path, a leaf at depth 256, or more ends or levels than a proof may have (FORMAT.md, section 6).
+/// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
+/// (FORMAT.md, section 6).
 pub fn prove<S: Subtree>(tree: Option<S>, asked: &[Path]) -> Result<Option<StateProof>, S::Error> {
     let bytes = Prover::run(tree, asked.to_vec(), None)?;
     Ok(bytes.and_then(|bytes| StateProof::from_wire(&bytes).ok()))
 }
 
-/// The one minimal proof of all leaves under `bucket`, and about the paths `asked` besides.
+/// Builds the unique minimal proof for all leaves under `bucket` and the paths `asked`.
 ///
-/// `None` as for [`prove`], or if there are more than 1,024 leaves under `bucket`.
+/// Returns `None` in the same cases as [`prove`], or if there are more than 1,024 leaves under `bucket`.
 pub fn prove_bucket<S: Subtree>(
     tree: Option<S>,
     bucket: &Prefix,
@@ -59,7 +60,7 @@ pub fn prove_bucket<S: Subtree>(
     Ok(bytes.and_then(|bytes| BucketProof::from_wire(&bytes).ok()))
 }
 
-/// The root at `depth` of a subtree with exactly these leaves.
+/// Computes the root at `depth` of a subtree with exactly these leaves.
 ///
 /// # Precondition
 /// The leaves ascend strictly and share their first `depth` bits.
@@ -68,17 +69,19 @@ pub fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHash {
 }
 
 impl MemoryTree {
-    /// The one minimal proof about `asked`, in any order.
+    /// Builds the unique minimal proof for the paths `asked`, given in any order.
     ///
-    /// `None` for no path, a leaf at depth 256, or more ends or levels than a proof may have (FORMAT.md, section 6).
+    /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
+    /// (FORMAT.md, section 6).
     pub fn prove(&self, asked: &[Path]) -> Option<StateProof> {
         let Ok(proof) = prove(self.top(), asked);
         proof
     }
 
-    /// The one minimal proof of all leaves under `bucket`, and about the paths `asked` besides.
+    /// Builds the unique minimal proof for all leaves under `bucket` and the paths `asked`.
     ///
-    /// `None` as for [`prove`](Self::prove), or if there are more than 1,024 leaves under `bucket`.
+    /// Returns `None` in the same cases as [`prove`](Self::prove), or if there are more than 1,024 leaves under
+    /// `bucket`.
     pub fn prove_bucket(&self, bucket: &Prefix, asked: &[Path]) -> Option<BucketProof> {
         let Ok(proof) = prove_bucket(self.top(), bucket, asked);
         proof
@@ -114,10 +117,10 @@ impl Subtree for &Node {
     }
 }
 
-/// A subtree still to be visited: its leaves, its depth, the paths asked in it.
+/// A subtree still to be visited, with its depth and the requested paths in it.
 type Visit<'a, S> = (Option<S>, usize, &'a [Path]);
 
-/// Why a walk ends early: a limit, or what the tree says.
+/// The reason a walk ended early: a proof limit or a storage error.
 enum Stop<E> {
     Limit,
     Tree(E),
@@ -161,7 +164,7 @@ impl<'a> Prover<'a> {
         Ok((prover.count <= MAX_ENDS).then(|| prover.finish()))
     }
 
-    /// Walks down while the asked paths lie on one side; where they part, the right side is left open.
+    /// Descends to the next end. Where the requested paths diverge, it goes left and pushes the right side onto `open`.
     fn walk<'b, S: Subtree>(
         &mut self,
         mut node: Option<S>,

@@ -1,20 +1,19 @@
-//! Proofs of the size that a tree too large for memory would give.
+//! Simulation of the proof sizes of a tree that is too large for memory.
 //!
-//! Leaves nobody asked for are drawn independently, so that every subtree beside an asked path
-//! holds a Poisson-distributed number of them. One or two leaves stand for "one" or "more than
-//! one": the number and depth of siblings come out as in the large tree, and the root computes.
+//! Unrequested leaves are independent, so each sibling subtree of a requested path holds a Poisson-distributed number
+//! of them. The simulation uses one leaf for "one" and two for "more than one". This gives the same number and depth of
+//! siblings as the large tree, and a valid root.
 
 use super::{path::Path, proof::StateProof, tree::MemoryTree};
 use alloc::vec::Vec;
 
-/// A proof about `keys` in a tree with `population` expected further leaves under each prefix.
+/// Simulates a proof for `keys` in a tree with `population` other leaves expected under each prefix.
 ///
-/// `keys` are asked paths, each with its value if it is present. `population(path, depth_bits)`
-/// gives the expected number of other leaves that share the first `depth_bits` bits of `path`; where
-/// leaves come in clusters, such as the packs of a product, that of clusters above their common prefix.
-/// `rng` gives uniformly distributed 64-bit numbers.
+/// `keys` are the requested paths, each with its value if present. `population(path, depth_bits)` returns the expected
+/// number of other leaves that share the first `depth_bits` bits of `path`. For clustered leaves, such as the packs of
+/// a product, it should count clusters above their common prefix. `rng` returns uniformly distributed 64-bit numbers.
 ///
-/// `None` as for [`MemoryTree::prove`], or if a value is empty or longer than 1,024 bytes.
+/// Returns `None` in the same cases as [`MemoryTree::prove`], or if a value is empty or longer than 1,024 bytes.
 pub fn simulate(
     keys: &[(Path, Option<Vec<u8>>)],
     population: impl Fn(&Path, usize) -> f64,
@@ -42,13 +41,13 @@ pub fn simulate(
     tree.prove(&asked)
 }
 
-/// Whether an asked path shares the first `depth_bits` bits of `prefix`.
+/// Returns true if a requested path shares the first `depth_bits` bits of `prefix`.
 fn is_asked(asked: &[Path], prefix: &Path, depth_bits: usize) -> bool {
     let first = asked.partition_point(|path| path < prefix);
     asked.get(first).is_some_and(|path| path.shares_prefix(prefix, depth_bits))
 }
 
-/// The first `depth` bits of `path`, the opposite of the next, zeros.
+/// Returns the first `depth` bits of `path`, then the next bit inverted, then zeros.
 fn flipped(path: &Path, depth: usize) -> Path {
     let mut bytes = *path.truncated(depth + 1).as_bytes();
     if let Some(byte) = bytes.get_mut(depth / 8) {
@@ -57,7 +56,7 @@ fn flipped(path: &Path, depth: usize) -> Path {
     Path::new(bytes)
 }
 
-/// A random path that begins with the first `depth_bits` bits of `prefix`.
+/// Returns a random path that starts with the first `depth_bits` bits of `prefix`.
 fn random_under(prefix: &Path, depth_bits: usize, rng: &mut impl FnMut() -> u64) -> Path {
     let mut bytes = [0; 32];
     for chunk in bytes.as_chunks_mut::<8>().0 {
@@ -71,7 +70,7 @@ fn random_under(prefix: &Path, depth_bits: usize, rng: &mut impl FnMut() -> u64)
     Path::new(random)
 }
 
-/// None, one, or two for more than one, of a Poisson-distributed number with mean `expected`.
+/// Samples a Poisson distribution with mean `expected`, capped at 2.
 fn draw(expected: f64, rng: &mut impl FnMut() -> u64) -> usize {
     if expected < 1e-15 {
         return 0;
@@ -81,7 +80,7 @@ fn draw(expected: f64, rng: &mut impl FnMut() -> u64) -> usize {
     usize::from(uniform >= none) + usize::from(uniform >= none * (1.0 + expected))
 }
 
-/// e to the power −x: (1 − x/2ᵏ + …) squared k times; `core` has no `exp`.
+/// Approximates e^−x as (1 − x/2ᵏ + …) squared k times, because `core` has no `exp`.
 fn exp_minus(x: f64) -> f64 {
     if x > 64.0 {
         return 0.0;

@@ -1,7 +1,7 @@
-//! The state tree in memory: for vectors, tests, and as the node's oracle.
+//! An in-memory state tree, used for test vectors, tests and as a reference for the node.
 //!
-//! A path-compressed trie: a branch stands where leaves part, and the one-sided levels between
-//! two branches are hashed when they are needed. An update hashes again only what it changed.
+//! It is a path-compressed trie. Branches exist only where leaves diverge, and the one-sided levels between them are
+//! hashed on demand. An update rehashes only the nodes it changed.
 
 use super::{
     MAX_VALUE_BYTES,
@@ -20,12 +20,12 @@ pub struct MemoryTree {
 }
 
 impl MemoryTree {
-    /// A tree without leaves.
+    /// Creates an empty tree.
     pub const fn new() -> Self {
         Self { root: None, len: 0 }
     }
 
-    /// Writes many leaves at once, `None` to remove one, and hashes what changed once.
+    /// Applies a batch of changes and rehashes once. `None` removes a leaf.
     ///
     /// Changes nothing if a value is empty or longer than 1,024 bytes.
     pub fn update(&mut self, changes: Vec<(Path, Option<Vec<u8>>)>) -> Result<(), StateError> {
@@ -54,7 +54,7 @@ impl MemoryTree {
         self.root.iter_mut().for_each(Node::rehash);
     }
 
-    /// The value of a leaf.
+    /// Returns the value of a leaf.
     pub fn get(&self, path: &Path) -> Option<&[u8]> {
         let mut node = self.root.as_ref()?;
         loop {
@@ -65,17 +65,17 @@ impl MemoryTree {
         }
     }
 
-    /// The root.
+    /// Returns the root hash.
     pub fn root(&self) -> NodeHash {
         self.root.as_ref().map_or(NodeHash::EMPTY, |node| node.hash_at(0))
     }
 
-    /// Number of leaves.
+    /// Returns the number of leaves.
     pub const fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether the tree has no leaves.
+    /// Returns true if the tree has no leaves.
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -119,7 +119,7 @@ impl MemoryTree {
     }
 }
 
-/// A leaf, or the place where leaves part.
+/// A leaf or a branch.
 #[derive(Clone, Debug)]
 pub(super) enum Node {
     Leaf(Leaf),
@@ -137,7 +137,7 @@ pub(super) struct Leaf {
 /// A node with leaves on both sides.
 #[derive(Clone, Debug)]
 pub(super) struct Branch {
-    /// The path of some leaf that is or was below.
+    /// The path of any current or former leaf under this branch.
     pub(super) path: Path,
     pub(super) depth: usize,
     hash: NodeHash,
@@ -156,7 +156,7 @@ impl Branch {
 }
 
 impl Node {
-    /// The hash of the subtree that holds exactly this node's leaves, with its root at `depth`.
+    /// Returns the hash of a subtree rooted at `depth` that holds exactly this node's leaves.
     pub(super) fn hash_at(&self, depth: usize) -> NodeHash {
         match self {
             Self::Leaf(leaf) => leaf.hash,
@@ -170,7 +170,7 @@ impl Node {
         }
     }
 
-    /// The leaves below, ascending.
+    /// Visits the node's leaves in ascending order.
     pub(super) fn for_each_leaf<'a>(&'a self, visit: &mut impl FnMut(&'a Leaf)) {
         match self {
             Self::Leaf(leaf) => visit(leaf),
@@ -197,7 +197,7 @@ impl Node {
         }
     }
 
-    /// The depth at which leaves part: 256 for a leaf.
+    /// Returns the depth at which the children diverge, or 256 for a leaf.
     const fn depth(&self) -> usize {
         match self {
             Self::Leaf(_) => Path::LEN_BITS,
@@ -205,7 +205,7 @@ impl Node {
         }
     }
 
-    /// The child on the way to `path`, to be changed; a leaf is its own child.
+    /// Marks the branch as stale and returns the child towards `path`. A leaf returns itself.
     fn enter(&mut self, path: &Path) -> &mut Self {
         match self {
             Self::Leaf(_) => self,
@@ -216,7 +216,7 @@ impl Node {
         }
     }
 
-    /// Removes the child on the way to `path` if that is a leaf, so that the other takes this node's place.
+    /// Removes the child towards `path` if it is a leaf, and replaces this node with the other child.
     fn cut_child(&mut self, path: &Path) -> bool {
         let Self::Branch(branch) = self else { return true };
         let right = path.bit(branch.depth);
@@ -227,7 +227,7 @@ impl Node {
         true
     }
 
-    /// Puts a branch at `depth` in this node's place, with the node and `leaf` below it.
+    /// Replaces this node with a branch at `depth` whose children are the node and `leaf`.
     fn split(&mut self, depth: usize, leaf: Self) {
         let path = *leaf.path();
         let node = mem::replace(self, Self::placeholder());

@@ -10,22 +10,22 @@ use crate::{
     trust_error::TrustError,
 };
 
-/// Whether a quorum vouches for the leaves.
+/// The trust status of a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Trust {
     /// A quorum signed the header, and all required leaves are proved against it.
     Quorum,
-    /// As `Quorum`, but a leaf or state is newer than this client.
+    /// Like `Quorum`, but a leaf or state needs a newer client.
     NeedsNewerClient,
-    /// It was not reached; the error says why.
+    /// Verification failed with this error.
     Failed(TrustError),
-    /// The scan names nothing that could be checked.
+    /// The scan identifies nothing that could be checked.
     NotChecked,
 }
 
 impl Trust {
-    /// The axis value's stable name.
+    /// Returns the stable name.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Quorum => "quorum",
@@ -42,7 +42,7 @@ impl Trust {
         }
     }
 
-    /// The check that failed.
+    /// Returns the error, if verification failed.
     pub(crate) const fn error(self) -> Option<TrustError> {
         match self {
             Self::Failed(error) => Some(error),
@@ -51,26 +51,26 @@ impl Trust {
     }
 }
 
-/// How old the answer is. Ages are in ms.
+/// The age of a proof, in ms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Freshness {
     /// From a node, within the limit.
     Fresh {
-        /// Now, or the newest trusted header's time if that is later, minus header time.
+        /// The header's age, measured from now or from the newest trusted header if that is later.
         age_ms: u64,
     },
     /// Carried or cached, within the limit.
     Carried {
-        /// Now, or the newest trusted header's time if that is later, minus header time.
+        /// The header's age, measured from now or from the newest trusted header if that is later.
         age_ms: u64,
     },
-    /// Too old, or older than what was seen of this pack before.
+    /// Too old, or older than a proof already seen for this pack.
     Stale {
-        /// Now, or the newest trusted header's time if that is later, minus header time.
+        /// The header's age, measured from now or from the newest trusted header if that is later.
         age_ms: u64,
     },
-    /// The header's time lies ahead of this device's clock by more than the tolerance.
+    /// The header's time is ahead of this device's clock by more than the tolerance.
     Future {
         /// Header time minus now.
         ahead_ms: u64,
@@ -78,7 +78,7 @@ pub enum Freshness {
 }
 
 impl Freshness {
-    /// The axis value's stable name.
+    /// Returns the stable name.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Fresh { .. } => "fresh",
@@ -88,7 +88,7 @@ impl Freshness {
         }
     }
 
-    /// The age of the header, or how far ahead it is, in ms.
+    /// Returns the header's age, or how far ahead it is, in ms.
     pub(crate) const fn ms(self) -> u64 {
         match self {
             Self::Fresh { age_ms: ms }
@@ -98,13 +98,13 @@ impl Freshness {
         }
     }
 
-    /// Whether what would be `ok` or `warn` may still be said.
+    /// Returns true if the proof is recent enough for an `ok` or `warn` verdict.
     pub const fn is_current(&self) -> bool {
         matches!(self, Self::Fresh { .. } | Self::Carried { .. })
     }
 }
 
-/// What a scan names: one pack, a lot, a product, or a logistic unit.
+/// The kind of item a scan identifies: a pack, lot, product or logistic unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Level {
@@ -119,7 +119,7 @@ pub enum Level {
 }
 
 impl Level {
-    /// The level's stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Pack => "pack",
@@ -130,13 +130,13 @@ impl Level {
     }
 }
 
-/// Whether the scanned identifier is on the ledger.
+/// The ledger status of the scanned identifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Identifier {
-    /// It is.
+    /// The identifier is registered.
     Registered(Level),
-    /// It is proved not to be, though its product is.
+    /// The identifier is proved absent, although its product is registered.
     Absent(Level),
     /// Its product is proved not to be in this registry.
     UnknownProduct,
@@ -149,7 +149,7 @@ pub enum Identifier {
 }
 
 impl Identifier {
-    /// The axis value's stable name.
+    /// Returns the stable name.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Registered(_) => "registered",
@@ -161,7 +161,7 @@ impl Identifier {
         }
     }
 
-    /// What is or is not on the ledger.
+    /// Returns the level of a registered or absent identifier.
     pub(crate) const fn level(self) -> Option<Level> {
         match self {
             Self::Registered(level) | Self::Absent(level) => Some(level),
@@ -170,13 +170,13 @@ impl Identifier {
     }
 }
 
-/// Whether something printed on the pack is what the ledger says.
+/// The result of comparing a value on the pack with the ledger.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Match {
-    /// It is.
+    /// The values are equal.
     Match,
-    /// It is not.
+    /// The values differ.
     Mismatch,
     /// It is not printed, or there is nothing to compare with.
     #[default]
@@ -184,7 +184,7 @@ pub enum Match {
 }
 
 impl Match {
-    /// The axis value's stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Match => "match",
@@ -194,7 +194,7 @@ impl Match {
     }
 }
 
-/// Lot and expiry on the pack against the ledger.
+/// The results of comparing the pack's lot and expiry with the ledger.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Agreement {
@@ -204,46 +204,46 @@ pub struct Agreement {
     pub expiry: Match,
 }
 
-/// States, each the worst of its kind, and the worst of all that this client knows.
+/// The worst state at each level, and the worst known state overall.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct States {
-    /// The pack's own.
+    /// The pack's own state.
     pub pack: Option<StateCode>,
-    /// The units' above it.
+    /// The worst state among its enclosing units.
     pub unit: Option<StateCode>,
-    /// The lot's.
+    /// The lot's state.
     pub lot: Option<StateCode>,
-    /// The product's.
+    /// The product's state.
     pub product: Option<StateCode>,
     /// The worst known state.
     pub effective: Option<State>,
 }
 
-/// Whether the lot is in date.
+/// The lot's expiry status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Expiry {
-    /// The last day of use on the ledger, to 24:00 UTC.
+    /// The last day of use according to the ledger, until 24:00 UTC.
     pub day: Day,
-    /// Whether it is over.
+    /// Whether that day has passed.
     pub is_expired: bool,
 }
 
-/// What is known of a key at one moment.
+/// The status of a key at a point in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum KeyState {
     /// In use.
     Valid,
-    /// Revoked before.
+    /// Revoked.
     Revoked,
-    /// Others may have signed with it.
+    /// Possibly used by others.
     Compromised,
 }
 
 impl KeyState {
-    /// The axis value's stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Valid => "valid",
@@ -253,7 +253,7 @@ impl KeyState {
     }
 }
 
-/// Who released the lot.
+/// The member that released the lot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Issuer {
@@ -265,15 +265,15 @@ pub struct Issuer {
     pub key_then: KeyState,
     /// The release key at the header's time.
     pub key_now: KeyState,
-    /// The member's state now; `None` is newer than this client.
+    /// The member's current state, or `None` if this client does not know it.
     pub member_now: Option<MemberState>,
 }
 
-/// What else a registered pack's leaf says.
+/// Further details from a registered pack's leaf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PackDetails {
-    /// The day since which the pack's own state holds.
+    /// The day the pack entered its current state.
     pub since: Day,
     /// Units left in the pack.
     pub quantity_left: u16,
@@ -281,7 +281,7 @@ pub struct PackDetails {
     pub events: u32,
 }
 
-/// The header that an answer is about.
+/// The header that a result refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct AsOf {

@@ -1,8 +1,7 @@
-//! Every reason code of the verdict, with what EMVS and VRS call it.
+//! The verdict's reason codes and their EMVS and VRS equivalents.
 //!
-//! Codes of trust come from [`crate::client::TrustError`] and of the scan from
-//! [`crate::scan::ScanError`]; this module names the rest. They are stable: clients key their
-//! sentences by them.
+//! Trust codes come from [`crate::client::TrustError`] and scan codes from [`crate::scan::ScanError`]. This module
+//! defines the rest. The codes are stable, because clients use them as message keys.
 
 use super::Level;
 use crate::leaf::State;
@@ -17,7 +16,7 @@ pub const CARRIED: &str = "freshness.carried";
 pub const STALE: &str = "freshness.stale";
 /// The pack was seen at a newer height before.
 pub const SUPERSEDED: &str = "freshness.superseded";
-/// The header lies ahead of the device's clock.
+/// The header's time is ahead of the device's clock.
 pub const FUTURE: &str = "freshness.future";
 /// The serial is not registered, though the product is.
 pub const ABSENT_PACK: &str = "identifier.absent-pack";
@@ -27,44 +26,44 @@ pub const ABSENT_LOT: &str = "identifier.absent-lot";
 pub const ABSENT_UNIT: &str = "identifier.absent-unit";
 /// The product is not in this registry.
 pub const UNKNOWN_PRODUCT: &str = "identifier.unknown-product";
-/// The scan names a lot, no pack.
+/// The scan identifies only a lot.
 pub const LOT_ONLY: &str = "identifier.lot-only";
-/// The scan names a product, no pack.
+/// The scan identifies only a product.
 pub const PRODUCT_ONLY: &str = "identifier.product-only";
-/// The scan names a case or pallet; what is in it was not looked at.
+/// The scan identifies a case or pallet, whose contents were not checked.
 pub const UNIT_ONLY: &str = "identifier.unit-only";
 /// The scan can be read in more than one way.
 pub const AMBIGUOUS: &str = "identifier.scan.ambiguous";
-/// The reading of several that is registered as the code says.
+/// The scan had several readings, and the one that matches the ledger was used.
 pub const READ_AS: &str = "identifier.read-as";
-/// What was typed is nowhere: it may have been mistyped.
+/// The typed code was not found and may contain a typo.
 pub const TYPED: &str = "identifier.typed";
-/// The lot on the pack is not the ledger's.
+/// The lot on the pack differs from the ledger.
 pub const LOT_MISMATCH: &str = "agreement.lot-mismatch";
-/// The expiry on the pack is not the ledger's.
+/// The expiry date on the pack differs from the ledger.
 pub const EXPIRY_MISMATCH: &str = "agreement.expiry-mismatch";
-/// Two codes on one pack name two registered packs.
+/// Two codes on one pack identify different registered packs.
 pub const CODES_DIFFER: &str = "agreement.codes-differ";
 /// A pack was found by a second code, and the main one is proved absent.
 pub const MAIN_CODE_UNKNOWN: &str = "agreement.main-code-unknown";
-/// Given out, and not dispensed on the ledger.
+/// A patient has the pack, but the ledger does not show it as dispensed.
 pub const NOT_DISPENSED: &str = "state.not-dispensed";
-/// Nothing but active leaves.
+/// All leaves are active.
 pub const ACTIVE: &str = "state.active";
-/// Long after expiry; the leaf was shortened by rule.
+/// The pack expired long ago and its leaf was compacted.
 pub const RETIRED_PACK: &str = "state.retired-pack";
 /// The unit was unpacked.
 pub const DISSOLVED_UNIT: &str = "state.dissolved-unit";
-/// Held back because storage limits were exceeded.
+/// On hold because storage limits were exceeded.
 pub const EXCURSION: &str = "state.excursion";
-/// The lot's last day of use is over.
+/// The lot has expired.
 pub const EXPIRED: &str = "expiry.expired";
 /// The issuer's key was compromised before release or registration.
 pub const KEY_COMPROMISED: &str = "issuer.key-compromised";
 /// The issuer is suspended or excluded now.
 pub const ISSUER_NOT_ADMITTED: &str = "issuer.not-admitted";
 
-/// The code for a state of a leaf of one level; `None` for active.
+/// Returns the reason code for a state at a level, or `None` for active.
 pub const fn state(state: State, level: Level) -> Option<&'static str> {
     macro_rules! of {
         ($level:literal) => {
@@ -92,7 +91,7 @@ pub const fn state(state: State, level: Level) -> Option<&'static str> {
     })
 }
 
-/// The EMVS alert code that corresponds to a reason, where one does.
+/// Returns the EMVS alert code for a reason, if there is one.
 pub fn emvs_alert(code: &str) -> Option<&'static str> {
     Some(match code {
         UNKNOWN_PRODUCT => "A1",
@@ -106,7 +105,7 @@ pub fn emvs_alert(code: &str) -> Option<&'static str> {
     })
 }
 
-/// The VRS (GS1 Lightweight Messaging 1.1) failure reason that a set of reasons corresponds to.
+/// Returns the VRS (GS1 Lightweight Messaging 1.1) failure reason for a set of reasons.
 pub fn vrs_failure_reason(codes: &[&str]) -> Option<&'static str> {
     let has = |code: &str| codes.contains(&code);
     if has(UNKNOWN_PRODUCT) || has(ABSENT_PACK) {
@@ -120,7 +119,7 @@ pub fn vrs_failure_reason(codes: &[&str]) -> Option<&'static str> {
     }
 }
 
-/// The VRS additional information that a set of reasons corresponds to, most serious first.
+/// Returns the most serious VRS additional information for a set of reasons.
 pub fn vrs_additional_info(codes: &[&str]) -> Option<&'static str> {
     let any = |prefixes: &[&str]| codes.iter().any(|code| prefixes.iter().any(|prefix| code.starts_with(prefix)));
     if any(&["state.stolen-", CODES_DIFFER, KEY_COMPROMISED]) {

@@ -1,14 +1,13 @@
-//! From checked facts to a verdict: the table, then the overrides, in this order.
+//! Computation of a verdict from verified facts. The rules apply in this order:
 //!
-//! 1. Trust not reached: `cannot-tell`. It says nothing about the pack.
+//! 1. Verification failed: `cannot-tell`, which says nothing about the pack.
 //! 2. Scan unreadable or ambiguous: `cannot-tell`.
 //! 3. Product proved absent: `unknown`. Serial, lot or SSCC proved absent: `do-not-use`.
-//! 4. The table, for the worst state of all leaves; a lot or product scan is at best `warn`, and so is a unit scan for
-//!    all but the receiver: what is in the unit was not looked at.
-//! 5. `do-not-use` where lot or expiry mismatch, codes name different packs or products, the lot is expired,
-//!    the pack is retired, or the issuer's key was compromised before release or registration.
-//! 6. `ok` and `warn` become `cannot-tell` where the answer is not current, or a leaf is newer than
-//!    this client.
+//! 4. The verdict table, applied to the worst state of all leaves. A lot or product scan is at best `warn`.
+//!    So is a unit scan, except for a receiver, because its contents were not checked.
+//! 5. `do-not-use` if lot or expiry mismatch, the codes identify different packs or products, the lot has
+//!    expired, the pack is retired, or the issuer's key was compromised before release or registration.
+//! 6. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
 
 use super::{
     Agreement, AsOf, Expiry, Freshness, Identifier, Issuer, KeyState, Level, Match, Mode, Overall, PackDetails, Policy,
@@ -23,11 +22,11 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// What the client checked about one scan.
+/// The verified facts about one scan and the header they come from.
 pub(crate) struct Checked {
     pub(crate) facts: Facts,
     pub(crate) as_of: AsOf,
-    /// The newest time that a quorum signed, here or before: now is not earlier, whatever the device's clock says.
+    /// The latest certified time. It is a lower bound on the current time, regardless of the device's clock.
     pub(crate) newest: UnixMillis,
     /// The header is older than the newest trusted one.
     pub(crate) is_older: bool,
@@ -35,7 +34,7 @@ pub(crate) struct Checked {
     pub(crate) is_superseded: bool,
 }
 
-/// The verdict where nothing was proved: trust failed, or the scan names nothing.
+/// Builds the verdict for a failed verification or a scan that identifies nothing.
 pub(crate) fn judge_unchecked(trust: Trust, identifier: Identifier) -> Verdict {
     let mut reasons = Vec::new();
     if let Trust::Failed(error) = trust {
@@ -62,7 +61,7 @@ pub(crate) fn judge_unchecked(trust: Trust, identifier: Identifier) -> Verdict {
     }
 }
 
-/// The verdict about a scan whose required leaves are all proved.
+/// Computes the verdict for a scan whose required leaves are all proved.
 pub(crate) fn judge(reading: &Reading, checked: &Checked, now: UnixMillis, policy: &Policy) -> Verdict {
     let facts = &checked.facts;
     let freshness = freshness(checked, now, policy);
@@ -108,7 +107,7 @@ pub(crate) fn judge(reading: &Reading, checked: &Checked, now: UnixMillis, polic
     }
 }
 
-/// The answer so far, and why.
+/// The overall result and the reasons collected so far.
 struct Judged {
     overall: Overall,
     reasons: Vec<&'static str>,
@@ -165,11 +164,11 @@ impl Judged {
     fn agreement(&mut self, agreement: Agreement, reading: &Reading, facts: &Facts) {
         self.bad_if(agreement.lot == Match::Mismatch, codes::LOT_MISMATCH);
         self.bad_if(agreement.expiry == Match::Mismatch, codes::EXPIRY_MISMATCH);
-        // A leaf that only a newer client reads may be another alias of the same pack.
+        // A leaf that this client cannot decode may be another alias of the same pack.
         let read = facts.packs.iter().filter(|pack| pack.leaf != PackLeaf::Unread).count();
         let differ = if facts.names_several { !facts.packs.is_empty() } else { read > 1 };
         self.bad_if(differ, codes::CODES_DIFFER);
-        // Found by another code of the pack, while nothing answers for the one that is printed first.
+        // The pack was found by a secondary code, but its main code is not registered.
         if let (Target::Pack(packs), false) = (&reading.target, facts.packs.is_empty())
             && packs.first().is_some_and(|pack| facts.absent.contains(&pack.product))
         {
@@ -177,7 +176,8 @@ impl Judged {
         }
     }
 
-    /// `is_whole`: a pack is registered and all about it was read, so "active" is about it.
+    /// Applies the state table. `is_whole` means that a pack is registered and all its leaves were decoded, so it may
+    /// be reported as active.
     fn states(&mut self, levels: &Levels, facts: &Facts, policy: &Policy, is_whole: bool) {
         for (level, worst) in levels {
             if let Some(code) = worst.known.and_then(|state| codes::state(state, *level)) {
@@ -224,7 +224,7 @@ impl Worst {
     }
 }
 
-/// Who holds back the packs and units found.
+/// Iterates over the holds on the packs and units.
 fn holds(facts: &Facts) -> impl Iterator<Item = Holds> {
     let packs = facts.packs.iter().filter_map(|pack| match &pack.leaf {
         PackLeaf::Live(leaf) => leaf.prior,
@@ -261,7 +261,7 @@ fn identifier(target: &Target, facts: &Facts) -> Identifier {
     let is_product_known = !facts.products.is_empty() || level == Level::Unit;
     match (is_registered, is_product_known) {
         (true, _) => Identifier::Registered(level),
-        // What a newer client would read may be the very thing.
+        // A leaf that this client cannot decode may be the item in question.
         (false, _) if facts.newer => Identifier::NotProved,
         (false, true) => Identifier::Absent(level),
         (false, false) => Identifier::UnknownProduct,
@@ -303,7 +303,7 @@ fn effective(levels: &Levels) -> Option<State> {
     levels.iter().fold(None, |effective, (_, worst)| effective.max(worst.known))
 }
 
-/// Whether a state is newer than this client.
+/// Returns true if any leaf or state needs a newer client.
 fn is_newer(facts: &Facts, levels: &Levels) -> bool {
     facts.newer
         || levels.iter().any(|(_, worst)| worst.is_newer)
@@ -315,7 +315,7 @@ fn expiry(facts: &Facts, now: UnixMillis) -> Option<Expiry> {
     Some(Expiry { day, is_expired: now.0 >= day.end_ms() })
 }
 
-/// The issuer of the first lot, with the worst that any issuer's keys show.
+/// Returns the first issuer whose key was compromised, or else the last issuer.
 fn issuer(facts: &Facts, time: UnixMillis) -> Issuer {
     let mut worst: Option<Issuer> = None;
     for fact in &facts.issuers {

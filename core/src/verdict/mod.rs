@@ -1,9 +1,8 @@
-//! The verdict: what a light client can say about a scan, in separate axes and one overall answer.
+//! Verdicts: the light client's assessment of a scan, as separate axes and one overall result.
 //!
-//! Three things are never mixed up: *bad* (`do-not-use`), *not in this registry* (`unknown`), and
-//! *could not check* (`cannot-tell`). The overall answer comes from one table ([`table`]) and a
-//! fixed list of overrides (`judge`). It never says "authentic": it is about an identifier, not
-//! about the box in the hand.
+//! Three outcomes are always kept apart: *bad* (`do-not-use`), *not in this registry* (`unknown`) and *could not check*
+//! (`cannot-tell`). The overall result comes from one table ([`table`]) and a fixed list of overrides (`judge`). A
+//! verdict never says "authentic", because it covers an identifier and not the physical box.
 
 mod axes;
 pub mod codes;
@@ -22,13 +21,13 @@ pub use settle::{Settled, fits, settle};
 
 use alloc::vec::Vec;
 
-/// The overall answer.
+/// The overall result of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_enums, reason = "a new overall answer is a new format version")]
 pub enum Overall {
-    /// Nothing speaks against the purpose.
+    /// No known problem for this purpose.
     Ok,
-    /// Something to be cleared up first.
+    /// There is something to clarify first.
     Warn,
     /// Must not be used for the purpose.
     DoNotUse,
@@ -39,7 +38,7 @@ pub enum Overall {
 }
 
 impl Overall {
-    /// The answer's stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Ok => "ok",
@@ -51,33 +50,33 @@ impl Overall {
     }
 }
 
-/// A light client's answer about one scan.
+/// The result of verifying one scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Verdict {
-    /// The answer in one word.
+    /// The overall result.
     pub overall: Overall,
-    /// Why, as stable dotted codes, in the order of the axes.
+    /// The stable dotted reason codes, in the order of the axes.
     pub reasons: Vec<&'static str>,
-    /// Whether a quorum vouches for the leaves.
+    /// The trust status of the proof.
     pub trust: Trust,
-    /// How old the answer is; absent where nothing was proved.
+    /// The age of the proof, or `None` if nothing was proved.
     pub freshness: Option<Freshness>,
-    /// What the scan names.
+    /// The ledger status of the scanned identifier.
     pub identifier: Identifier,
     /// Whether pack and ledger agree on lot and expiry.
     pub agreement: Agreement,
-    /// The lot on the ledger, to be shown beside the one on the pack.
+    /// The lot on the ledger, for display next to the one on the pack.
     pub ledger_lot: Option<crate::identity::Lot>,
     /// States of pack, unit, lot and product.
     pub states: States,
-    /// Whether the lot is in date.
+    /// The lot's expiry status.
     pub expiry: Option<Expiry>,
-    /// Who released the lot.
+    /// The member that released the lot.
     pub issuer: Option<Issuer>,
-    /// What else the pack's leaf says.
+    /// Further details from the pack's leaf.
     pub pack: Option<PackDetails>,
-    /// The header that the answer is about.
+    /// The header that the verdict refers to.
     pub as_of: Option<AsOf>,
 }
 

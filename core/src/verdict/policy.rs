@@ -1,6 +1,6 @@
-//! What the caller decides: for whom, how the proof came, and how old it may be.
+//! The caller's policy: the purpose of the check, the source of the proof and its maximum age.
 
-/// For whom the answer is.
+/// The role of the person checking the pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 #[expect(clippy::exhaustive_enums, reason = "the verdict table has one column for each")]
@@ -19,7 +19,7 @@ impl Purpose {
     /// All purposes, in the order of the table's columns.
     pub const ALL: [Self; 4] = [Self::Holder, Self::Buyer, Self::Dispenser, Self::Receiver];
 
-    /// The purpose's stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Holder => "holder",
@@ -29,7 +29,7 @@ impl Purpose {
         }
     }
 
-    /// The longest age of a carried proof: 24 h, or 15 min where stock changes hands.
+    /// Returns the default maximum age of a carried proof: 15 min for dispensers and receivers, otherwise 24 h.
     pub const fn default_max_age_carried_ms(self) -> u64 {
         match self {
             Self::Holder | Self::Buyer => 24 * 3_600_000,
@@ -38,13 +38,13 @@ impl Purpose {
     }
 }
 
-/// How the proof came.
+/// The source of a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a proof comes from a node or it does not")]
 pub enum Mode {
-    /// From a node, now.
+    /// Just fetched from a node.
     Online,
-    /// Carried or cached; only where no node answered.
+    /// Carried or cached. Used only if no node responded.
     Carried,
 }
 
@@ -52,20 +52,20 @@ pub enum Mode {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Policy {
-    /// For whom the answer is.
+    /// The role of the person checking the pack.
     pub purpose: Purpose,
-    /// How the proof came.
+    /// The source of the proof.
     pub mode: Mode,
-    /// The longest age of a proof from a node.
+    /// Maximum age of a proof from a node.
     pub max_age_online_ms: u64,
-    /// The longest age of a carried proof.
+    /// Maximum age of a carried proof.
     pub max_age_carried_ms: u64,
-    /// How far a header may lie ahead of this device's clock.
+    /// Maximum time a header may be ahead of this device's clock.
     pub clock_tolerance_ms: u64,
 }
 
 impl Policy {
-    /// The defaults: online 5 min, carried as the purpose says, clock tolerance 30 s.
+    /// Creates the default policy: 5 min online, the purpose's default when carried, and 30 s clock tolerance.
     pub const fn new(purpose: Purpose, mode: Mode) -> Self {
         Self {
             purpose,
@@ -76,7 +76,7 @@ impl Policy {
         }
     }
 
-    /// The limit that the mode sets.
+    /// Returns the maximum proof age for the policy's mode.
     pub const fn max_age_ms(&self) -> u64 {
         match self.mode {
             Mode::Online => self.max_age_online_ms,

@@ -1,27 +1,27 @@
-//! One answer for a scan with several readings: the ledger settles what the reader cannot.
+//! Resolution of ambiguous scans by looking up every reading on the ledger.
 //!
-//! Absence is proved exactly. So the one reading that is registered, with the lot and expiry that the code names, is the pack.
+//! Absence is provable, so if exactly one reading is registered with matching lot and expiry, it identifies the pack.
 //!
-//! 1. That reading counts, whatever its state is.
-//! 2. Where there is none or several, the answer is `do-not-use` only if it is so for every reading.
-//! 3. What was typed and is nowhere is asked about first: `identifier.typed`.
-//! 4. Where none is registered so, verdicts that are alike give their common answer. All else is ambiguous.
+//! 1. That reading is used, whatever its state.
+//! 2. If none or several match, the result is `do-not-use` only if it is for every reading.
+//! 3. A typed code that is not found prompts the user to check it first: `identifier.typed`.
+//! 4. If none matches and all verdicts agree, that result is used. Anything else is ambiguous.
 
 use super::{Identifier, Match, Overall, Trust, Verdict, codes, judge_unchecked};
 use crate::scan::Reading;
 use alloc::vec::Vec;
 
-/// The answer about a scan, and how it was read.
+/// The verdict for a scan and the reading it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Settled {
-    /// The verdict about the reading that counts.
+    /// The verdict for the chosen reading.
     pub verdict: Verdict,
-    /// The reading that counts; absent where none does.
+    /// The chosen reading, if any.
     pub reading: Option<Reading>,
 }
 
-/// The answer about a scan by the verdicts about its [plausible](crate::scan::Scan::plausible) readings, in their order.
+/// Combines the verdicts for a scan's [plausible](crate::scan::Scan::plausible) readings, given in the same order.
 pub fn settle(readings: &[Reading], verdicts: &[Verdict]) -> Settled {
     let all = || readings.iter().zip(verdicts);
     let fitting = || all().filter(|(_, verdict)| fits(verdict));
@@ -42,7 +42,7 @@ pub fn settle(readings: &[Reading], verdicts: &[Verdict]) -> Settled {
     Settled { verdict, reading: Some(reading.clone()) }
 }
 
-/// The verdict about what was typed and is nowhere asks whether the pack says exactly this, before it calls the pack bad.
+/// Replaces `do-not-use` with a prompt to check for typos if a typed code is not registered.
 pub(crate) fn ask_first(reading: &Reading, mut verdict: Verdict) -> Verdict {
     if verdict.overall == Overall::DoNotUse && reading.is_typed() && !is_registered(&verdict) {
         verdict.overall = Overall::CannotTell;
@@ -51,7 +51,7 @@ pub(crate) fn ask_first(reading: &Reading, mut verdict: Verdict) -> Verdict {
     verdict
 }
 
-/// Whether a reading is on the ledger, with the lot and expiry that the code names.
+/// Returns true if the reading is registered and its lot and expiry do not contradict the ledger.
 pub fn fits(verdict: &Verdict) -> bool {
     is_registered(verdict) && ![verdict.agreement.lot, verdict.agreement.expiry].contains(&Match::Mismatch)
 }
@@ -60,7 +60,7 @@ const fn is_registered(verdict: &Verdict) -> bool {
     matches!(verdict.identifier, Identifier::Registered(_))
 }
 
-/// How much of what the code names is the ledger's.
+/// Counts how many of the lot and expiry match the ledger.
 fn agreements(verdict: &Verdict) -> usize {
     [verdict.agreement.lot, verdict.agreement.expiry].iter().filter(|agreement| **agreement == Match::Match).count()
 }

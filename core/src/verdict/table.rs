@@ -1,12 +1,12 @@
-//! The one table behind every overall answer: effective state × purpose, then freshness.
+//! The verdict table, which maps effective state and purpose to an overall result before freshness is applied.
 //!
-//! `docs/FORMAT.md` prints it, and the shared vectors hold a case for each cell.
+//! The table is documented in `docs/FORMAT.md`, and the shared test vectors cover every cell.
 
 use super::{Freshness, Overall, Purpose};
 use crate::leaf::State;
 use Overall::{DoNotUse, Ok, Warn};
 
-/// A row for each state, least bad first; columns are holder, buyer, dispenser, receiver.
+/// One row per state, in order of increasing severity. The columns are holder, buyer, dispenser and receiver.
 pub const TABLE: [(State, [Overall; 4]); 12] = [
     (State::Active, [Warn, Ok, Ok, Ok]),
     (State::InTransit, [Warn, Warn, Warn, Ok]),
@@ -22,13 +22,13 @@ pub const TABLE: [(State, [Overall; 4]); 12] = [
     (State::Destroyed, [DoNotUse; 4]),
 ];
 
-/// The cell for an effective state and a purpose, while the answer is current.
+/// Returns the result for an effective state and purpose, assuming the proof is current.
 pub fn cell(state: State, purpose: Purpose) -> Overall {
     let row = TABLE.iter().find(|(of, _)| *of == state);
     row.and_then(|(_, row)| row.get(purpose as usize)).copied().unwrap_or(Overall::CannotTell)
 }
 
-/// What age does to an answer: good news needs to be current, bad news never ages.
+/// Applies freshness: `ok` and `warn` require a current proof, while other results never expire.
 pub const fn aged(overall: Overall, freshness: &Freshness) -> Overall {
     match overall {
         Ok | Warn if !freshness.is_current() => Overall::CannotTell,

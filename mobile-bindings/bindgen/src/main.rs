@@ -1,11 +1,11 @@
-//! Writes the code of one language from the built library.
+//! Generates bindings for one language from the built library.
 //!
 //! ```text
 //! medproof-bindgen kotlin|swift|python LIBRARY CONFIGURATION FOLDER
 //! medproof-bindgen properties CATALOGUE.json FILE.properties
 //! ```
 //!
-//! The names and types of the interface lie in the library itself, so it must not be stripped.
+//! The interface metadata is read from the library itself, so it must not be stripped.
 
 mod properties;
 

@@ -1,4 +1,4 @@
-//! A message catalogue as Java properties: the JVM and Android read those without a library.
+//! Conversion of a message catalogue to Java properties, which the JVM and Android read without a library.
 
 use serde_json::{Map, Value};
 use std::error::Error;
@@ -23,7 +23,7 @@ fn lines(catalogue: &Map<String, Value>) -> Result<String, String> {
     Ok(lines)
 }
 
-/// In a value only the backslash and line ends have a meaning, and a space at its beginning is dropped.
+/// Escapes backslashes, line breaks and a leading space, the only special characters in a value.
 fn escaped(text: &str) -> String {
     let escaped = text.replace('\\', "\\\\").replace('\n', "\\n").replace('\r', "\\r");
     if escaped.starts_with(' ') { format!("\\{escaped}") } else { escaped }

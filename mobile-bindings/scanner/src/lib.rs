@@ -1,6 +1,7 @@
-//! Finds the codes of packs in grey pictures, for the Android app.
+//! Barcode detection in greyscale images, for the Android app.
 //!
-//! A picture is looked at in several ways until one shows a code: as it is, smoother, sharper, inverted, and turned for bars.
+//! Several preprocessing passes are tried until one finds a code: unchanged, blurred, sharpened, inverted, and rotated
+//! for linear barcodes.
 
 #![allow(
     clippy::cast_possible_truncation,
@@ -25,8 +26,8 @@ use std::{
 
 uniffi::setup_scaffolding!();
 
-/// The texts of the codes in a picture with one grey byte for each pixel, each after the identifier of its symbology (`]d2…`). It
-/// looks for at most about `longest_ms`. The barcode for a shop's till counts only where there is no other code.
+/// Decodes the barcodes in an 8-bit greyscale image, searching for up to about `longest_ms`. Each text starts with its
+/// symbology identifier (`]d2…`). A retail barcode is returned only if there is no other code.
 #[uniffi::export]
 pub fn codes_in_picture(grey: Vec<u8>, width: u32, height: u32, longest_ms: u32) -> Vec<String> {
     let (begin, longest) = (Instant::now(), Duration::from_millis(longest_ms.into()));
@@ -49,7 +50,7 @@ pub fn codes_in_picture(grey: Vec<u8>, width: u32, height: u32, longest_ms: u32)
 
 type Look = fn(&Picture) -> (Picture, &'static [BarcodeFormat]);
 
-/// What helps most often for its time comes first.
+/// The preprocessing passes, most cost-effective first.
 const LOOKS: [Look; 12] = [
     |picture| (picture.within(LARGE), ALL),
     |picture| (picture.within(LARGE).inverted(), SQUARES),
@@ -65,7 +66,8 @@ const LOOKS: [Look; 12] = [
     |picture| (picture.within(SMALL).contrasted(6, 5).inverted(), SQUARES),
 ];
 
-/// The text of a code of one of these formats. A picture at which the reader itself fails shows none: it must not end the app.
+/// Decodes a barcode in one of these formats. A panic in the decoder is treated as no result, so it cannot crash the
+/// app.
 fn read(picture: &Picture, formats: &[BarcodeFormat]) -> Option<String> {
     catch_unwind(|| decoded(picture, formats)).ok().flatten()
 }
@@ -88,23 +90,23 @@ fn decoded(picture: &Picture, formats: &[BarcodeFormat]) -> Option<String> {
         Some(RXingResultMetadataValue::SymbologyIdentifier(identifier)) => identifier.as_str(),
         _ => "",
     };
-    // The sign of GS1 at the beginning separates nothing.
+    // Strip the leading GS1 marker, which is not a separator.
     Some([identifier, found.getText().trim_start_matches('\u{1d}')].concat())
 }
 
-/// The sine and cosine of half a right angle, and of a quarter.
+/// The sine and cosine of 45°, and below of 22.5°.
 const HALF: (f64, f64) = (std::f64::consts::FRAC_1_SQRT_2, std::f64::consts::FRAC_1_SQRT_2);
 const QUARTER: (f64, f64) = (0.382_683, 0.923_880);
 
 const SQUARES: &[BarcodeFormat] = &[BarcodeFormat::DATA_MATRIX, BarcodeFormat::QR_CODE];
 const BARS: &[BarcodeFormat] = &[BarcodeFormat::CODE_128];
 const ALL: &[BarcodeFormat] = &[BarcodeFormat::DATA_MATRIX, BarcodeFormat::QR_CODE, BarcodeFormat::CODE_128];
-/// What shops' tills read: the same on all packs of a product.
+/// Retail barcodes, which are the same on all packs of a product.
 const SHOPS: &[BarcodeFormat] = &[BarcodeFormat::EAN_13, BarcodeFormat::EAN_8, BarcodeFormat::UPC_A];
 
-/// In pixels: no side of a picture that is looked at is longer. A small code in a photo of 16 million would be lost in less.
+/// Maximum side length in pixels for fast passes. A lower limit would lose a small code in a 16-megapixel photo.
 const LARGE: usize = 5_400;
-/// The same for looks that take longer.
+/// Maximum side length in pixels for slower passes.
 const SMALL: usize = 2_400;
 
 #[cfg(test)]

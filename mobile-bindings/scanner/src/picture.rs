@@ -1,6 +1,6 @@
-//! Grey pictures, and what makes a code in them easier to read.
+//! Greyscale images and filters that make barcodes easier to decode.
 
-/// One grey byte for each pixel, row by row.
+/// An 8-bit greyscale image in row-major order.
 #[derive(Clone, Debug)]
 pub(crate) struct Picture {
     pub(crate) pixels: Vec<u8>,
@@ -9,13 +9,13 @@ pub(crate) struct Picture {
 }
 
 impl Picture {
-    /// Nothing where there are not as many pixels as there should be.
+    /// Creates an image. Returns `None` if it is empty or the pixel count does not match the dimensions.
     pub(crate) fn new(pixels: Vec<u8>, width: usize, height: usize) -> Option<Self> {
         let is_whole = width > 0 && height > 0 && width.checked_mul(height) == Some(pixels.len());
         is_whole.then_some(Self { pixels, width, height })
     }
 
-    /// Smaller by a whole number, until no side is longer than `longest`: each pixel is the mean of those that it covers.
+    /// Downscales by an integer factor, averaging pixels, so that no side exceeds `longest`.
     pub(crate) fn within(&self, longest: usize) -> Self {
         let times = self.width.max(self.height).div_ceil(longest).max(1);
         if times == 1 {
@@ -29,7 +29,7 @@ impl Picture {
         })
     }
 
-    /// Twice as wide and high, with soft steps.
+    /// Upscales by a factor of two with bilinear interpolation.
     pub(crate) fn doubled(&self) -> Self {
         self.made(2 * self.width, 2 * self.height, |x, y| {
             let near = |at: usize| {
@@ -41,12 +41,12 @@ impl Picture {
         })
     }
 
-    /// Light where it was dark.
+    /// Inverts the brightness.
     pub(crate) fn inverted(&self) -> Self {
         Self { pixels: self.pixels.iter().map(|grey| u8::MAX - grey).collect(), ..*self }
     }
 
-    /// Each pixel differs so many times more from the mean of those within `reach`; with -1 it is that mean.
+    /// Sharpens by adding `times` the difference from the local mean within `reach`. A value of -1 blurs instead.
     pub(crate) fn contrasted(&self, reach: usize, times: i32) -> Self {
         let around = means(&means(&self.pixels, self.width, reach), self.height, reach);
         let pixels = self.pixels.iter().zip(around).map(|(grey, around)| {
@@ -56,7 +56,7 @@ impl Picture {
         Self { pixels: pixels.collect(), ..*self }
     }
 
-    /// From black to white, whatever light there was.
+    /// Stretches the contrast to the full range from black to white.
     pub(crate) fn stretched(&self) -> Self {
         let mut counts = [0_usize; 256];
         for grey in &self.pixels {
@@ -64,7 +64,7 @@ impl Picture {
                 *count += 1;
             }
         }
-        // A few pixels may be anything.
+        // Ignore the darkest and lightest 0.5 % of pixels.
         let few = self.pixels.len() / 200;
         let mut sum = 0;
         let dark = counts.iter().position(|count| {
@@ -82,7 +82,7 @@ impl Picture {
         Self { pixels: pixels.collect(), ..*self }
     }
 
-    /// Turned around its middle by the angle with this sine and cosine, in a picture of the same size.
+    /// Rotates around the centre by the angle with this sine and cosine, keeping the image size.
     pub(crate) fn turned(&self, (sin, cos): (f64, f64)) -> Self {
         let middle = (self.width as f64 / 2.0, self.height as f64 / 2.0);
         self.made(self.width, self.height, |x, y| {
@@ -103,14 +103,14 @@ impl Picture {
         Self { pixels: places.map(|(x, y)| grey(x, y)).collect(), width, height }
     }
 
-    /// The grey at a place, or at the nearest one inside.
+    /// Returns the pixel at a position, clamped to the image.
     fn at(&self, x: usize, y: usize) -> u32 {
         let place = y.min(self.height - 1) * self.width + x.min(self.width - 1);
         self.pixels.get(place).copied().map_or(0, u32::from)
     }
 }
 
-/// The mean of `reach` neighbours on both sides in each row; rows become columns, so that twice is both ways.
+/// Box-blurs each row with radius `reach` and transposes the result, so applying it twice blurs both axes.
 fn means(pixels: &[u8], width: usize, reach: usize) -> Vec<u8> {
     let (height, count) = (pixels.len() / width, 2 * reach + 1);
     let mut result = vec![0; pixels.len()];

@@ -1,4 +1,4 @@
-//! `jmt` on redb: what became stale is removed with each block, and only the newest value of a leaf is kept.
+//! `jmt` on redb. Stale nodes are pruned with each block, and only the newest value of each leaf is stored.
 
 use crate::measure::{Batch, Engine, Result};
 use jmt::{

@@ -1,7 +1,8 @@
-//! The same inserts and updates through our store, through `nomt`, and through `jmt` on redb.
+//! Runs the same inserts and updates through our store, `nomt`, and `jmt` on redb.
 //!
-//! All three hash by SHA-256 and make every block durable. Ours is encrypted and writes header, certificate and log
-//! with each block; the others write leaves and tree alone. Ours and `nomt` must end in the same root.
+//! All three use SHA-256 and make every block durable. Ours is encrypted and also writes the header, certificate and
+//! log with each block, while the others write only the leaves and the tree. Ours and `nomt` must produce the same
+//! root.
 //!
 //! `cargo xtask bench engines [--packs N] [--updates N] [ENGINE]...`
 
@@ -15,13 +16,13 @@ use measure::{Engine, Result, Workload, measure};
 
 #[derive(Debug, Parser)]
 struct Arguments {
-    /// Packs that are inserted, 10,000 a block.
+    /// Number of packs to insert, 10,000 per block.
     #[arg(long, default_value_t = 1_000_000)]
     packs: u64,
-    /// Random updates, 10,000 a block.
+    /// Number of random updates, 10,000 per block.
     #[arg(long, default_value_t = 200_000)]
     updates: u64,
-    /// Which engines; all otherwise.
+    /// Engines to run; all by default.
     engines: Vec<Name>,
 }
 

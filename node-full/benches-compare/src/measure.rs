@@ -1,4 +1,4 @@
-//! What is done to each engine, and what it took.
+//! The workload and its measurements.
 
 use std::{collections::BTreeMap, fs, path::Path, time::Instant};
 
@@ -10,7 +10,7 @@ pub type Batch = BTreeMap<[u8; 32], Vec<u8>>;
 /// A state tree with its leaves, on disk.
 pub trait Engine {
     fn name(&self) -> &'static str;
-    /// Writes a block, durably, and answers the root after it.
+    /// Writes a block durably and returns the new root.
     fn commit(&mut self, batch: Batch) -> Result<[u8; 32]>;
 }
 
@@ -19,7 +19,7 @@ pub struct Workload {
     pub updates: u64,
 }
 
-/// Runs the workload, prints a row for inserts and one for updates, and answers the last root.
+/// Runs the workload, prints one row for inserts and one for updates, and returns the final root.
 pub fn measure(engine: &mut dyn Engine, place: &Path, workload: &Workload) -> Result<[u8; 32]> {
     let mut numbers = Numbers(1);
     let mut known = Vec::with_capacity(workload.packs as usize);
@@ -68,7 +68,7 @@ fn run(engine: &mut dyn Engine, place: &Path, what: &str, batches: Vec<Batch>, p
     Ok(root)
 }
 
-/// A seeded stream of numbers (SplitMix64).
+/// A seeded random number generator (SplitMix64).
 struct Numbers(u64);
 
 impl Numbers {
@@ -80,7 +80,7 @@ impl Numbers {
         z ^ (z >> 31)
     }
 
-    /// A path of a pack of one of 50 products, which share their first 28 bits.
+    /// Returns a random pack path. Packs of each of the 50 products share a path prefix.
     fn pack(&mut self) -> [u8; 32] {
         let product = Self(self.next() % PRODUCTS).next().to_be_bytes();
         let mut path = [0; 32];
@@ -89,13 +89,13 @@ impl Numbers {
         path
     }
 
-    /// As long as a pack's leaf.
+    /// Returns a random value of the size of a pack leaf.
     fn value(&mut self) -> Vec<u8> {
         (0..130).map(|_| self.next() as u8).collect()
     }
 }
 
-/// What the files of a folder take on disk, holes not counted.
+/// Returns the disk usage of a folder, excluding holes in sparse files.
 fn bytes(place: &Path) -> Result<u64> {
     use std::os::unix::fs::MetadataExt;
     let mut bytes = 0;
@@ -107,7 +107,7 @@ fn bytes(place: &Path) -> Result<u64> {
     Ok(bytes)
 }
 
-/// Processor seconds of this process.
+/// Returns the CPU seconds used by this process.
 fn cpu_seconds() -> f64 {
     let stat = fs::read_to_string("/proc/self/stat").unwrap_or_default();
     let after = stat.rsplit(')').next().unwrap_or_default();
@@ -115,7 +115,7 @@ fn cpu_seconds() -> f64 {
     ticks.sum::<f64>() / 100.0
 }
 
-/// The load average over the last minute.
+/// Returns the one-minute load average.
 pub fn load() -> String {
     let text = fs::read_to_string("/proc/loadavg").unwrap_or_default();
     text.split(' ').next().unwrap_or_default().to_owned()

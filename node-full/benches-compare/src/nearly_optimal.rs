@@ -1,4 +1,4 @@
-//! `nomt`: the same root rule in a store of its own.
+//! `nomt`, which computes the same root with its own storage engine.
 
 use crate::measure::{Batch, Engine, Result};
 use nomt::{KeyReadWrite, Options, SessionParams, hasher::Sha2Hasher};
@@ -11,7 +11,7 @@ impl Nomt {
         let mut options = Options::new();
         options.path(place.join("nomt"));
         options.commit_concurrency(2);
-        // Room for the pages of a few million leaves; it is allocated at once.
+        // Preallocate enough pages for a few million leaves.
         options.hashtable_buckets(64_000);
         Ok(Self(nomt::Nomt::open(options)?))
     }

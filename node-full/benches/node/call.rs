@@ -1,4 +1,4 @@
-//! Calls over one kept connection, with as little work as possible beside the node's.
+//! A minimal HTTP client over one persistent connection, so that it takes little CPU from the node.
 
 use std::{
     io::{Read, Write},
@@ -12,7 +12,7 @@ pub(crate) struct Caller {
     bytes: Vec<u8>,
 }
 
-/// What came back.
+/// An HTTP response.
 pub(crate) struct Answer<'a> {
     pub(crate) status: u16,
     pub(crate) head: &'a str,
@@ -67,14 +67,14 @@ impl Caller {
     }
 }
 
-/// A header's value.
+/// Returns the value of a header.
 pub(crate) fn header<'a>(head: &'a str, name: &str) -> Option<&'a str> {
     let mut lines = head.lines().filter_map(|line| line.split_once(':'));
     lines.find(|(found, _)| found.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim())
 }
 
 impl Answer<'_> {
-    /// The body, of an answer with this status.
+    /// Asserts the status and returns the body.
     pub(crate) fn expect(&self, status: u16) -> &[u8] {
         assert_eq!(self.status, status, "{}{}", self.head, String::from_utf8_lossy(self.body));
         self.body
@@ -85,7 +85,7 @@ impl Answer<'_> {
     }
 }
 
-/// Text as part of a query.
+/// Percent-encodes text for a query string.
 pub(crate) fn escaped(text: &str) -> String {
     text.bytes()
         .map(|byte| if byte.is_ascii_alphanumeric() { char::from(byte).to_string() } else { format!("%{byte:02X}") })

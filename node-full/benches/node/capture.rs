@@ -1,4 +1,4 @@
-//! An EPCIS document of many serials, from the call to the end of its job.
+//! Measures the capture of a large EPCIS document, from the request to the end of its job.
 
 use crate::{
     call::{Caller, escaped, header},
@@ -11,7 +11,7 @@ use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{thread, time::Duration};
 
-/// Commissions new packs of the first product, a thousand an event.
+/// Commissions new packs of the first product, 1,000 per event.
 pub(crate) fn measure(node: &Running, world: &World, scale: &Scale, figures: &mut Figures) {
     let document = document(world, scale.captured);
     let mut caller = node.caller();
@@ -65,7 +65,7 @@ fn scan(world: &World, serial: u64) -> String {
     format!("]d201{}21{}", world.gtin(0), text(serial))
 }
 
-/// The serials of this run alone: a folder may be used again.
+/// Returns a serial that is unique to this run, because the data folder may be reused.
 fn text(serial: u64) -> String {
     format!("E{:X}X{serial:08}", std::process::id())
 }

@@ -1,5 +1,5 @@
-//! Rules, state tree and store: signed events in, committed blocks out. Two threads, as a node has two cores: one
-//! executes a block while the other writes the one before.
+//! Measures the rules, state tree and store, from signed events to committed blocks. It uses two threads to match a
+//! node's two cores: one executes a block while the other writes the previous one.
 
 use crate::{
     figure::{Bound, Figures},
@@ -29,14 +29,14 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// A block that is executed and not written yet.
+/// A block that has been executed but not written.
 struct Executed {
     staged: Staged,
     events: Vec<LoggedEvent>,
     time: UnixMillis,
 }
 
-/// Where the time of some blocks went.
+/// The time spent in each phase.
 #[derive(Default)]
 struct Spent {
     rules: Duration,
@@ -45,7 +45,7 @@ struct Spent {
 }
 
 pub(crate) fn measure(scale: &Scale, figures: &mut Figures) {
-    // Few members, so that what one of them holds is spread over all products.
+    // Use few members, so that each one's packs are spread over all products.
     let world = World::new(scale, 2);
     let place = tempfile::tempdir().unwrap();
     let folder = world.found(&place.path().join("data"));
@@ -77,7 +77,7 @@ pub(crate) fn measure(scale: &Scale, figures: &mut Figures) {
         let took = meter.took();
         let packs = events * scale.packs_an_event;
         println!("{updates} updates, {packs} a block: {}", spent.told());
-        // Under load a node fills its blocks: the last, with the largest, is the one that has a bound.
+        // A loaded node fills its blocks, so only the last and largest size has a target.
         let bound = if number + 1 == scale.blocks.len() { Bound::AtLeast(50_000.0) } else { Bound::None };
         let name = format!("pack updates: rules, state root, store; {packs} a block");
         figures.add(&name, (updates as f64 / took.wall_s, "packs/s"), bound, Some(took));
@@ -99,7 +99,7 @@ struct Chain {
 }
 
 impl Chain {
-    /// Executes and writes blocks; the second thread is one block behind the first.
+    /// Executes and writes blocks. The writing thread runs one block behind.
     fn run(&self, blocks: Vec<Vec<Event>>) -> Spent {
         let (send, receive) = mpsc::sync_channel::<Executed>(0);
         let (send_view, views) = mpsc::channel::<View>();
@@ -110,7 +110,7 @@ impl Chain {
             let executing = scope.spawn(move || {
                 let (mut view, mut below, mut spent) = (first, None::<Staged>, Spent::default());
                 for (number, events) in blocks.into_iter().enumerate() {
-                    // The block before the last one is written, the last one perhaps not.
+                    // The second-to-last block has been written, but the last one may not have been.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }
@@ -163,7 +163,7 @@ impl Chain {
     }
 }
 
-/// The certificate of a lone validator.
+/// Builds a certificate signed by a single validator.
 pub(crate) fn certified(header: &Header, signer: &ed25519_dalek::SigningKey) -> Certificate {
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
     let signature = Signature(ed25519_dalek::Signer::sign(signer, &message).to_bytes());
@@ -190,7 +190,7 @@ fn now() -> UnixMillis {
     medproof_node::ledger::clock::Clock::wall().now()
 }
 
-/// The state after blocks that are not written yet.
+/// The state including blocks that have not been written yet.
 struct Pending<'a> {
     view: &'a View,
     below: &'a [&'a Staged],
@@ -206,18 +206,18 @@ impl State for Pending<'_> {
     }
 }
 
-/// Signed events, with what the next ones need to know of them.
+/// A generator of signed events that tracks who holds each pack.
 struct Traffic<'w> {
     world: &'w World,
     chain_id: Digest,
     counters: Vec<u64>,
     signed: u64,
     rng: Rng,
-    /// Who holds each pack, and the salt that opens it.
+    /// The holder and custody salt of each pack.
     held: Vec<(u16, EventSalt)>,
-    /// Of each member.
+    /// The packs that each member holds.
     holds: Vec<Vec<u32>>,
-    /// Packs that are on their way: to whom, and which.
+    /// The consignee and packs of the shipment in transit.
     on_the_way: Option<(usize, Vec<u32>)>,
 }
 
@@ -230,7 +230,7 @@ impl<'w> Traffic<'w> {
         Self { world, chain_id, counters, signed: 0, rng, held, holds, on_the_way: None }
     }
 
-    /// Signs what the member at `sender` does.
+    /// Signs an action for the member at index `sender`.
     fn sign(&mut self, sender: usize, act: Act) -> Event {
         self.signed += 1;
         self.counters[sender] += 1;
@@ -263,7 +263,7 @@ impl<'w> Traffic<'w> {
         Event::new(head, body, signature).unwrap()
     }
 
-    /// A block of so many events of so many packs each: put away, shipped, received, in turn.
+    /// Builds a block of `events` events with `packs` packs each, cycling through put-away, ship and receive.
     fn block(&mut self, events: u64, packs: u64) -> Vec<Event> {
         (0..events).map(|_| self.next(packs as usize)).collect()
     }
@@ -296,7 +296,7 @@ impl<'w> Traffic<'w> {
         event
     }
 
-    /// Takes random packs out of what a member holds.
+    /// Removes random packs from a member's holdings and returns them.
     fn choose(&mut self, sender: usize, packs: usize) -> Vec<u32> {
         let mut chosen = Vec::with_capacity(packs);
         while chosen.len() < packs {

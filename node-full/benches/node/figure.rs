@@ -1,8 +1,8 @@
-//! Figures beside their aims.
+//! Benchmark results and their targets.
 
 use crate::meter::{self, Took};
 
-/// All that was measured.
+/// All measurements.
 pub(crate) struct Figures {
     rows: Vec<Figure>,
     has_bounds: bool,
@@ -17,19 +17,19 @@ struct Figure {
     load: String,
 }
 
-/// What a figure should be.
+/// The target for a measurement.
 #[derive(Clone, Copy)]
 pub(crate) enum Bound {
-    /// The more the better; half of it must be reached.
+    /// Higher is better. The run fails below half of this value.
     AtLeast(f64),
-    /// The less the better; twice as much is allowed.
+    /// Lower is better. The run fails above twice this value.
     AtMost(f64),
-    /// Nobody said.
+    /// No target.
     None,
 }
 
 impl Figures {
-    /// Nothing yet; without bounds, small counts prove nothing.
+    /// Creates an empty set. Disable targets for short runs, whose results are not meaningful.
     pub(crate) const fn new(has_bounds: bool) -> Self {
         Self { rows: Vec::new(), has_bounds }
     }
@@ -41,7 +41,7 @@ impl Figures {
         self.rows.push(figure);
     }
 
-    /// Whether every figure reaches half of its aim.
+    /// Returns true if every measurement is within a factor of two of its target.
     pub(crate) fn hold(&self) -> bool {
         self.rows.iter().all(Figure::holds)
     }
@@ -100,7 +100,7 @@ impl Figure {
     }
 }
 
-/// Three digits that count.
+/// Formats a value with at least three significant digits.
 fn number(value: f64) -> String {
     match value {
         value if value >= 100.0 => format!("{value:.0}"),
@@ -109,7 +109,7 @@ fn number(value: f64) -> String {
     }
 }
 
-/// A share of sorted times: 0.95 for the 95th of a hundred.
+/// Returns a quantile of sorted values, such as 0.95 for p95.
 pub(crate) fn share(sorted: &[f64], part: f64) -> f64 {
     let place = (sorted.len() as f64 * part) as usize;
     sorted.get(place.min(sorted.len().saturating_sub(1))).copied().unwrap_or(f64::NAN)

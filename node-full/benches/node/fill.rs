@@ -1,4 +1,4 @@
-//! Filling a data folder by way of consensus: products, lots, packs, and events of one pack each.
+//! Fills a data folder through consensus with products, lots, packs and single-pack events.
 
 use crate::{
     figure::{Bound, Figures},
@@ -22,20 +22,20 @@ use medproof_rules::body::{Act, AtSite, Body, Capacity, Items, Receive, Ship};
 use std::{fs, path::Path, sync::Arc};
 use tokio::task::JoinSet;
 
-/// Whether the folder was filled before, with as much.
+/// Returns true if the folder is already filled. Panics if it was filled at another scale.
 pub(crate) fn is_filled(folder: &Path, scale: &Scale) -> bool {
     let Ok(found) = fs::read_to_string(folder.join(FILLED)) else { return false };
     assert_eq!(found, contents(scale), "{} holds something else", folder.display());
     true
 }
 
-/// Makes the folder and fills it.
+/// Creates and fills the folder.
 pub(crate) fn fill(folder: &Path, world: &Arc<World>, scale: &Scale, figures: &mut Figures) {
     let folder = world.found(folder);
     let mut config = Config::default();
     config.api.listen.set_port(0);
     config.consensus.listen.set_port(0);
-    // One caller asks as much as a region.
+    // Disable the rate limits, since one client sends a whole region's traffic.
     let most = u32::MAX;
     config.api.limits = Quotas { light: most, query: most, change: most, report: most, exact: most };
     config.save(&folder).unwrap();
@@ -75,7 +75,7 @@ impl Filling {
         figures.add("file, a pack", (file_bytes(folder) / packs, "bytes"), Bound::None, None);
     }
 
-    /// Each member puts its first packs away again and again, ships each once to the next member, which receives it.
+    /// Each member puts its first packs away repeatedly, then ships each to the next member, which receives it.
     async fn events(&self, folder: &Folder, packs: u64, figures: &mut Figures) {
         let before = file_bytes(folder);
         let (meter, mut running) = (Meter::own(), JoinSet::new());
@@ -150,11 +150,11 @@ fn file_bytes(folder: &Folder) -> f64 {
     fs::metadata(folder.store()).unwrap().len() as f64
 }
 
-/// Lots that are registered at the same time.
+/// Number of lots registered concurrently.
 const AT_ONCE: usize = 20;
 
-/// Packs of a product that move at the same time: with two products a member, and what comes in from the member before,
-/// fewer than the numbers that a lane keeps open.
+/// Number of packs moved concurrently per product. With two products per member, plus incoming shipments, this stays
+/// within a lane's window of open event numbers.
 const PARTS: usize = 50;
 
 const FILLED: &str = "filled";

@@ -1,4 +1,4 @@
-//! Fills a writer, a reader, PostgreSQL and S3 with ever more packs, and measures updates and questions on the way.
+//! Adds more and more packs to a writer, a reader, PostgreSQL and S3, measuring updates and queries as they grow.
 
 use crate::{
     call::{Caller, escaped},
@@ -28,7 +28,7 @@ struct Growing {
     reader: Arc<Node>,
     copying: Writer,
     reports: Client,
-    /// How many are registered.
+    /// Number of registered packs.
     packs: u64,
 }
 
@@ -79,7 +79,7 @@ pub(crate) async fn measure(scale: &Scale, figures: &mut Figures) {
 }
 
 impl Growing {
-    /// The reader and the database take a block at the same time.
+    /// Makes a block and applies it to the reader and the database concurrently.
     async fn fill(&mut self, acts: impl IntoIterator<Item = Act>) {
         let ((block, certificate), reader) = (self.maker.block(acts).await, Arc::clone(&self.reader));
         let applying = tokio::task::spawn_blocking(move || reader.ledger().apply(&block, certificate).unwrap());
@@ -91,9 +91,9 @@ impl Growing {
         self.reader.archive().unwrap().move_out(self.reader.ledger().store(), Clock::wall().now()).unwrap();
     }
 
-    /// The median of some blocks, each taken by one after another.
+    /// Measures the median time per update on the writer, the reader and the database in turn.
     async fn updates(&mut self, lot: u64, figures: &mut Figures) {
-        // What PostgreSQL does by itself when packs come at a real pace.
+        // At a realistic pace, PostgreSQL would have done this automatically.
         self.reports.batch_execute("VACUUM ANALYZE").await.unwrap();
         for (count, blocks) in [(1, 51), (lot, 5)] {
             let mut times = [(); 3].map(|()| Vec::new());
@@ -141,7 +141,7 @@ impl Growing {
         }
     }
 
-    /// The blocks that the files take: the ledger's file is longer, with a hole at its end.
+    /// Measures allocated disk blocks, because the ledger's file is sparse at its end.
     async fn disks(&self, figures: &mut Figures) {
         let [reader, writer] =
             [&self.reader, &self.maker.node].map(|node| 512 * node.folder().store().metadata().unwrap().blocks());
@@ -157,7 +157,7 @@ impl Growing {
     }
 }
 
-/// Name, bound in ms, a path of the reader or SQL, and a word of the answer.
+/// The name, the target in ms, a URL path or SQL query, and text expected in the response.
 const QUESTIONS: [(&str, f64, &str, &str); 6] = [
     ("proof", 20.0, "/v1/proofs?code=SCAN", "L00"),
     ("a pack's timeline", 50.0, "/v1/timeline?code=SCAN", "pack-register"),

@@ -1,4 +1,4 @@
-//! A new node joins a long chain from S3: by a snapshot, and by executing every block.
+//! Measures a new node joining a long chain from S3, both from a snapshot and by replaying every block.
 
 use crate::{
     figure::{Bound, Figures},
@@ -29,7 +29,7 @@ pub(crate) async fn measure(scale: &Scale, figures: &mut Figures) {
     for height in 1..=scale.events {
         let act = first.next().map_or_else(|| maker.update(&world, 1, world.packs), |(_, act)| act);
         maker.block([act]).await;
-        // A snapshot is rarely of the newest block.
+        // Take the snapshot a little before the tip, as would happen in practice.
         if height == scale.events - scale.events / 100 {
             let meter = Meter::own();
             objects::snapshot(&maker.node, &mut |_| {}).unwrap();

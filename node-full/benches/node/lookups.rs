@@ -1,4 +1,4 @@
-//! Questions: proofs and timelines from many connections, the impact of recalls from one.
+//! Query benchmarks: proofs and timelines over many connections, and recall impact over one.
 
 use crate::{
     call::{Caller, escaped},
@@ -10,13 +10,13 @@ use crate::{
 };
 use std::{thread, time::Instant};
 
-/// Proofs about random packs.
+/// Measures proofs for random packs.
 pub(crate) fn proofs(node: &Running, world: &World, scale: &Scale, figures: &mut Figures) {
     let ask = |caller: &mut Caller, pack: u64| {
         let scan = world.scan(pack);
         let path = format!("/v1/proofs?code={}", escaped(&scan));
         let proof = caller.get(&path, "").expect(200).to_vec();
-        // A wrong proof is no proof: some are checked as a client would.
+        // Verify a sample of the proofs as a client would.
         if pack.is_multiple_of(CHECKED) {
             node.check(&scan, &proof);
         }
@@ -27,7 +27,7 @@ pub(crate) fn proofs(node: &Running, world: &World, scale: &Scale, figures: &mut
     load.cpu("proofs over HTTP, CPU of the node each", 150.0, figures);
 }
 
-/// Timelines of random packs, of which a tenth, by default, has had many events.
+/// Measures timelines of random packs. By default, a tenth of the packs have many events.
 pub(crate) fn timelines(node: &Running, world: &World, scale: &Scale, figures: &mut Figures) {
     let moved = scale.moved_a_product();
     let ask = |caller: &mut Caller, pack: u64| {
@@ -44,7 +44,7 @@ pub(crate) fn timelines(node: &Running, world: &World, scale: &Scale, figures: &
     figures.add("custody timeline, p99", (share(&sorted, 0.99), "ms"), Bound::None, None);
 }
 
-/// Who has how many packs of each product: all packs together.
+/// Measures the recall impact query for every product.
 pub(crate) fn impact(node: &Running, world: &World, figures: &mut Figures) {
     let (meter, mut caller, mut packs) = (node.meter(), node.caller(), 0);
     let start = Instant::now();
@@ -60,14 +60,14 @@ pub(crate) fn impact(node: &Running, world: &World, figures: &mut Figures) {
     figures.add(&name, (wall_ms, "ms"), Bound::None, Some(meter.took()));
 }
 
-/// What a load gave.
+/// The results of a load run.
 struct Load {
     took: Took,
-    /// Of each call, in ms.
+    /// The latency of each request, in ms.
     times: Vec<f64>,
 }
 
-/// Each connection asks about random packs, one after the other, until the time is up.
+/// Queries random packs back to back on each connection until the time is up.
 fn load(node: &Running, world: &World, scale: &Scale, ask: &(dyn Fn(&mut Caller, u64) + Sync)) -> Load {
     let run = |seed: u64, until: Instant| {
         let (mut caller, mut rng, mut times) = (node.caller(), Rng(seed), Vec::new());
@@ -118,5 +118,5 @@ impl Load {
     }
 }
 
-/// One proof in as many is checked.
+/// One in this many proofs is verified.
 const CHECKED: u64 = 1_000;

@@ -1,16 +1,16 @@
-//! What a node does in a second and what it takes for that, against the aims of the project.
+//! Measures a node's throughput and resource use against the project's targets.
 //!
 //! ```text
-//! execute   rules, state tree and store alone, over a million packs
-//! fill      a data folder with as many packs and events, through consensus
-//! growth    a writer and a reader with PostgreSQL and S3, up to 10 million packs; only when named
-//! join      a snapshot beside replaying 100,000 blocks; only when named
+//! execute   rules, state tree and store only, over a million packs
+//! fill      fills a data folder with a million packs and events through consensus
+//! growth    a writer and a reader with PostgreSQL and S3, up to 10 million packs; only on request
+//! join      a snapshot versus replaying 100,000 blocks; only on request
 //! patients  a hospital's records in the node's own store
-//! running   the program `medproof` on that folder, called over HTTP: proofs, timelines, impact, submission, capture
+//! running   the `medproof` binary on that folder, over HTTP: proofs, timelines, impact, submission, capture
 //! ```
 //!
-//! `cargo xtask bench node` runs it; `--help` lists the flags. It fails where a figure misses half of its aim, unless
-//! `--short` only tries the code.
+//! Run it with `cargo xtask bench node`; `--help` lists the flags. It fails if a result misses its target by more than
+//! a factor of two. `--short` is a smoke test without targets.
 
 #![allow(
     clippy::unwrap_used,

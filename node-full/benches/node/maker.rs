@@ -1,4 +1,4 @@
-//! A lone validator that makes blocks on demand, without the consensus engine.
+//! A single validator that produces blocks on demand, without the consensus engine.
 
 use crate::{
     execute::certified,
@@ -27,7 +27,7 @@ pub(crate) struct Maker {
 }
 
 impl Maker {
-    /// Begins the chain of `world`, and its archive.
+    /// Creates the chain of `world` and its archive.
     pub(crate) fn new(world: &World, place: &Path, config: Config) -> Self {
         let folder = world.found(place);
         let (signer, node) = (validator_key(&folder).unwrap().key, Node::open(folder, config, Clock::wall()).unwrap());
@@ -35,7 +35,7 @@ impl Maker {
         Self { node: Arc::new(node), signer, rng: Rng(1) }
     }
 
-    /// A copy of its folder as it is now.
+    /// Copies the data folder in its current state.
     pub(crate) fn twin(&self, place: &Path, config: &Config) -> Folder {
         printed(Command::new("cp").arg("-a").arg(self.node.folder().path()).arg(place));
         let folder = Folder::new(place);
@@ -56,7 +56,7 @@ impl Maker {
         (block, certificate)
     }
 
-    /// Puts `count` random packs of the first `among` away.
+    /// Builds a put-away action for `count` random packs from the first `among`.
     pub(crate) fn update(&mut self, world: &World, count: u64, among: u64) -> Act {
         let mut packs = BTreeSet::new();
         while (packs.len() as u64) < count {

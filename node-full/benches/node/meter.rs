@@ -1,15 +1,15 @@
-//! Time, processor seconds, memory and load, as the kernel counts them.
+//! Wall time, CPU time, memory and load, as reported by the kernel.
 
 use std::{fs, process, time::Instant};
 
-/// Begun when something begins to be measured.
+/// A stopwatch for wall and CPU time.
 pub(crate) struct Meter {
     pid: u32,
     start: Instant,
     cpu_s: f64,
 }
 
-/// What something took.
+/// Elapsed wall and CPU time.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Took {
     pub(crate) wall_s: f64,
@@ -17,12 +17,12 @@ pub(crate) struct Took {
 }
 
 impl Meter {
-    /// Of this process.
+    /// Starts measuring this process.
     pub(crate) fn own() -> Self {
         Self::of(process::id())
     }
 
-    /// Of another process.
+    /// Starts measuring the process `pid`.
     pub(crate) fn of(pid: u32) -> Self {
         Self { pid, start: Instant::now(), cpu_s: cpu_seconds(pid) }
     }
@@ -32,7 +32,7 @@ impl Meter {
     }
 }
 
-/// Processor seconds of a process, to a hundredth.
+/// Returns a process's CPU seconds, with a resolution of 10 ms.
 fn cpu_seconds(pid: u32) -> f64 {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap();
     let after = stat.rsplit(')').next().unwrap();
@@ -40,7 +40,7 @@ fn cpu_seconds(pid: u32) -> f64 {
     ticks / 100.0
 }
 
-/// Resident memory of a process in MiB: now, and the most so far.
+/// Returns a process's current and peak resident memory, in MiB.
 pub(crate) fn memory_mib(pid: u32) -> (f64, f64) {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
     let kib = |name: &str| {
@@ -50,13 +50,13 @@ pub(crate) fn memory_mib(pid: u32) -> (f64, f64) {
     (kib("VmRSS:") / 1024.0, kib("VmHWM:") / 1024.0)
 }
 
-/// The load average over the last minute.
+/// Returns the one-minute load average.
 pub(crate) fn load() -> String {
     let text = fs::read_to_string("/proc/loadavg").unwrap_or_default();
     text.split(' ').next().unwrap_or_default().to_owned()
 }
 
-/// The processor's name, and how many of it.
+/// Returns the CPU model and core count.
 pub(crate) fn machine() -> String {
     let cpuinfo = fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
     let name = cpuinfo.lines().find_map(|line| line.strip_prefix("model name")?.split_once(':'));

@@ -1,4 +1,4 @@
-//! Patients' records: entering, finding, starting with them, and erasing one, for which all secrets are sealed anew.
+//! Measures patient records: creation, search, startup, and one erasure, which re-encrypts all secrets.
 
 use crate::{
     figure::{Bound, Figures, share},

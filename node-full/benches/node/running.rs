@@ -1,4 +1,4 @@
-//! The program `medproof` on a filled folder, as a process of its own.
+//! Runs the `medproof` binary on a filled folder as a child process.
 
 use crate::{
     call::Caller,
@@ -29,17 +29,17 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The node, until it is stopped.
+/// A running node process.
 pub(crate) struct Running {
     child: Child,
     address: SocketAddr,
     anchor: Vec<u8>,
-    /// A token for each member, by its place.
+    /// A token for each member, by index.
     tokens: Vec<String>,
 }
 
 impl Running {
-    /// Starts the node, and says how much memory it takes when nobody asks.
+    /// Starts the node and measures its idle memory.
     pub(crate) fn start(folder: &Path, world: &World, figures: &mut Figures) -> Self {
         let folder = Folder::new(folder);
         let _ = fs::remove_file(folder.run_file());
@@ -67,7 +67,7 @@ impl Running {
         running
     }
 
-    /// What has been the most memory so far.
+    /// Records the peak memory so far.
     pub(crate) fn memory(&self, figures: &mut Figures) {
         let (_, most) = meter::memory_mib(self.child.id());
         figures.add("memory, the most under these loads", (most, "MiB"), Bound::AtMost(256.0), None);
@@ -81,12 +81,12 @@ impl Running {
         Meter::of(self.child.id())
     }
 
-    /// The header with a token of the member at `place`.
+    /// Returns the authorization header for the member at index `place`.
     pub(crate) fn token(&self, place: usize) -> &str {
         &self.tokens[place]
     }
 
-    /// A client that begins at the anchor calls the pack fit for use.
+    /// Asserts that a new client with only the anchor verifies the pack as OK.
     pub(crate) fn check(&self, scan: &str, proof: &[u8]) {
         let policy = Policy {
             purpose: "dispenser".into(),
@@ -108,7 +108,7 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // After a panic; a node that was stopped is gone already.
+        // Clean up after a panic. A stopped node has already exited.
         let _ = self.child.kill();
     }
 }

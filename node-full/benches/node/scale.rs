@@ -1,39 +1,39 @@
-//! How much is measured.
+//! Benchmark options and workload sizes.
 
 use clap::{Parser, ValueEnum};
 use std::{path::PathBuf, time::Duration};
 
-/// Figures of the node, against the aims of the project.
+/// Benchmark the node against the project's targets.
 #[derive(Debug, Parser)]
 pub(crate) struct Arguments {
-    /// Small counts: whether the code works, not how fast it is. No bounds.
+    /// Run a small smoke test without targets.
     #[arg(long)]
     pub(crate) short: bool,
-    /// Packs.
+    /// Number of packs.
     #[arg(long)]
     packs: Option<u64>,
-    /// Events of one pack each. In `growth`, further updates of packs; in `join`, blocks.
+    /// Number of single-pack events (in `growth`, extra pack updates; in `join`, blocks).
     #[arg(long)]
     events: Option<u64>,
-    /// Seconds of each load.
+    /// Duration of each load run, in seconds.
     #[arg(long)]
     seconds: Option<f64>,
-    /// Connections that ask at the same time.
+    /// Number of concurrent connections.
     #[arg(long)]
     connections: Option<usize>,
-    /// Packs in the EPCIS document.
+    /// Number of packs in the EPCIS document.
     #[arg(long)]
     captured: Option<u64>,
-    /// Patients.
+    /// Number of patients.
     #[arg(long)]
     patients: Option<u64>,
-    /// Keep the filled data folder here, and use it if it is there.
+    /// Store the filled data folder here, and reuse it if it exists.
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
-    /// Only this part.
+    /// Run only this part.
     #[arg(long)]
     part: Option<Part>,
-    /// What cargo gives to every benchmark.
+    /// Passed by cargo to every benchmark.
     #[arg(long, hide = true)]
     bench: bool,
 }
@@ -41,15 +41,15 @@ pub(crate) struct Arguments {
 /// A part of the benchmark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Part {
-    /// Rules, state tree and store alone.
+    /// Rules, state tree and store only.
     Execute,
-    /// The node with its interface.
+    /// The node with its HTTP API.
     Serve,
     /// Patients' records.
     Patients,
-    /// How costs grow, with PostgreSQL and object storage.
+    /// Cost growth with PostgreSQL and object storage.
     Growth,
-    /// A new node from a snapshot, and by replaying.
+    /// A new node joining from a snapshot and by replay.
     Join,
 }
 
@@ -59,30 +59,30 @@ impl Arguments {
     }
 }
 
-/// How much is measured.
+/// The workload sizes.
 #[derive(Clone, Debug)]
 pub(crate) struct Scale {
     /// Packs on the ledger.
     pub(crate) packs: u64,
-    /// Products, of as many packs each.
+    /// Number of products. Each has the same number of packs.
     pub(crate) products: u64,
     /// Members, each of which makes and holds some of the products.
     pub(crate) members: u64,
-    /// Events of one pack each, in the filled folder.
+    /// Number of single-pack events in the filled folder.
     pub(crate) events: u64,
-    /// Events that each pack that has any takes part in.
+    /// Events per moved pack.
     pub(crate) events_a_pack: u64,
-    /// Packs that one event of the execution names.
+    /// Packs per event in the execution benchmark.
     pub(crate) packs_an_event: u64,
-    /// Blocks of updates that are timed, by events in each.
+    /// The timed update runs, as (events per block, number of blocks).
     pub(crate) blocks: Vec<(u64, u64)>,
-    /// How long each load lasts.
+    /// Duration of each load run.
     pub(crate) load: Duration,
-    /// Connections that ask at the same time.
+    /// Number of concurrent connections.
     pub(crate) connections: usize,
-    /// Submissions that are timed.
+    /// Number of timed submissions.
     pub(crate) submissions: u64,
-    /// Packs in the EPCIS document, by a thousand an event.
+    /// Packs in the EPCIS document, 1,000 per event.
     pub(crate) captured: u64,
     /// Patients.
     pub(crate) patients: u64,
@@ -105,7 +105,7 @@ impl Scale {
         scale
     }
 
-    /// Packs of each product that have events, in the filled folder.
+    /// Returns the number of packs per product that have events in the filled folder.
     pub(crate) const fn moved_a_product(&self) -> u64 {
         self.events / self.events_a_pack / self.products
     }

@@ -1,4 +1,4 @@
-//! From a change that is handed in to a proof that carries it.
+//! Measures the time from submitting a change to getting a proof that includes it.
 
 use crate::{
     call::escaped,
@@ -10,12 +10,12 @@ use crate::{
 use medproof_core::{encoding::Message, proof::Proof};
 use std::time::Instant;
 
-/// Puts packs away, one after the other, and asks for a proof at the height that the answer names.
+/// Puts packs away one at a time, and fetches a proof at or above the height in each response.
 pub(crate) fn measure(node: &Running, world: &World, scale: &Scale, figures: &mut Figures) {
     let (meter, mut caller) = (node.meter(), node.caller());
     let mut times: Vec<f64> = (0..scale.submissions)
         .map(|number| {
-            // The last packs of a product are where they were made.
+            // A product's last packs are still with the manufacturer.
             let scan = world.scan(world.packs_of(0).end - 1 - number);
             let start = Instant::now();
             let body = serde_json::to_vec(&[&scan]).unwrap();

@@ -1,4 +1,4 @@
-//! Members, products and packs of the benchmark, each by its number.
+//! The benchmark's members, products and packs, addressed by number.
 
 use crate::scale::Scale;
 use medproof_core::{
@@ -46,7 +46,7 @@ impl World {
         }
     }
 
-    /// Makes a data folder whose chain begins with the members.
+    /// Creates a data folder whose genesis contains the members.
     pub(crate) fn found(&self, folder: &Path) -> Folder {
         let folder = Folder::new(folder);
         folder.create().unwrap();
@@ -60,7 +60,7 @@ impl World {
         folder
     }
 
-    /// The place among the members of who makes a product, and holds its packs at first.
+    /// Returns the index of the member that makes a product and first holds its packs.
     pub(crate) fn maker(&self, product: u64) -> usize {
         product as usize % self.keys.len()
     }
@@ -69,7 +69,7 @@ impl World {
         pack / self.packs_a_product
     }
 
-    /// The packs of a product, by their numbers.
+    /// Returns the pack numbers of a product.
     pub(crate) fn packs_of(&self, product: u64) -> std::ops::Range<u64> {
         product * self.packs_a_product..(product + 1) * self.packs_a_product
     }
@@ -78,7 +78,7 @@ impl World {
         PackId { product: self.products[self.product_of(number) as usize].clone(), serial: serial(number) }
     }
 
-    /// What a scanner reads on a pack.
+    /// Returns the text that a scanner reads from a pack.
     pub(crate) fn scan(&self, number: u64) -> String {
         format!("]d201{}21{}", self.gtin(self.product_of(number)), serial(number).as_str())
     }
@@ -87,7 +87,7 @@ impl World {
         region::gtin(product as u32 + 1)
     }
 
-    /// What registers the products and their lots, each with the place of who does it.
+    /// Returns the actions that register the products and their lots, each with its sender's index.
     pub(crate) fn catalogue(&self) -> [Vec<(usize, Act)>; 2] {
         let (mut products, mut lots) = (Vec::new(), Vec::new());
         for (number, product) in (0..).zip(&self.products) {
@@ -102,7 +102,7 @@ impl World {
         [products, lots]
     }
 
-    /// What registers the packs, a lot at a time, with the place of who does it.
+    /// Returns the actions that register the packs, one per lot, each with its sender's index.
     pub(crate) fn registrations(&self) -> impl Iterator<Item = (usize, Act)> {
         let lots =
             (0..self.products.len() as u64).flat_map(|number| (0..self.lots_a_product()).map(move |lot| (number, lot)));
@@ -121,7 +121,7 @@ impl World {
     }
 }
 
-/// Sixteen characters that nobody guesses.
+/// Returns a pseudo-random 16-character serial.
 fn serial(number: u64) -> Serial {
     let Digest(hash) = sha256(&number.to_be_bytes());
     Serial::new(&keyring::to_hex(&hash[..8]).to_uppercase()).unwrap()
@@ -145,10 +145,10 @@ fn info(number: u64) -> ProductInfo {
     }
 }
 
-/// A site of no GLN.
+/// A site without a GLN.
 pub(crate) const SITE: Site = Site(10_000_000_000_000);
 
-/// Numbers that look random and are the same each time (SplitMix64).
+/// A deterministic random number generator (SplitMix64).
 pub(crate) struct Rng(pub(crate) u64);
 
 impl Rng {

@@ -1,7 +1,7 @@
-//! Blocks per second of the engine with our signing state, over chains in memory, and how long an idle chain takes
-//! from work to a decision.
+//! Measures blocks per second with the real signing state and in-memory chains, and the latency of an idle chain from
+//! new work to a decision.
 //!
-//! `cargo bench -p medproof-consensus`; `BLOCKS_SECONDS` sets how long each line takes, 5 by default.
+//! Run with `cargo bench -p medproof-consensus`. `BLOCKS_SECONDS` sets the duration of each measurement (default: 5).
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "a benchmark")]
 
 #[path = "../tests/memory/mod.rs"]
@@ -23,7 +23,7 @@ async fn main() {
     latency(4, 50).await;
 }
 
-/// All validators are idle, then have work at once, as after its spreading; until the last has the block.
+/// Gives all idle validators work at once, as gossip would, and measures until the last one has the block.
 async fn latency(validators: u8, samples: usize) {
     let nodes = network(validators, 0, &vec![(1, set(1..=validators))]);
     let mut handles = Vec::new();
@@ -39,7 +39,7 @@ async fn latency(validators: u8, samples: usize) {
             tokio::time::sleep(Duration::from_micros(200)).await;
         }
         took.push(start.elapsed());
-        // Whoever is late to wait is waiting by then.
+        // Give slower validators time to become idle again.
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     took.drain(..5);

@@ -1,11 +1,11 @@
-//! Ending the engine's actors.
+//! Shutdown of the engine's actors.
 
 use crate::{engine::context::Ledger, error::Error};
 use arc_malachitebft_app::engine::network::{NetworkMsg, NetworkRef};
 use arc_malachitebft_app_channel::EngineHandle;
 use std::time::Duration;
 
-/// The actors of one engine. Dropped, it kills them.
+/// The actors of one engine. They are killed on drop.
 pub(crate) struct Actors {
     supervisor: EngineHandle,
     network: NetworkRef<Ledger>,
@@ -22,15 +22,15 @@ impl Actors {
         Ok(Self { supervisor, network: network.into() })
     }
 
-    /// Kills all but the network, which gets `patience` to close. Killed, it would keep its port and its connections until some
-    /// peer does something.
+    /// Kills all actors except the network, which gets `timeout` to shut down cleanly. If killed, it would hold its
+    /// port and connections until the next peer activity.
     pub(crate) async fn end(&self, patience: Duration) {
         self.network.unlink(self.supervisor.actor.get_cell());
         let _ = self.supervisor.actor.kill_and_wait(None).await;
         let _ = self.network.stop_and_wait(None, Some(patience)).await;
     }
 
-    /// Whether the supervisor ends within `patience`.
+    /// Returns true if the supervisor exits within `timeout`.
     pub(crate) async fn go_down(&mut self, patience: Duration) -> bool {
         tokio::time::timeout(patience, &mut self.supervisor.handle).await.is_ok()
     }

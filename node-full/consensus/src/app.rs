@@ -1,4 +1,4 @@
-//! The engine's questions, answered: one task, one question after another.
+//! Handles the engine's requests, one at a time on a single task.
 
 use crate::{
     candidates::Candidates,
@@ -39,12 +39,12 @@ use std::{
 };
 use tokio::{sync::mpsc, task::JoinSet};
 
-/// What answers.
+/// The application side of the consensus engine.
 pub(crate) struct App<C> {
     pub(crate) chain: Arc<C>,
     pub(crate) verifier: StrictVerifier,
     pub(crate) witness: Arc<Mutex<Witness>>,
-    /// The key and its signing state; none on a follower.
+    /// The validator key and its signing state; `None` on a follower.
     pub(crate) signer: Option<Guarded>,
     pub(crate) turns: Turns,
     pub(crate) max_body_bytes: usize,
@@ -56,13 +56,13 @@ pub(crate) struct App<C> {
     pub(crate) candidates: Candidates,
     pub(crate) streams: Streams,
     pub(crate) meter: Meter,
-    /// Whether the block of the last decision came from a peer that was ahead.
+    /// Whether the last decided block was obtained through sync.
     pub(crate) synced: bool,
-    /// The wait until the next height is due. It ends with this value, or it would keep the chain open.
+    /// The task that waits until the next height is due. It is aborted on drop so that it cannot hold the chain open.
     pub(crate) pace: JoinSet<()>,
 }
 
-/// What it shares with the engine.
+/// State shared between the application and the engine.
 pub(crate) struct Shared {
     pub(crate) signer: Option<Guarded>,
     pub(crate) verifier: StrictVerifier,
@@ -72,7 +72,7 @@ pub(crate) struct Shared {
 }
 
 impl<C: Chain> App<C> {
-    /// Begins at the chain's next height.
+    /// Creates the application at the chain's next height.
     pub(crate) async fn new(chain: Arc<C>, config: &Config, shared: Shared) -> Result<Self, Error> {
         let (Shared { signer, verifier, tips, network, events }, next) = (shared, chain.next().await?);
         let mut app = Self {
@@ -97,7 +97,7 @@ impl<C: Chain> App<C> {
         Ok(app)
     }
 
-    /// Turns to the height to decide next.
+    /// Moves on to the next height.
     pub(crate) async fn begin(&mut self, next: Next) -> Result<(), Error> {
         self.height = next.height.into();
         self.validators = next.set.into();
@@ -106,7 +106,7 @@ impl<C: Chain> App<C> {
         Ok(())
     }
 
-    /// Answers one question.
+    /// Handles one request from the engine.
     pub(crate) async fn answer(&mut self, question: AppMsg<Ledger>) -> Result<(), Error> {
         match question {
             AppMsg::ConsensusReady { reply } => give(reply, (self.height, self.params())),
@@ -146,8 +146,8 @@ impl<C: Chain> App<C> {
         Ok(())
     }
 
-    /// The blocks to vote on in a round that begins: in the first one, what was kept before a restart; in later
-    /// ones, what had to wait and is valid now.
+    /// Returns the blocks to vote on when a round starts: parked blocks that are now valid and, in round 0, blocks
+    /// stored before a restart.
     async fn started(&mut self, height: BlockHeight, round: EngineRound) -> Result<Vec<ProposedValue<Ledger>>, Error> {
         if height != self.height {
             return Ok(Vec::new());
@@ -181,14 +181,14 @@ impl<C: Chain> App<C> {
         let proposal = Proposal { height, round, value, lock_round: EngineRound::Nil, address };
         match signer.sign(Ballot::from(&proposal)).await {
             Ok(signature) => self.publish(&proposal, &block, signature).await,
-            // The engine has given the round up and voted already.
+            // The engine has already timed out and voted in this round.
             Err(SigningError::Past) => return Ok(None),
             Err(error) => return Err(error.into()),
         }
         Ok(Some(LocallyProposedValue::new(height, round, value)))
     }
 
-    /// The block kept for this round before a restart, or a new one, kept.
+    /// Returns the block stored for this round before a restart, or builds and stores a new one.
     async fn own_block(&mut self, round: EngineRound) -> Result<Block, Error> {
         let (height, round) = (self.height.into(), chain_round(round));
         if let Some(block) = self.candidates.of_round(round) {
@@ -249,11 +249,10 @@ impl<C: Chain> App<C> {
         self.judge(streamed).await
     }
 
-    /// What the engine may vote on, if this block is the proposer's and valid.
+    /// Returns the value to vote on if the block is signed by the proposer and valid.
     ///
-    /// A block that is not is never reported as invalid: whoever relays a header with its signature may have put
-    /// another body behind it, and that must not taint the header. The engine then votes for none when its time
-    /// is up.
+    /// A bad block is never reported as invalid, because a relay may have attached a different body to a signed header,
+    /// and that must not discredit the header. The engine votes nil on timeout instead.
     async fn judge(&mut self, streamed: Streamed) -> Result<Option<ProposedValue<Ledger>>, Error> {
         let Some((block, hash)) = self.signed_block(&streamed) else { return Ok(None) };
         let Lead { round, lock_round, .. } = streamed.lead;
@@ -278,7 +277,7 @@ impl<C: Chain> App<C> {
         }
     }
 
-    /// The block of a stream, if the proposer of its round signed its header and the header is of this height.
+    /// Returns the streamed block if its header is for this height and signed by the round's proposer.
     fn signed_block(&self, streamed: &Streamed) -> Option<(Block, HeaderHash)> {
         let lead = &streamed.lead;
         let header = Header::from_bytes(&lead.header).ok().filter(|header| self.fits(header))?;
@@ -295,7 +294,7 @@ impl<C: Chain> App<C> {
     }
 
     async fn keep(&mut self, round: Round, block: Block) -> Result<(), Error> {
-        // A follower votes on nothing, so it need not find the block again after a crash.
+        // A follower does not vote, so it need not persist the block for crash recovery.
         if self.votes() {
             self.chain.keep(self.height.into(), round, &block).await?;
         }
@@ -315,7 +314,7 @@ impl<C: Chain> App<C> {
     fn note_turns(&mut self, certificate: &CommitCertificate<Ledger>) {
         let witness = self.witness.lock().unwrap_or_else(PoisonError::into_inner);
         let own = self.signer.as_ref().map(Guarded::public_key);
-        // A certificate ends at the quorum, so the slowest validator is seldom in it.
+        // A certificate stops at the quorum, so it rarely includes the slowest validator.
         self.turns.decided(&self.validators, (certificate.height, certificate.round), |key| {
             own == Some(*key)
                 || witness.has_prevoted(certificate.round, certificate.value_id, key)
@@ -323,7 +322,7 @@ impl<C: Chain> App<C> {
         });
     }
 
-    /// Compares a precommit of our own key in a certificate with what we know to have signed.
+    /// Checks our own precommit in a certificate, if there is one, against the signing state.
     fn witness_own(&self, certificate: &CommitCertificate<Ledger>) -> Result<(), Error> {
         let Some(signer) = &self.signer else { return Ok(()) };
         let key = signer.public_key();
@@ -335,7 +334,7 @@ impl<C: Chain> App<C> {
         Ok(signer.witness(&Ballot { height: certificate.height.into(), vote })?)
     }
 
-    /// Starts the next height when it is time. Who does not vote, or catches up, does not wait.
+    /// Starts the next height when it is due. Followers and nodes that are catching up start it immediately.
     fn start_next(&mut self, reply: Reply<EngineNext<Ledger>>) {
         let next = EngineNext::Start(self.height, self.params());
         if std::mem::take(&mut self.synced) || !self.votes() {
@@ -343,7 +342,7 @@ impl<C: Chain> App<C> {
         }
         let (chain, tips, verifier) = (Arc::clone(&self.chain), Arc::clone(&self.tips), self.verifier.clone());
         let (height, validators, events) = (self.height, self.validators.clone(), self.events.subscribe());
-        // The wait before this one is over.
+        // The previous wait has finished.
         self.pace = JoinSet::new();
         self.pace.spawn(async move {
             Pace { chain, tips, verifier }.wait(height, &validators, events).await;
@@ -424,7 +423,7 @@ impl<C: Chain> App<C> {
     }
 }
 
-/// Answers; the engine may have stopped asking.
+/// Sends a reply, ignoring the error if the engine is no longer waiting for it.
 fn give<T>(reply: Reply<T>, answer: T) {
     let _ = reply.send(answer);
 }

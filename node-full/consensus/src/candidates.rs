@@ -1,4 +1,4 @@
-//! The blocks of the height to decide next: those found valid, and those that have to wait.
+//! Candidate blocks for the next height, both validated and waiting for validation.
 
 use crate::{
     chain::{Block, Kept, Round},
@@ -7,11 +7,11 @@ use crate::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Undecided blocks in memory. The valid ones are kept by the chain too, durably.
+/// Undecided blocks in memory. The chain also stores the valid ones durably.
 #[derive(Debug, Default)]
 pub(crate) struct Candidates {
     valid: BTreeMap<HeaderHash, Block>,
-    /// Which was proposed when: one block may be proposed in several rounds.
+    /// The rounds in which each block was proposed. A block may be proposed in several rounds.
     proposed: BTreeSet<(Round, HeaderHash)>,
     parked: Vec<Streamed>,
     ahead: Vec<Streamed>,
@@ -19,7 +19,7 @@ pub(crate) struct Candidates {
 }
 
 impl Candidates {
-    /// Those of a new height: what the chain kept of it, and the streams that came early, to be judged now.
+    /// Resets for a new height, loading the chain's stored proposals and queuing early streams for validation.
     pub(crate) fn begin(&mut self, height: BlockHeight, kept: Vec<Kept>) {
         let (ahead, parked) = self.ahead.drain(..).partition(|streamed| streamed.lead.height > height);
         *self = Self { parked, ahead, ..Self::default() };
@@ -28,42 +28,43 @@ impl Candidates {
         }
     }
 
-    /// A valid block.
+    /// Returns the valid block with this hash.
     pub(crate) fn get(&self, hash: HeaderHash) -> Option<&Block> {
         self.valid.get(&hash)
     }
 
-    /// All rounds with the valid blocks that were proposed in them.
+    /// Iterates over the round and hash of every valid proposal.
     pub(crate) fn proposed(&self) -> impl Iterator<Item = (Round, HeaderHash)> {
         self.proposed.iter().copied()
     }
 
-    /// The valid block proposed in `round`; if it was this node's turn, its own.
+    /// Returns the valid block proposed in `round`, which is this node's own if it was the proposer.
     pub(crate) fn of_round(&self, round: Round) -> Option<&Block> {
         let (_, hash) = self.proposed.iter().find(|(of, _)| *of == round)?;
         self.get(*hash)
     }
 
-    /// Adds a valid block that was proposed in `round`, and which the chain has kept for it.
+    /// Adds a valid block that was proposed in `round` and that the chain has stored for that round.
     pub(crate) fn add(&mut self, round: Round, block: Block) {
         let hash = HeaderHash(block.header.hash());
         self.proposed.insert((round, hash));
         self.valid.entry(hash).or_insert(block);
     }
 
-    /// Takes back a valid block: it is decided.
+    /// Removes and returns a block once it has been decided.
     pub(crate) fn take(&mut self, hash: HeaderHash) -> Option<Block> {
         self.valid.remove(&hash)
     }
 
-    /// Whether one more block of `round` may be judged: executing a block costs, and one proposer may sign many.
+    /// Counts a validation attempt for `round` and returns true if it is within the limit. Executing a block is
+    /// expensive, and a proposer can sign many.
     pub(crate) fn may_judge(&mut self, round: Round) -> bool {
         let judged = self.judged.entry(round).or_default();
         *judged += 1;
         *judged <= MAX_JUDGED
     }
 
-    /// Parks a block that was not valid when it came, to be judged again in a later round.
+    /// Parks a block that was not valid on arrival, so that it is validated again in a later round.
     pub(crate) fn park(&mut self, streamed: Streamed) {
         if self.parked.len() < MAX_PARKED && !self.parked.contains(&streamed) {
             self.parked.push(streamed);
@@ -75,8 +76,8 @@ impl Candidates {
         std::mem::take(&mut self.parked)
     }
 
-    /// Holds a block of a height soon after `height`, which cannot be judged yet. Without these a node that fell behind
-    /// under load would get every block by sync, too late for its vote.
+    /// Buffers a block for a height shortly after `height`, which cannot be validated yet. Otherwise a node that falls
+    /// behind under load would receive every block through sync, too late to vote.
     pub(crate) fn hold_ahead(&mut self, height: BlockHeight, streamed: Streamed) {
         let held: usize = self.ahead.iter().map(|held| held.body.len()).sum();
         let has_room = self.ahead.len() < 2 * HEIGHTS_AHEAD && held < MAX_AHEAD_BYTES;
@@ -86,12 +87,12 @@ impl Candidates {
     }
 }
 
-/// For how many later heights blocks are held, and the engine holds votes.
+/// Number of future heights for which blocks, and the engine's votes, are buffered.
 pub(crate) const HEIGHTS_AHEAD: usize = 64;
 
 const MAX_AHEAD_BYTES: usize = 56 << 20;
 
 const MAX_PARKED: usize = 8;
 
-/// Per round: the proposer's own, a few from relays that altered the body, and what was parked.
+/// Maximum validations per round: enough for the proposer's block, a few altered copies from relays, and parked blocks.
 const MAX_JUDGED: usize = 8;

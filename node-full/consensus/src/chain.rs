@@ -1,5 +1,4 @@
-//! What consensus asks of the chain: blocks to propose, a judgement on those of others, and a place
-//! to keep both.
+//! The interface that consensus needs from the chain: proposing, validating and storing blocks.
 
 use crate::config::NodeName;
 use async_trait::async_trait;
@@ -12,8 +11,8 @@ use medproof_core::{
     validators::ValidatorSet,
 };
 
-/// A failure of the chain's own: its store, its disk. It ends consensus, since a node that cannot
-/// keep what it has seen must not vote.
+/// An internal chain failure, such as a store or disk error. It stops consensus, because a node that cannot persist
+/// what it has seen must not vote.
 pub type ChainError = Box<dyn std::error::Error + Send + Sync>;
 
 /// A round of voting within a height, from 0.
@@ -29,16 +28,16 @@ pub struct Block {
     pub body: Bytes,
 }
 
-/// The height to decide next, and who decides it.
+/// The next height to decide and its validator set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Next {
-    /// One above the newest block.
+    /// The height of the newest block plus one.
     pub height: Height,
     /// The set in force at that height.
     pub set: ValidatorSet,
 }
 
-/// A block that was kept before its height was decided.
+/// A block that was stored before its height was decided.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Kept {
     /// The round in which it was proposed.
@@ -47,7 +46,7 @@ pub struct Kept {
     pub block: Block,
 }
 
-/// A block of the chain, with what proves it.
+/// A decided block with its certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decided {
     /// The block.
@@ -58,78 +57,78 @@ pub struct Decided {
     pub set: ValidatorSet,
 }
 
-/// How a block came, and so whether its time is asked about.
+/// The source of a block, which determines whether its timestamp is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// Proposed for the first time: its time must lie within the bound of this node's clock.
+    /// Proposed for the first time. Its timestamp must be within the allowed drift from this node's clock.
     First,
-    /// Proposed again with proof that a quorum prevoted for it: its time is not asked about, or a
-    /// lock older than the bound would halt the chain.
+    /// Proposed again with proof that a quorum prevoted for it. Its timestamp is not checked, because an old lock would
+    /// otherwise halt the chain.
     Locked,
-    /// Certified by a quorum, or kept by this node before it restarted: its time is not asked about.
+    /// Certified by a quorum, or stored by this node before a restart. Its timestamp is not checked.
     Synced,
 }
 
-/// What the chain says of a block.
+/// The result of validating a block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Judgement {
-    /// It follows from the parent state.
+    /// The block is valid on top of the parent state.
     Valid,
-    /// It does not, and never will.
+    /// The block is permanently invalid.
     Invalid,
-    /// Not to be said yet: what it builds on is not known here.
+    /// The block cannot be validated yet, because it depends on data that this node lacks.
     NotYet,
 }
 
-/// The chain as consensus needs it.
+/// The chain interface used by consensus.
 ///
-/// Consensus asks one question after another, except that [`Self::ready`] runs beside them. A question that has been
-/// asked is waited for, unless [`Handle`](crate::Handle) is dropped or the engine is [restarted](crate::Link::restart).
+/// Consensus calls one method at a time, except that [`Self::ready`] runs concurrently with the others. A call always
+/// runs to completion, unless the [`Handle`](crate::Handle) is dropped or the engine is
+/// [restarted](crate::Link::restart).
 #[async_trait]
 pub trait Chain: Send + Sync + 'static {
-    /// The chain's id, part of everything that a validator signs.
+    /// Returns the chain ID, which is part of everything that a validator signs.
     fn chain_id(&self) -> Digest;
 
-    /// The height to decide next. Asked once, at the start.
+    /// Returns the next height to decide. Called at startup.
     async fn next(&self) -> Result<Next, ChainError>;
 
-    /// The lowest height whose block this node can give to others.
+    /// Returns the lowest height whose block this node can serve to peers.
     async fn first_height(&self) -> Result<Height, ChainError>;
 
-    /// Returns when `height` should begin: there is something to propose, or the heartbeat is due.
-    /// It may be dropped at any time, when a validator elsewhere has begun or this one is stopped. The first height
-    /// after a start begins without it.
+    /// Waits until `height` should start, because there is something to propose or a heartbeat is due. The future may
+    /// be dropped at any time, when another validator starts the height or this node stops. The first height after
+    /// startup does not wait for it.
     async fn ready(&self, height: Height);
 
-    /// A block for this height, built on the newest one. It is kept, so that the same block comes back
+    /// Builds a block for this height on top of the newest one. Consensus stores the block, so the same one is proposed
     /// for this height and round after a restart.
     async fn propose(&self, height: Height, round: Round) -> Result<Block, ChainError>;
 
-    /// Judges a block of the height to decide next. Chain id, height, and the set that signs were compared
-    /// with the header already.
+    /// Validates a block for the next height. The header's chain ID, height and signing set have already been checked.
     async fn check(&self, block: &Block, origin: Origin) -> Result<Judgement, ChainError>;
 
-    /// Keeps an undecided block durably, beside others of the same height and round. The node's vote for it
-    /// leaves only after this returns.
+    /// Durably stores an undecided block alongside any others for the same height and round. The node sends its vote
+    /// for the block only after this returns.
     async fn keep(&self, height: Height, round: Round, block: &Block) -> Result<(), ChainError>;
 
-    /// The undecided blocks kept at `height`.
+    /// Returns the undecided blocks stored for `height`.
     async fn kept(&self, height: Height) -> Result<Vec<Kept>, ChainError>;
 
-    /// Makes a block part of the chain with its certificate, which has been verified, in one durable step.
-    /// What was kept at this height can go.
+    /// Commits a block and its already verified certificate in one durable step. Undecided blocks at this height may
+    /// then be discarded.
     async fn decided(&self, block: Block, certificate: Certificate) -> Result<Next, ChainError>;
 
-    /// Blocks of the chain from `from` up to and including `to`, ascending without a gap; fewer if there are
-    /// fewer.
+    /// Returns the decided blocks in `from..=to`, in ascending order without gaps. Returns fewer if the chain is
+    /// shorter.
     async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<Decided>, ChainError>;
 
-    /// Takes what the node `publisher` spread with [`Link::spread`](crate::Link::spread). It is bounded in size, and the
-    /// network has checked that node's signature.
-    /// It is awaited before the next question, so it should only put the message somewhere.
+    /// Receives a message that `publisher` sent with [`Link::spread`](crate::Link::spread). Its size is bounded and the
+    /// network has verified the publisher's signature. Consensus waits for this call, so it should only enqueue the
+    /// message.
     async fn gossiped(&self, publisher: NodeName, message: Bytes);
 
-    /// Takes note of a validator that was seen to sign two different votes of one kind for one height and round:
-    /// its node is broken, or its key is in use twice.
+    /// Reports a validator that signed two conflicting votes of the same kind for one height and round. Either its node
+    /// is faulty or its key is in use on two nodes.
     async fn equivocated(&self, validator: PublicKey);
 }

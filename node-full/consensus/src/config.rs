@@ -1,4 +1,4 @@
-//! What consensus is started with.
+//! Consensus configuration.
 
 use crate::{candidates::HEIGHTS_AHEAD, error::Error, gossip::MAX_MESSAGE_BYTES};
 use arc_malachitebft_app::{
@@ -10,38 +10,39 @@ use ed25519_dalek::SigningKey;
 use medproof_core::hash::Digest;
 use std::{fmt, net::SocketAddr, path::PathBuf, str::FromStr, time::Duration};
 
-/// What consensus is started with. [`Config::alone`] is enough for a chain of one validator.
+/// The consensus configuration. [`Config::alone`] is enough for a chain with one validator.
 #[derive(Clone)]
 pub struct Config {
-    /// The validator key; none on a node that follows. A key outside the set votes as soon as it is in it.
+    /// The validator key; `None` on a follower. A key outside the set starts voting as soon as it is added.
     pub validator: Option<ValidatorKey>,
-    /// The key that names the node to its peers, 32 random bytes. Never the validator key.
+    /// The key that identifies the node to its peers: 32 random bytes. Must differ from the validator key.
     pub node_key: [u8; 32],
-    /// Where to listen for other nodes; port 0 for any.
+    /// The address to listen on for other nodes. Port 0 selects any free port.
     pub listen: SocketAddr,
     /// The nodes to stay connected with.
     pub peers: Vec<Peer>,
-    /// Whether nodes that are not in [`Self::peers`] may connect: followers whose address is not known.
+    /// Whether nodes that are not in [`Self::peers`] may connect, such as followers with unknown addresses.
     pub open: bool,
-    /// The folder of the signing state and the write-ahead log, outside all backups.
+    /// The folder for the signing state and write-ahead log. It must be excluded from backups.
     pub folder: PathBuf,
-    /// How long to wait for whom.
+    /// The consensus timeouts.
     pub patience: Patience,
-    /// The largest body that is taken from others, in bytes.
+    /// Maximum size of a block body accepted from peers, in bytes.
     pub max_body_bytes: usize,
 }
 
-/// A validator key, and whether it has ever been used.
+/// A validator key and the marker of whether it has been used.
 #[derive(Clone)]
 pub struct ValidatorKey {
     /// The key.
     pub key: SigningKey,
-    /// A file beside the key, wherever that goes, backups too: it is written before the first vote. Where it
-    /// stands without a signing state, the key was used elsewhere or its state is lost, and it votes no more.
+    /// Path of a marker file that is written before the first vote and travels with the key, including into backups. If
+    /// it exists without a signing state, the key was used elsewhere or its state was lost, and the key no longer
+    /// votes.
     pub used_marker: PathBuf,
 }
 
-/// Another node: `name@host:port`, the name in hex, or `host:port` where the name need not be proved.
+/// A peer's address: `name@host:port` with the name in hex, or `host:port` if the name need not be verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
     name: Option<NodeName>,
@@ -53,16 +54,16 @@ pub struct Peer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NodeName(pub [u8; 32]);
 
-/// How long a validator waits before it votes for nothing, and how much longer in each further round.
+/// Timeouts after which a validator votes nil, and their increase per round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Patience {
-    /// For the proposer's block.
+    /// Timeout for the proposer's block.
     pub propose: Duration,
-    /// For prevotes and for precommits to agree, once there is a quorum of them.
+    /// Timeout for prevotes or precommits to agree, once a quorum of them has arrived.
     pub vote: Duration,
-    /// What each further round adds to each.
+    /// Increase of each timeout per round.
     pub step: Duration,
-    /// How often a node tells its peers how far it is.
+    /// Interval at which a node reports its height to its peers.
     pub status: Duration,
 }
 
@@ -78,7 +79,7 @@ impl Default for Patience {
 }
 
 impl Config {
-    /// One validator by itself: no peers, a loopback port of the system's choice.
+    /// Builds the configuration for a single validator, with no peers and any free loopback port.
     pub fn alone(validator: ValidatorKey, node_key: [u8; 32], folder: PathBuf) -> Self {
         Self {
             validator: Some(validator),
@@ -92,12 +93,12 @@ impl Config {
         }
     }
 
-    /// The name of this node.
+    /// Returns the name of this node.
     pub fn node_name(&self) -> NodeName {
         NodeName(SigningKey::from_bytes(&self.node_key).verifying_key().to_bytes())
     }
 
-    /// The engine's timeouts.
+    /// Returns the engine's timeouts.
     pub(crate) fn timeouts(&self) -> LinearTimeouts {
         let Patience { propose, vote, step, .. } = self.patience;
         LinearTimeouts {
@@ -107,14 +108,14 @@ impl Config {
             propose_delta: step,
             prevote_delta: step,
             precommit_delta: step,
-            // A validator that comes back learns of the running round only by this.
+            // Rebroadcasts are the only way that a returning validator learns the current round.
             rebroadcast: 2 * vote,
             ..LinearTimeouts::default()
         }
     }
 
-    /// The engine's own configuration. Its protocols bear the chain's name, so that nodes of two chains have nothing
-    /// to say to each other.
+    /// Builds the engine's configuration. Protocol names include the chain ID, so nodes of different chains cannot
+    /// communicate.
     pub(crate) fn engine(&self, chain_id: &Digest) -> Result<EngineConfig, Error> {
         let size = |bytes: usize| format!("{bytes} B").parse().map_err(Error::Config);
         let response_bytes = 2 * self.max_body_bytes + SLACK_BYTES;
@@ -156,19 +157,19 @@ impl fmt::Debug for Config {
 }
 
 impl Peer {
-    /// The name that it has to prove, if any.
+    /// Returns the name that the peer must prove, if any.
     pub const fn name(&self) -> Option<NodeName> {
         self.name
     }
 
-    /// Its `host:port`.
+    /// Returns the peer's `host:port`.
     pub fn place(&self) -> &str {
         &self.place
     }
 }
 
 impl NodeName {
-    /// The name within the bytes of one of the engine's peer ids.
+    /// Extracts the name from the bytes of an engine peer ID.
     pub(crate) fn of_peer_id(bytes: &[u8]) -> Option<Self> {
         bytes.strip_prefix(PEER_ID_PREFIX)?.try_into().ok().map(Self)
     }
@@ -230,13 +231,13 @@ fn multiaddr(host: &str, port: u16, name: Option<NodeName>) -> Result<Multiaddr,
     text.parse().map_err(|error| Error::Config(format!("`{text}`: {error}")))
 }
 
-/// The engine's name of a node: an identity hash over the key in protobuf.
+/// Builds a node's engine peer ID: an identity hash of its protobuf-encoded key.
 fn peer_id(name: NodeName) -> Result<PeerId, Error> {
     let bytes = [PEER_ID_PREFIX, &name.0].concat();
     PeerId::from_bytes(&bytes).map_err(|error| Error::Config(error.to_string()))
 }
 
-/// The engine's configuration in the shape that it asks for.
+/// The configuration in the form that the engine requires.
 #[derive(Clone, Debug)]
 pub(crate) struct EngineConfig {
     consensus: ConsensusConfig,
@@ -267,16 +268,17 @@ impl NodeConfig for EngineConfig {
 
 const PEER_ID_PREFIX: &[u8] = &[0x00, 0x24, 0x08, 0x01, 0x12, 0x20];
 
-/// The engine dials again after 1, 2, 3, 5 and 8 s, then starts over. With three tries a mended link is used within 3 s.
+/// The engine redials after 1, 2, 3, 5 and 8 s, then starts over. With three retries, a restored link is used within 3
+/// s.
 const DIAL_RETRIES: usize = 3;
 
-/// For headers, certificates and the messages around them.
+/// Extra message size allowed for headers, certificates and framing.
 const SLACK_BYTES: usize = 4 * 1024 * 1024;
 
-/// Members' nodes may stand behind one address.
+/// Several members' nodes may share one IP address.
 const MAX_CONNECTIONS_PER_IP: usize = 64;
 
-/// Blocks that a node behind asks for at once.
+/// Number of blocks that a lagging node requests at once.
 const SYNC_BATCH: usize = 16;
 
 #[cfg(test)]

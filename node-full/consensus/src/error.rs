@@ -1,37 +1,38 @@
-//! Why consensus ended.
+//! Errors that stop consensus.
 
 use crate::{chain::ChainError, signing::SigningError};
 use medproof_core::certificate::CertificateError;
 
-/// Why consensus ended, or did not start. The process should exit and say so: what is left of it makes no
-/// progress, and whether to start again is for whoever runs it.
+/// An error that stopped consensus or prevented it from starting. The process cannot make progress and should report
+/// the error and exit. Restarting is up to the operator.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum Error {
-    /// The configuration is not usable: what is wrong with it.
+    /// The configuration is invalid, for the given reason.
     Config(String),
-    /// The validator key does not sign.
+    /// Signing with the validator key failed.
     Signing(SigningError),
-    /// The chain could not keep or give what was asked for.
+    /// The chain failed to store or load data.
     Chain(ChainError),
-    /// Validators decided on a header with a certificate that clients would refuse.
+    /// Validators decided on a header with a certificate that clients would reject.
     Certificate(CertificateError),
-    /// Validators decided on a block that this node does not have. If its chain is older than its log, it starts again
-    /// without the log and gets the block from them. Consensus ends with this error only if that does not help.
+    /// Validators decided on a block that this node does not have. If the chain is older than the write-ahead log, the
+    /// node restarts without the log and fetches the block from its peers. This error is returned only if that does not
+    /// help.
     MissingBlock,
-    /// The write-ahead log failed or cannot be replayed. Starting again does not help, and may be unsafe: see to
-    /// the disk first.
+    /// The write-ahead log failed or cannot be replayed. Restarting does not help and may be unsafe, so check the disk
+    /// first.
     WriteAheadLog,
-    /// The engine stopped, for the reason in its log.
+    /// The engine stopped. Its log gives the reason.
     Engine(String),
-    /// The disk failed at start.
+    /// A disk operation failed during startup.
     Disk(std::io::Error),
-    /// The address to listen at is taken, or not this machine's.
+    /// The listen address is in use or does not belong to this machine.
     Listen(std::io::Error),
 }
 
 impl Error {
-    /// The stable code.
+    /// Returns the stable error code.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "consensus.config",

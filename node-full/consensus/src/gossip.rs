@@ -1,4 +1,4 @@
-//! Limits for the messages that nodes spread besides blocks, such as events that wait for a block.
+//! Rate limits for gossip messages other than blocks, such as pending events.
 
 use arc_malachitebft_app::types::PeerId;
 use std::{
@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// What each neighbour has delivered in the running second.
+/// Per-peer message and byte counts for the current second.
 #[derive(Debug)]
 pub(crate) struct Meter {
     since: Instant,
@@ -18,7 +18,7 @@ impl Meter {
         Self { since: Instant::now(), delivered: BTreeMap::new() }
     }
 
-    /// Whether one more message of `len_bytes` from `neighbour` is within its rate.
+    /// Counts a message of `len_bytes` from `neighbour` and returns true if it is within the limits.
     pub(crate) fn admits(&mut self, neighbour: PeerId, len_bytes: usize) -> bool {
         if self.since.elapsed() >= Duration::from_secs(1) {
             *self = Self::new();
@@ -30,7 +30,7 @@ impl Meter {
     }
 }
 
-/// The longest message that is spread: what goes into one block.
+/// Maximum size of a gossip message, equal to the capacity of one block.
 pub const MAX_MESSAGE_BYTES: usize = 8 * 1024 * 1024;
 
 const MAX_PER_SECOND: usize = 5_000;
@@ -47,7 +47,7 @@ mod tests {
         let mut meter = Meter::new();
         assert!(!meter.admits(one, MAX_MESSAGE_BYTES + 1));
         let admitted = (0..2 * MAX_PER_SECOND).filter(|_| meter.admits(one, 1)).count();
-        // The test may run across the turn of a second.
+        // The limiter may reset during the test.
         assert!((MAX_PER_SECOND - 1..=2 * MAX_PER_SECOND - 2).contains(&admitted), "{admitted}");
         assert!(meter.admits(other, 1));
     }

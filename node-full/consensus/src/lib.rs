@@ -7,22 +7,22 @@
 //!   chain ◄───────────────────────────────────────────────────── consensus ◄──► peers
 //! ```
 //!
-//! The engine is Malachite; none of its types leaves this crate. A chain of one validator, of many, and a node
-//! that only follows run the same path. What validators sign is core's `vote_message`, checked by core's strict
-//! rule; what the chain is given is a core `Certificate` that `Certificate::verify` has accepted.
+//! The engine is Malachite, and none of its types are exposed by this crate. Single validators, multiple validators and
+//! followers all use the same code path. Validators sign core's `vote_message`, which is verified with core's strict
+//! rule. The chain receives a core `Certificate` that has passed `Certificate::verify`.
 //!
-//! Three things keep a validator from contradicting itself: the engine's write-ahead log, the
-//! [signing state](SigningState) which is on disk before a signature leaves, and the blocks that the
-//! chain [keeps](Chain::keep). The first two lie in one folder that belongs into no backup.
+//! Three things prevent a validator from double-signing: the engine's write-ahead log, the [signing
+//! state](SigningState), which is written to disk before a signature is released, and the blocks that the chain
+//! [stores](Chain::keep). The first two are in one folder that must be excluded from backups.
 //!
-//! Not here: what a block means (the chain says), who is a validator at which height (the chain says), and any
-//! storage besides that folder.
+//! The chain, not this crate, defines the meaning of a block and the validator set at each height. This crate stores
+//! nothing outside that folder.
 #![cfg_attr(
     test,
     allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")
 )]
 
-// What the tests of the whole crate and those of its parts share names the crate from outside.
+// The helpers shared by integration and unit tests refer to this crate by its external name.
 #[cfg(test)]
 extern crate self as medproof_consensus;
 
@@ -58,23 +58,24 @@ pub use role::{Role, Standing, enrol, outlook};
 pub use signing::{Ballot, SignedVote, SigningError, SigningState};
 pub use start::{Handle, start};
 
-/// What to put into a `tracing` filter: the engine's running commentary is not for operators, and its bridge to
-/// us only ever complains that we have stopped. A line of that kind from elsewhere may be left over at a stop.
+/// A `tracing` filter that hides the engine's routine logging, which is not meant for operators. It also silences the
+/// application channel, which only ever reports that we have stopped. Other parts of the engine may still log such a
+/// line at shutdown.
 pub const QUIET: &str = "arc_malachitebft=warn,arc_malachitebft_app_channel=off,libp2p=warn";
 
-/// The same for a node without peers, which would report with each block, as an error, that nobody listens.
+/// Like [`QUIET`], but for a node without peers, which would otherwise log an error for every block it cannot publish.
 pub const QUIET_ALONE: &str =
     "arc_malachitebft=warn,arc_malachitebft_app_channel=off,arc_malachitebft_network=off,libp2p=warn";
 
-/// The engine's own metrics of this process in the text format of Prometheus; 1 in `node_safety_failure` asks for
-/// an operator.
+/// Returns the engine's metrics in the Prometheus text format. If `node_safety_failure` is 1, an operator must
+/// intervene.
 pub fn metrics() -> String {
     let mut text = String::new();
     arc_malachitebft_app::metrics::export(&mut text);
     text
 }
 
-/// A folder that only this user enters.
+/// Creates a folder that only the current user can access.
 fn private_folder(path: &std::path::Path) -> std::io::Result<()> {
     let mut builder = std::fs::DirBuilder::new();
     builder.recursive(true);

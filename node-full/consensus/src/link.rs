@@ -1,4 +1,4 @@
-//! The node's way to running consensus. It stays valid when the engine starts again.
+//! The node's handle to running consensus. It stays valid across engine restarts.
 
 use crate::{
     config::NodeName,
@@ -13,11 +13,11 @@ use bytes::Bytes;
 use std::sync::Arc;
 use tokio::sync::{Notify, mpsc, watch};
 
-/// Spreads messages to the other nodes, and says who is connected and whether this node votes.
+/// A handle for broadcasting messages and querying the connected peers and this node's role.
 #[derive(Clone, Debug)]
 pub struct Link(pub(crate) watch::Receiver<Running>);
 
-/// The engine that runs now.
+/// The channels and role of the current engine instance.
 #[derive(Debug)]
 pub(crate) struct Running {
     pub(crate) role: Role,
@@ -27,8 +27,8 @@ pub(crate) struct Running {
 }
 
 impl Link {
-    /// Sends `message` to all nodes that are connected now, once; it may be lost. Longer than
-    /// [`MAX_MESSAGE_BYTES`] it is not sent, and the answer is false, as it is after the end.
+    /// Sends `message` once to all currently connected nodes, without guaranteeing delivery. Returns false if it
+    /// exceeds [`MAX_MESSAGE_BYTES`] or consensus has ended.
     pub async fn spread(&self, message: Bytes) -> bool {
         if message.len() > MAX_MESSAGE_BYTES {
             return false;
@@ -38,7 +38,7 @@ impl Link {
         network.send(NetworkMsg::PublishProposalPart(message)).await.is_ok()
     }
 
-    /// The nodes that this one is connected with; none after the end.
+    /// Returns the connected nodes. The list is empty once consensus has ended.
     pub async fn peers(&self) -> Vec<NodeName> {
         let requests = self.0.borrow().requests.clone();
         if requests.is_closed() {
@@ -48,17 +48,17 @@ impl Link {
         dump.iter().flat_map(|dump| dump.peers.keys()).filter_map(|id| NodeName::of_peer_id(&id.to_bytes())).collect()
     }
 
-    /// Starts the engine again, with new connections. It recovers its votes as after a crash.
+    /// Restarts the engine with new connections. It recovers its votes as it would after a crash.
     pub fn restart(&self) {
         self.0.borrow().restart.notify_one();
     }
 
-    /// Whether this node votes now, and if not, why.
+    /// Returns this node's current role.
     pub fn role(&self) -> Role {
         self.0.borrow().role
     }
 
-    /// Whether consensus has ended.
+    /// Returns true if consensus has ended.
     pub fn has_ended(&self) -> bool {
         self.0.has_changed().is_err()
     }

@@ -1,7 +1,7 @@
-//! When the next height begins: no block is made for its own sake.
+//! Decides when the next height starts, to avoid producing empty blocks.
 //!
-//! After a decision the engine waits for our word. It comes when the chain is ready, when a validator
-//! elsewhere has begun, or when a peer claims to be further than we are.
+//! After a decision the engine waits for our signal. We send it when the chain is ready, when another validator has
+//! started the height, or when a peer claims to be ahead of us.
 
 use crate::{
     chain::Chain,
@@ -27,8 +27,8 @@ use tokio::{
     time::sleep,
 };
 
-/// The highest tip that peers claim. Nobody signs a claim, so it shortens a wait to `patience`, and never ends
-/// it at once: a lying peer can make us begin a height, and so make an empty block, only so often.
+/// The highest tip claimed by any peer. Claims are unsigned, so a claim only shortens the wait to `delay` instead of
+/// ending it. This limits how often a lying peer can trigger an empty block.
 #[derive(Debug)]
 pub(crate) struct Tips {
     patience: Duration,
@@ -41,14 +41,14 @@ impl Tips {
         Self { patience, claimed: AtomicU64::new(0), changed: Notify::new() }
     }
 
-    /// Takes note of a claim.
+    /// Records a height claimed by a peer.
     pub(crate) fn note_claim(&self, height: BlockHeight) {
         if self.claimed.fetch_max(height.0, Ordering::Relaxed) < height.0 {
             self.changed.notify_waiters();
         }
     }
 
-    /// Returns some time after a peer claimed to have decided `height`.
+    /// Waits until a peer claims to have decided `height`, then for the configured delay.
     async fn claimed(&self, height: BlockHeight) {
         loop {
             let changed = self.changed.notified();
@@ -60,7 +60,7 @@ impl Tips {
     }
 }
 
-/// What the wait for one height needs.
+/// The state needed to wait for the start of a height.
 pub(crate) struct Pace<C> {
     pub(crate) chain: Arc<C>,
     pub(crate) tips: Arc<Tips>,
@@ -68,7 +68,7 @@ pub(crate) struct Pace<C> {
 }
 
 impl<C: Chain> Pace<C> {
-    /// Returns when `height` should begin under `validators`.
+    /// Waits until `height` should start under `validators`.
     pub(crate) async fn wait(&self, height: BlockHeight, validators: &Validators, events: RxEvent<Ledger>) {
         tokio::select! {
             () = self.chain.ready(height.into()) => {}
@@ -77,7 +77,7 @@ impl<C: Chain> Pace<C> {
         }
     }
 
-    /// Returns when a validator's vote or proposal for `height` or a later one has arrived and its signature verifies.
+    /// Waits for a correctly signed vote or proposal from a validator for `height` or later.
     async fn begun_elsewhere(&self, height: BlockHeight, validators: &Validators, mut events: RxEvent<Ledger>) {
         use arc_malachitebft_app::engine::util::events::Event;
         loop {
@@ -87,7 +87,7 @@ impl<C: Chain> Pace<C> {
                         return;
                     }
                 }
-                // Too many messages to have looked at them all: something is going on.
+                // We missed messages because there were too many, so assume that the height has started.
                 Err(RecvError::Lagged(_)) => return,
                 Err(RecvError::Closed) => std::future::pending().await,
                 Ok(_) => {}

@@ -1,11 +1,11 @@
-//! Where a signing state belongs: to the folder in which it was made.
+//! Detects a signing state that was copied out of the folder in which it was created.
 //!
-//! A copy of the folder is as old as the copying, and nothing that was copied can tell. What a copy cannot have is the
-//! folder itself: its number on the disk, and when it was made. Both stand in a file beside the state, and differ where
-//! the folder was copied or unpacked from an archive. A disk that was put back as a whole is not noticed.
+//! A copied state may be out of date, and its contents cannot reveal that. However, a copied or unpacked folder has a
+//! different inode number and creation time, so both are recorded in a marker file next to the state. Restoring an
+//! entire disk image is not detected.
 //!
 //! ```text
-//! file = number u64, decimal ‖ " " ‖ nanoseconds from 1970 to when it was made, or "-" ‖ "\n"
+//! file = inode u64, decimal ‖ " " ‖ creation time in Unix nanoseconds, or "-" ‖ newline
 //! ```
 
 use std::{
@@ -16,8 +16,8 @@ use std::{
     time::UNIX_EPOCH,
 };
 
-/// Whether the state in `folder` was made elsewhere. One without a mark is taken to be at home: whoever moved a stopped
-/// node for good takes the mark away.
+/// Returns true if the state in `folder` was created in another folder. A state without a marker is not treated as a
+/// copy, so an operator who permanently moves a stopped node deletes the marker.
 pub(crate) fn is_copy(folder: &Path) -> io::Result<bool> {
     match fs::read_to_string(folder.join(PLACE_FILE)) {
         Ok(mark) => Ok(!Place::parse(&mark).is_some_and(|place| place.may_be(Place::of(folder)))),
@@ -26,16 +26,16 @@ pub(crate) fn is_copy(folder: &Path) -> io::Result<bool> {
     }
 }
 
-/// Marks `folder` as home, unless it is marked.
+/// Writes the marker for `folder` unless it already has one.
 pub(crate) fn settle(folder: &Path) -> io::Result<()> {
     if folder.join(PLACE_FILE).exists() { Ok(()) } else { mark(folder) }
 }
 
-/// A folder as its file system knows it.
+/// The identity of a folder in its file system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Place {
     number: u64,
-    /// Not every file system says when a folder was made.
+    /// The creation time, which not every file system provides.
     made_ns: Option<u128>,
 }
 
@@ -61,7 +61,7 @@ impl Place {
     }
 }
 
-/// Marks `folder` as the home of what is signed in it.
+/// Writes the marker that binds the signing state to `folder`.
 pub(crate) fn mark(folder: &Path) -> io::Result<()> {
     let place = Place::of(folder)?;
     let made = place.made_ns.map_or_else(|| "-".to_owned(), |made| made.to_string());
@@ -71,7 +71,7 @@ pub(crate) fn mark(folder: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-/// Its name in the folder of the signing state.
+/// Name of the marker file in the signing state's folder.
 const PLACE_FILE: &str = "place";
 
 #[cfg(test)]
@@ -92,7 +92,7 @@ mod tests {
         assert!(is_copy(&copy).unwrap());
         fs::rename(&home, &renamed).unwrap();
         assert!(!is_copy(&renamed).unwrap());
-        // Moved for good: whoever did it says so by taking the mark away.
+        // Deleting the marker confirms a permanent move.
         fs::remove_file(copy.join(PLACE_FILE)).unwrap();
         settle(&copy).unwrap();
         assert!(!is_copy(&copy).unwrap());

@@ -1,4 +1,4 @@
-//! Whether this node votes: decided at each start of the engine, from what lies in its folder.
+//! Determines at each engine start whether this node votes, based on the files in its folder.
 
 use crate::{
     chain::Next,
@@ -15,43 +15,42 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Whether a node votes, and if not, why.
+/// A node's voting status, with the reason if it does not vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Role {
-    /// It votes whenever its key is in the set.
+    /// The node votes whenever its key is in the set.
     Validator,
-    /// It has no validator key.
+    /// The node has no validator key.
     Follower,
-    /// Its key has been used, and the state of what it signed is not here: put back from a backup, or moved.
-    /// It votes no more; a new key can be handed over to. Alone, it needs a new chain and anchor.
+    /// The key has been used, but its signing state is missing because the node was restored or moved. The key no
+    /// longer votes and must be replaced through a hand-over. A sole validator needs a new chain and anchor.
     LostSigningState,
-    /// The state of what it signed was made in another folder: a copy, which may be older than what was signed since.
-    /// It votes no more here.
+    /// The signing state was copied from another folder and may be out of date. The key no longer votes on this node.
     CopiedSigningState,
-    /// Alone, it has voted up to this height, and the chain here ends below: an older one was put back. Nobody can
-    /// give it the blocks between, and it must not make others in their place.
+    /// The sole validator has voted up to this height, but an older chain was restored. No peer can supply the missing
+    /// blocks, and the node must not produce different ones.
     LostBlocks(Height),
-    /// Its key was seen to sign elsewhere. It votes no more here.
+    /// The key was seen signing elsewhere. It no longer votes on this node.
     SpentKey,
-    /// It has voted at this height and lost the log of why, the blocks voted on, or those up to there. It follows, and
-    /// votes again by itself once it is past that height.
+    /// The node voted at this height but lost its write-ahead log, the blocks it voted on, or earlier blocks. It acts
+    /// as a follower and resumes voting automatically once it is past that height.
     LostLog(Height),
 }
 
-/// How far the chain of a node is when it starts.
+/// The state of a node's chain at startup.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "the caller knows its chain")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct Standing {
-    /// The chain.
+    /// The chain ID.
     pub chain_id: Digest,
     /// The height to decide next.
     pub next: Next,
-    /// The headers of the undecided blocks kept at that height.
+    /// The header hashes of the undecided blocks stored at that height.
     pub kept: Vec<Digest>,
 }
 
-/// What this node may do, and the guarded key if it votes.
+/// Determines the node's role and returns it with the signer, if the node votes.
 pub(crate) fn choose(config: &Config, standing: &Standing) -> Result<(Role, Option<Guarded>), Error> {
     let Some(ValidatorKey { key, used_marker }) = &config.validator else { return Ok((Role::Follower, None)) };
     let public = PublicKey(key.verifying_key().to_bytes());
@@ -65,14 +64,14 @@ pub(crate) fn choose(config: &Config, standing: &Standing) -> Result<(Role, Opti
             place::settle(&config.folder).map_err(Error::Disk)?;
             state
         }
-        // The chain of one that has signed stands here, or the key was used before.
+        // The chain already has blocks or the key was used before, so a signing state should exist.
         None if standing.next.height > Height(1) || used_marker.exists() => return Ok((Role::LostSigningState, None)),
         None => create(&path, used_marker, &chain_id, &public)?,
     };
     Ok((Role::Validator, Some(Guarded::new(chain_id, key.clone(), state, wal_path(config, true)))))
 }
 
-/// What role a stopped node would have at its next start. Writes nothing.
+/// Returns the role that a stopped node would have at its next start, without changing its state.
 pub fn outlook(folder: &Path, validator: &ValidatorKey, standing: &Standing) -> Result<Role, Error> {
     let public = PublicKey(validator.key.verifying_key().to_bytes());
     let Some(state) = SigningState::open(&folder.join(STATE_FILE), &standing.chain_id, &public)? else {
@@ -82,7 +81,7 @@ pub fn outlook(folder: &Path, validator: &ValidatorKey, standing: &Standing) -> 
     Ok(silenced(&state, folder, standing).map_err(Error::Disk)?.unwrap_or(Role::Validator))
 }
 
-/// Why a key with this state does not sign, if it does not.
+/// Returns the role that prevents a key with this state from signing, if any.
 fn silenced(state: &SigningState, folder: &Path, standing: &Standing) -> io::Result<Option<Role>> {
     let is_alone = standing.next.set.validators().len() == 1;
     Ok(if state.is_spent() {
@@ -98,10 +97,10 @@ fn silenced(state: &SigningState, folder: &Path, standing: &Standing) -> io::Res
     })
 }
 
-/// Prepares a new validator key on a node that has a chain already: a follower that is to vote.
+/// Prepares a new validator key on a node that already has a chain, so that a follower can become a validator.
 ///
-/// Without it such a node cannot be told from one that was put back from a backup. Refused if the key is marked
-/// as used, or has a signing state in `folder`.
+/// Without this step, such a node is indistinguishable from one restored from a backup. Fails if the key is marked as
+/// used or has a signing state in `folder`.
 pub fn enrol(folder: &Path, validator: &ValidatorKey, chain_id: &Digest) -> Result<(), Error> {
     crate::private_folder(folder).map_err(Error::Disk)?;
     if validator.used_marker.exists() {
@@ -111,11 +110,12 @@ pub fn enrol(folder: &Path, validator: &ValidatorKey, chain_id: &Digest) -> Resu
     create(&folder.join(STATE_FILE), &validator.used_marker, chain_id, &public).map(|_| ())
 }
 
-/// The marker first: a crash between the two leaves a key that does not vote, never one that votes twice.
+/// Writes the used marker before the signing state, so that a crash in between disables the key instead of risking a
+/// double vote.
 fn create(path: &Path, marker: &Path, chain_id: &Digest, key: &PublicKey) -> Result<SigningState, Error> {
     write_marker(marker).map_err(Error::Disk)?;
     let state = SigningState::create(path, chain_id, key)?;
-    // The folder has no mark yet, or one that came with a copy of an earlier key's.
+    // Overwrite any folder marker that was copied along with an earlier key's state.
     path.parent().map_or(Ok(()), place::mark).map_err(Error::Disk)?;
     Ok(state)
 }
@@ -128,20 +128,21 @@ fn write_marker(marker: &Path) -> io::Result<()> {
     }
 }
 
-/// The chain ends below the votes, or lacks a block that was voted on: an older one was put back. With its log alone
-/// the engine would decide on what is not there.
+/// Returns true if an older chain was restored: it ends below the votes or lacks a block that was voted on. Replaying
+/// the log would make the engine decide on a missing block.
 fn has_lost_blocks(state: &SigningState, Standing { next, kept, .. }: &Standing) -> bool {
     let is_lost = |vote: &SignedVote| vote.header_hash != Digest::ZERO && !kept.contains(&vote.header_hash);
     state.height() > next.height || (state.height() == next.height && state.votes().iter().any(is_lost))
 }
 
-/// Votes without their reasons: the engine would have forgotten its lock. One validator alone is held to its own votes
-/// by the signing state itself.
+/// Returns true if there are votes at the next height but no write-ahead log, so the engine would forget its lock. A
+/// sole validator does not need this check, because the signing state already binds it to its votes.
 fn has_lost_log(state: &SigningState, folder: &Path, standing: &Standing) -> bool {
     state.height() == standing.next.height && !folder.join(LOG_FILE).exists()
 }
 
-/// Forgets the reasons of votes, since they name a block that is not here. The next start follows past them.
+/// Deletes the write-ahead log because it refers to a missing block. After the next start, the node follows until it is
+/// past its old votes.
 pub(crate) fn forget_log(folder: &Path) -> io::Result<()> {
     std::fs::remove_file(folder.join(LOG_FILE))
 }
@@ -150,7 +151,7 @@ fn state_path(config: &Config) -> PathBuf {
     config.folder.join(STATE_FILE)
 }
 
-/// Where the engine writes ahead. What a follower writes is not taken for the reasons of votes.
+/// Returns the path of the write-ahead log. Followers use a separate file so that it is not mistaken for a voting log.
 pub(crate) fn wal_path(config: &Config, is_voting: bool) -> PathBuf {
     config.folder.join(if is_voting { LOG_FILE } else { "follower.wal" })
 }

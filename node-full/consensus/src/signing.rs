@@ -1,4 +1,4 @@
-//! The signing state: what this node's validator key has signed last, on disk before a signature leaves.
+//! The signing state: the validator key's latest votes, written to disk before a signature is released.
 //!
 //! ```text
 //! file   = "MPSS" ‖ version u8 (1) ‖ spent u8 ‖ chain id 32 ‖ key 32 ‖ height u64
@@ -6,10 +6,10 @@
 //! vote   = round u32 ‖ kind u8 ‖ proof-of-lock round i32 ‖ header hash 32
 //! ```
 //!
-//! A vote is signed if it comes after everything signed at its height, or if it is byte for byte one of
-//! those; never if it contradicts one. The file is replaced as a whole, mode 0600, and belongs into no
-//! backup: put back from yesterday it would allow to sign today's heights again. A key that was used, on a
-//! node that has lost its file, therefore signs no more: see [`Role::LostSigningState`](crate::Role::LostSigningState).
+//! A vote is signed only if it comes after everything signed at its height or is identical to an earlier vote.
+//! Conflicting votes are never signed. The file is replaced atomically, has mode 0600, and must be excluded from
+//! backups, because restoring an old copy would allow heights to be signed twice. For the same reason, a used key whose
+//! file is lost no longer signs: see [`Role::LostSigningState`](crate::Role::LostSigningState).
 
 use medproof_core::{
     certificate::VoteKind,
@@ -24,12 +24,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// What the key has signed, as it stands on disk.
+/// The on-disk record of what the key has signed.
 #[derive(Debug)]
 pub struct SigningState {
     path: PathBuf,
     record: Record,
-    /// Held as long as this value lives: two that remember apart could sign apart.
+    /// An exclusive lock held for this value's lifetime, because two instances could sign conflicting votes.
     _lock: File,
 }
 
@@ -38,7 +38,7 @@ pub struct SigningState {
 pub struct Ballot {
     /// The height voted on.
     pub height: Height,
-    /// The round, the kind and what is voted for.
+    /// The round, kind and value of the vote.
     pub vote: SignedVote,
 }
 
@@ -51,32 +51,32 @@ pub struct SignedVote {
     pub kind: VoteKind,
     /// The round of the proof of lock, −1 for none.
     pub lock_round: i32,
-    /// The header voted for, zeros for none.
+    /// The hash of the header voted for, or zeros for a nil vote.
     pub header_hash: Digest,
 }
 
-/// Why the key does not sign.
+/// The reason that signing failed.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum SigningError {
-    /// It signed something else at this height, round and kind.
+    /// The key signed a different value for this height, round and kind.
     Contradiction,
-    /// It signed for a later step already.
+    /// The key has already signed for a later step.
     Past,
-    /// It was seen to sign elsewhere, without this file.
+    /// The key was seen signing elsewhere, without this file.
     Spent,
-    /// Another process has the file, or one that is about to end.
+    /// Another process, possibly one that is shutting down, holds the file's lock.
     InUse,
-    /// The file is not what this version wrote.
+    /// The file is corrupted or has an unsupported version.
     Unreadable(DecodeError),
-    /// The file is of another chain or another key.
+    /// The file belongs to another chain or key.
     Foreign,
     /// The disk failed.
     Disk(io::Error),
 }
 
 impl SigningError {
-    /// The stable code.
+    /// Returns the stable error code.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Contradiction => "consensus.signing.contradiction",
@@ -125,7 +125,7 @@ impl SigningState {
         Ok(Some(Self { path: path.to_owned(), record, _lock: lock }))
     }
 
-    /// Writes the file of a key that has signed nothing on this chain. Refused if there is one.
+    /// Creates the file for a key that has not signed on this chain. Fails if the file exists.
     pub fn create(path: &Path, chain_id: &Digest, key: &PublicKey) -> Result<Self, SigningError> {
         let lock = lock(path)?;
         if path.exists() {
@@ -147,8 +147,8 @@ impl SigningState {
         Ok(())
     }
 
-    /// Takes note of a precommit by this key that stands in a certificate. If it cannot have been signed under
-    /// this file, the key is in use elsewhere, and signs no more here: `Err(Spent)`.
+    /// Checks a precommit by this key that was found in a certificate. If this file cannot account for it, the key is
+    /// in use elsewhere: it is permanently disabled here and `Err(Spent)` is returned.
     pub fn witness(&mut self, ballot: &Ballot) -> Result<(), SigningError> {
         if self.record.explains(ballot) {
             return Ok(());
@@ -159,17 +159,17 @@ impl SigningState {
         Err(SigningError::Spent)
     }
 
-    /// Whether the key was seen to sign without this file.
+    /// Returns true if the key was seen signing without this file.
     pub const fn is_spent(&self) -> bool {
         self.record.spent
     }
 
-    /// The height of the last vote, 0 before the first.
+    /// Returns the height of the last vote, or 0 before the first.
     pub const fn height(&self) -> Height {
         self.record.height
     }
 
-    /// What was signed at that height, in the order of signing.
+    /// Returns the votes signed at that height, in signing order.
     pub fn votes(&self) -> &[SignedVote] {
         &self.record.votes
     }
@@ -185,7 +185,7 @@ struct Record {
 }
 
 impl Record {
-    /// Whether `ballot` may be signed, and is new.
+    /// Returns true for a new ballot, false for a repeated one, and an error if it must not be signed.
     fn allows(&self, ballot: &Ballot) -> Result<bool, SigningError> {
         if self.spent {
             return Err(SigningError::Spent);
@@ -210,12 +210,13 @@ impl Record {
         Self { height: ballot.height, votes, ..self.clone() }
     }
 
-    /// Whether a signed `ballot` may come from here: earlier heights are forgotten, later ones not yet signed.
+    /// Returns true if this node could have signed `ballot`. Earlier heights are not tracked, and later ones have not
+    /// been signed.
     fn explains(&self, ballot: &Ballot) -> bool {
         ballot.height < self.height || (ballot.height == self.height && self.knows(&ballot.vote))
     }
 
-    /// Whether `vote` was signed at this height; the earliest rounds may have been forgotten.
+    /// Returns true if `vote` was signed at this height, or is from an early round that is no longer tracked.
     fn knows(&self, vote: &SignedVote) -> bool {
         let forgotten = self.votes.len() == MAX_VOTES && self.votes.first().is_some_and(|f| vote.step() < f.step());
         forgotten || self.votes.contains(vote)
@@ -254,7 +255,7 @@ impl Record {
         Ok(record)
     }
 
-    /// Replaces the file as a whole: a crash leaves the old one or the new one.
+    /// Replaces the file atomically.
     fn write(&self, path: &Path) -> io::Result<()> {
         let next = path.with_extension("next");
         let mut file = private(&next)?;
@@ -269,7 +270,7 @@ impl Record {
 }
 
 impl SignedVote {
-    /// Where a vote stands within its height: the order in which a validator signs.
+    /// Returns the vote's position in the signing order within its height.
     const fn step(&self) -> (u32, u8) {
         let kind = match self.kind {
             VoteKind::Proposal => 0,
@@ -305,7 +306,7 @@ fn get_votes(reader: &mut Reader<'_>) -> Result<Vec<SignedVote>, DecodeError> {
     if votes.is_sorted_by(|a, b| a.step() < b.step()) { Ok(votes) } else { Err(DecodeError::Order) }
 }
 
-/// Keeps others from the file beside it; the system lets go when this process ends, however it ends.
+/// Locks a companion file for exclusive access. The operating system releases the lock however the process exits.
 fn lock(path: &Path) -> Result<File, SigningError> {
     let file = private(&path.with_extension("lock")).map_err(SigningError::Disk)?;
     match file.try_lock() {
@@ -315,7 +316,7 @@ fn lock(path: &Path) -> Result<File, SigningError> {
     }
 }
 
-/// An empty file that only this user reads.
+/// Creates or truncates a file that only the current user can read.
 fn private(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     options.write(true).create(true).truncate(true);
@@ -328,5 +329,5 @@ const MAGIC: [u8; 4] = *b"MPSS";
 const VERSION: u8 = 1;
 const VOTE_LEN_BYTES: usize = 41;
 
-/// 64 rounds; what was signed before them is past.
+/// Enough for 64 rounds. Votes for earlier rounds are rejected as past.
 const MAX_VOTES: usize = 192;

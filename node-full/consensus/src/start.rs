@@ -1,4 +1,4 @@
-//! Starting the engine, and what is held of it then.
+//! Starting, supervising and stopping the engine.
 
 use crate::{
     actors::Actors,
@@ -32,7 +32,7 @@ use tokio::{
     task::JoinHandle,
 };
 
-/// Consensus, running. Dropped without [`Self::stop`], it stops as by a power cut.
+/// A handle to running consensus. Dropping it without [`Self::stop`] aborts consensus, as a power cut would.
 #[derive(Debug)]
 pub struct Handle {
     name: NodeName,
@@ -59,7 +59,7 @@ pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Handle
     Ok(Handle { name, link: Link(link), listen, stop: Some(stop), task, has_ended: false })
 }
 
-/// Starts the engine in the role that the folder allows.
+/// Starts the engine in the role determined by the state in its folder.
 async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App<C>), Error> {
     let (role, signer) = choose(config, &standing(&*chain).await?)?;
     let verifier = StrictVerifier::new(chain.chain_id(), Arc::default());
@@ -78,8 +78,8 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App
     Ok((engine, app))
 }
 
-/// Runs the engine to its end. The engine takes its key at its start, so it starts again when the key may vote again,
-/// and when its log names a block that a restored chain lacks.
+/// Runs the engine until it ends. The engine only takes its key at startup, so it is restarted when the key may vote
+/// again. It is also restarted when its log refers to a block that a restored chain lacks.
 async fn supervise<C: Chain>(
     config: &Config,
     (mut engine, mut app): (Engine, App<C>),
@@ -95,7 +95,7 @@ async fn supervise<C: Chain>(
             Err(Error::MissingBlock) => {
                 released(config).await?;
                 forget_log(&config.folder).map_err(Error::Disk)?;
-                // A second time at one height, the log was not the cause.
+                // If this happens twice at the same height, the log was not the cause.
                 let height = chain.next().await?.height;
                 if log_forgotten_at.replace(height) == Some(height) || stopped.is_terminated() {
                     return Err(Error::MissingBlock);
@@ -117,32 +117,32 @@ pub(crate) async fn standing(chain: &impl Chain) -> Result<Standing, Error> {
 }
 
 impl Handle {
-    /// Whether this node votes now, and if not, why.
+    /// Returns this node's current role.
     pub fn role(&self) -> Role {
         self.link.role()
     }
 
-    /// The node's name, as its peers configure it.
+    /// Returns the node's name, which peers use in their configuration.
     pub const fn name(&self) -> NodeName {
         self.name
     }
 
-    /// The way to the other nodes.
+    /// Returns a handle for communicating with other nodes.
     pub fn link(&self) -> Link {
         self.link.clone()
     }
 
-    /// Where the node listens: as configured, with the port that the system chose if that was 0.
+    /// Returns the listen address, with the actual port if port 0 was configured.
     pub const fn listen(&self) -> SocketAddr {
         self.listen
     }
 
-    /// How many nodes this one is connected with; 0 after the end.
+    /// Returns the number of connected peers, or 0 once consensus has ended.
     pub async fn peers(&self) -> usize {
         self.link.peers().await.len()
     }
 
-    /// Returns when consensus has ended, and why, the first time it is asked.
+    /// Waits until consensus ends. Only the first call returns the error, if there was one.
     pub async fn ended(&mut self) -> Result<(), Error> {
         if self.has_ended {
             return Ok(());
@@ -165,7 +165,7 @@ impl Drop for Handle {
     }
 }
 
-/// The engine's actors and channels. Dropped, it kills them.
+/// The engine's actors and channels. The actors are killed on drop.
 struct Engine {
     channels: Channels<Ledger>,
     actors: Actors,
@@ -174,7 +174,7 @@ struct Engine {
     signer: Option<Guarded>,
 }
 
-/// Why an engine that did not fail has ended.
+/// The reason that an engine exited without an error.
 enum End {
     Stopped,
     Restart,
@@ -196,7 +196,7 @@ impl Engine {
                 let signer = Box::new(signer.clone());
                 (identity, ConsensusContext::new_validator(address, Box::new(verifier), signer))
             }
-            // An address that is in no set, so that the engine never takes its turn.
+            // Use an address that is in no validator set, so that the engine never proposes or votes.
             None => {
                 let address = Address(PublicKey(config.node_name().0));
                 let identity = NetworkIdentity::new(config.node_name().to_string(), keys, None);
@@ -225,7 +225,7 @@ impl Engine {
         }
     }
 
-    /// Answers the engine until it ends or is stopped; what was asked before the stop is still answered.
+    /// Serves the engine's requests until it ends or is stopped. A request in progress is completed before stopping.
     async fn run<C: Chain>(
         mut self,
         mut app: App<C>,
@@ -267,12 +267,12 @@ impl Engine {
             }
             patience = Duration::MAX;
         };
-        // The engine waits for an answer soon; stopped in the midst of something it would log errors.
+        // Let the engine block on its next request. Stopping it mid-operation would log errors.
         tokio::time::sleep(SETTLE).await;
         Ok(end)
     }
 
-    /// Returns when another start would find the signing state free, or at the latest after some time.
+    /// Waits, up to a timeout, until the signing state is released for the next start.
     async fn signing_state_closed(&self) {
         let Some(signer) = &self.signer else { return };
         let start = Instant::now();
@@ -281,7 +281,8 @@ impl Engine {
         }
     }
 
-    /// The supervisor stays up after a failure of the write-ahead log, on purpose, and goes down after any other.
+    /// Determines why the engine ended. Its supervisor deliberately stays up after a write-ahead log failure and exits
+    /// after any other failure.
     async fn why_ended(&mut self) -> Error {
         if let Some(error) = self.signer.as_ref().and_then(Guarded::take_failure) {
             return Error::Signing(error);
@@ -294,21 +295,21 @@ impl Engine {
     }
 }
 
-/// Whether a validator that follows past its old votes would vote if it started now.
+/// Returns true if a validator that is following past its old votes would vote if restarted now.
 async fn may_vote_again(role: Role, config: &Config, chain: &impl Chain) -> Result<bool, Error> {
     let (Role::LostLog(voted), Some(validator)) = (role, &config.validator) else { return Ok(false) };
     let standing = standing(chain).await?;
     Ok(standing.next.height >= voted && outlook(&config.folder, validator, &standing)? == Role::Validator)
 }
 
-/// Returns when another engine can start in the place of the one that has ended.
+/// Waits until the old engine's resources are free for a new one.
 async fn released(config: &Config) -> Result<(), Error> {
     closed(config, START_PATIENCE).await;
     free_place(config.listen).map(|_| ()).map_err(Error::Listen)
 }
 
-/// Returns when the engine has let go of its port and its log, or after `patience`. It closes the log after its end, on a
-/// thread that nobody can wait for.
+/// Waits up to `timeout` for the engine to release its port and log. It closes the log after exiting, on a thread that
+/// cannot be joined.
 async fn closed(config: &Config, patience: Duration) {
     let start = Instant::now();
     let is_locked = |is_voting| File::open(wal_path(config, is_voting)).is_ok_and(|log| log.try_lock().is_err());
@@ -317,8 +318,8 @@ async fn closed(config: &Config, patience: Duration) {
     }
 }
 
-/// The address, with a free port in place of 0. The engine does not say that it could not listen, so it is tried
-/// before.
+/// Checks that the address can be bound and replaces port 0 with a free port. The engine itself does not report a
+/// failure to listen.
 fn free_place(listen: SocketAddr) -> std::io::Result<SocketAddr> {
     TcpListener::bind(listen)?.local_addr()
 }
@@ -331,14 +332,14 @@ async fn validator_identity(signer: &Guarded, keys: Keypair) -> Result<NetworkId
     Ok(NetworkIdentity::new_validator(address.clone(), keys, address, encode(&proof)))
 }
 
-/// How long the engine may take until its first question.
+/// Timeout for the engine's first request.
 const START_PATIENCE: Duration = Duration::from_secs(30);
 
-/// How long a node that waits for work goes on waiting when a peer claims to be further.
+/// Delay before an idle node starts a height after a peer claims to be ahead.
 const CLAIM_PATIENCE: Duration = Duration::from_secs(10);
 
-/// How long the engine may take to come to rest.
+/// Time allowed for the engine to become idle.
 const SETTLE: Duration = Duration::from_millis(50);
 
-/// How long the engine's parts may take to let go of the key, or of the log and the port.
+/// Timeout for the engine to release the key, or the log and the port.
 const CLOSE_PATIENCE: Duration = Duration::from_secs(2);

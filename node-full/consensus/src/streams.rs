@@ -1,12 +1,12 @@
-//! Blocks in pieces: cut for the way out, put together on the way in, within bounds.
+//! Splits blocks into streams for sending, and reassembles received streams within memory limits.
 //!
 //! ```text
-//! stream = Lead (header, proposer's signature) ‖ pieces of the body ‖ end
+//! stream = head (header, proposer's signature) ‖ pieces of the body ‖ end
 //! ```
 //!
-//! Pieces are not signed. What they make up counts only if the proposer signed the header in the lead and the
-//! chain finds the body to be that header's. Until then they are held against the neighbour that delivered
-//! them, and a neighbour's oldest stream makes room for its newest.
+//! Pieces are not signed. The reassembled block is accepted only if the proposer signed its header and the chain
+//! confirms that the body matches. Until then, pieces count towards the quota of the peer that delivered them, and a
+//! peer's oldest stream is evicted to make room for its newest.
 
 use crate::engine::context::{Lead, Part};
 use arc_malachitebft_app::{
@@ -23,14 +23,14 @@ use std::{
     time::{SystemTime, UNIX_EPOCH},
 };
 
-/// A block put together, its lead not yet verified.
+/// A reassembled block whose signature has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Streamed {
     pub(crate) lead: Lead,
     pub(crate) body: Bytes,
 }
 
-/// Cuts a block into the messages that carry it.
+/// Splits a block into stream messages.
 pub(crate) fn cut(stream_id: &StreamId, lead: Lead, body: &Bytes) -> Vec<StreamMessage<Part>> {
     let pieces = (0..body.len()).step_by(PIECE_LEN_BYTES);
     let piece = |at: usize| Part::Body(body.slice(at..body.len().min(at + PIECE_LEN_BYTES)));
@@ -39,8 +39,8 @@ pub(crate) fn cut(stream_id: &StreamId, lead: Lead, body: &Bytes) -> Vec<StreamM
     (0..).zip(contents).map(|(sequence, content)| StreamMessage::new(stream_id.clone(), sequence, content)).collect()
 }
 
-/// A name that this node has not given to a stream before: the same block travels again in a later round, and
-/// what a node sent before a restart must not be taken for a part of it.
+/// Returns a stream ID that this node has never used. A block may be sent again in a later round, and messages from
+/// before a restart must not be mixed into the new stream.
 pub(crate) fn new_name() -> StreamId {
     static START_NANOS: OnceLock<u128> = OnceLock::new();
     static COUNT: AtomicU64 = AtomicU64::new(0);
@@ -50,7 +50,7 @@ pub(crate) fn new_name() -> StreamId {
     StreamId::new([&start[..], &count].concat().into())
 }
 
-/// Streams that have not ended.
+/// The incomplete incoming streams.
 #[derive(Debug)]
 pub(crate) struct Streams {
     max_body_bytes: usize,
@@ -58,7 +58,7 @@ pub(crate) struct Streams {
     arrivals: u64,
 }
 
-/// The publisher and its name for the stream.
+/// The publisher and its stream ID.
 type Key = (PeerId, Bytes);
 
 #[derive(Debug)]
@@ -71,12 +71,12 @@ struct Open {
 }
 
 impl Streams {
-    /// For bodies of at most `max_body_bytes`; a neighbour may have two of them in flight.
+    /// Creates a buffer for bodies of up to `max_body_bytes`. Each peer may have twice that amount in flight.
     pub(crate) fn new(max_body_bytes: usize) -> Self {
         Self { max_body_bytes, open: BTreeMap::new(), arrivals: 0 }
     }
 
-    /// Takes a message that `from` delivered and `publisher` sent; gives the block that it completes.
+    /// Adds a message sent by `publisher` and delivered by `from`. Returns the block if it is now complete.
     pub(crate) fn add(&mut self, from: PeerId, publisher: PeerId, message: StreamMessage<Part>) -> Option<Streamed> {
         let key = (publisher, message.stream_id.to_bytes());
         self.arrivals += 1;
@@ -142,10 +142,10 @@ impl Open {
     }
 }
 
-/// Below the size of one gossiped message, and large enough that a block is few messages.
+/// Size of a body piece: below the gossip message limit, but large enough that a block needs few messages.
 const PIECE_LEN_BYTES: usize = 128 * 1024;
 
-/// Streams that one neighbour may have open.
+/// Maximum number of open streams per peer.
 const MAX_STREAMS: usize = 64;
 
 #[cfg(test)]

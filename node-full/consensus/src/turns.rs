@@ -1,8 +1,9 @@
-//! Whose turn is not waited for: a validator that is down costs the others their full patience once, not in each turn.
+//! Skips the rounds of absent proposers, so that a validator that is down causes one full timeout instead of one per
+//! turn.
 //!
-//! A validator is *away* from the moment its turn passes without a block until it supports a decided block again. Each node
-//! judges that for itself. Timeouts decide nothing about safety, and every round after each validator's first has the
-//! full ones, so a wrong judgement costs a round.
+//! A validator counts as *away* from the time it misses its turn to propose until it supports a decided block again.
+//! Each node tracks this independently. Timeouts do not affect safety, and only each validator's first round at a
+//! height is shortened, so a mistake costs one round.
 
 use crate::engine::context::{BlockHeight, Ledger, Validators};
 use arc_malachitebft_app::types::core::{self as engine, LinearTimeouts, Round, Timeout, TimeoutKind};
@@ -29,7 +30,7 @@ impl Turns {
         Self { usual, away: BTreeSet::new() }
     }
 
-    /// Notes that `height` was decided in `round`. `is_present` says who supported the block.
+    /// Records that `height` was decided in `round`. `is_present` returns true for validators that supported the block.
     pub(crate) fn decided(
         &mut self,
         validators: &Validators,
@@ -55,13 +56,13 @@ impl engine::Timeouts<Ledger> for Timeouts {
     }
 }
 
-/// Each validator's first round at `height`.
+/// Iterates over each validator's first round as proposer at `height`.
 fn first_turns(validators: &Validators, height: BlockHeight) -> impl Iterator<Item = (u32, &PublicKey)> {
     let rounds = (0..u32::BITS).take(validators.set().validators().len());
     rounds.map(move |round| (round, validators.proposer(height, Round::new(round)).key()))
 }
 
-/// How long each step of a skipped round waits.
+/// Timeout for each step of a skipped round.
 const GLANCE: Duration = Duration::from_millis(2);
 
 #[cfg(test)]

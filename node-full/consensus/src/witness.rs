@@ -1,8 +1,8 @@
-//! What this node has verified at the current height: prevotes, which prove locks, and proposals, which a
-//! block is streamed again with.
+//! Messages verified at the current height: prevotes, to prove locks, and proposals, whose signatures are needed to
+//! restream a block.
 //!
-//! A block that comes again "with proof of lock" is believed to be locked only if a quorum of prevotes for it
-//! passed this node's verifier: a proposer cannot escape the time bound by claiming one.
+//! A block that is proposed again with a proof of lock counts as locked only if this node has verified a quorum of
+//! prevotes for it. A proposer therefore cannot bypass the timestamp check by claiming a lock.
 
 use crate::engine::context::{Address, BlockHeight, HeaderHash, Proposal, Validators, VoteSignature};
 use arc_malachitebft_app::types::core::Round;
@@ -18,16 +18,16 @@ pub(crate) struct Witness {
     proposals: BTreeMap<Proposed, VoteSignature>,
 }
 
-/// A proposal, by what is signed.
+/// The signed fields that identify a proposal.
 type Proposed = (Round, Round, HeaderHash, Address);
 
 impl Witness {
-    /// Forgets all and turns to `height`.
+    /// Clears all records and starts `height`.
     pub(crate) fn begin(&mut self, height: BlockHeight) {
         *self = Self { height, ..Self::default() };
     }
 
-    /// Takes note of a verified prevote.
+    /// Records a verified prevote.
     pub(crate) fn saw_prevote(&mut self, height: BlockHeight, round: Round, hash: HeaderHash, key: PublicKey) {
         let count = self.counts.entry(key).or_default();
         if height != self.height || *count == MAX_PER_VALIDATOR {
@@ -38,7 +38,7 @@ impl Witness {
         }
     }
 
-    /// Takes note of a verified proposal.
+    /// Records a verified proposal.
     pub(crate) fn saw_proposal(&mut self, proposal: &Proposal, signature: VoteSignature) {
         if proposal.height == self.height && self.proposals.len() < MAX_PROPOSALS {
             let key = (proposal.round, proposal.lock_round, proposal.value, proposal.address);
@@ -46,25 +46,25 @@ impl Witness {
         }
     }
 
-    /// Whether a quorum of `validators` prevoted for `hash` in `round`.
+    /// Returns true if a quorum of `validators` prevoted for `hash` in `round`.
     pub(crate) fn is_locked(&self, round: Round, hash: HeaderHash, validators: &Validators) -> bool {
         let voters = self.prevotes.get(&(round, hash));
         let power = voters.map_or(0, |voters| voters.iter().map(|key| validators.power(key)).sum());
         validators.set().is_quorum(power)
     }
 
-    /// Whether `key` prevoted for `hash` in `round`.
+    /// Returns true if `key` prevoted for `hash` in `round`.
     pub(crate) fn has_prevoted(&self, round: Round, hash: HeaderHash, key: &PublicKey) -> bool {
         self.prevotes.get(&(round, hash)).is_some_and(|voters| voters.contains(key))
     }
 
-    /// The signature of a verified proposal.
+    /// Returns the signature of a verified proposal.
     pub(crate) fn signature(&self, proposal: &Proposal) -> Option<VoteSignature> {
         self.proposals.get(&(proposal.round, proposal.lock_round, proposal.value, proposal.address)).copied()
     }
 }
 
-/// Rounds and headers that one validator's prevotes are remembered for, so that none fills the memory.
+/// Maximum number of prevotes recorded per validator, to bound memory use.
 const MAX_PER_VALIDATOR: usize = 256;
 const MAX_PROPOSALS: usize = 1024;
 

@@ -1,4 +1,4 @@
-//! One validator: the zero-configuration default.
+//! Tests with a single validator, the default configuration.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -23,7 +23,7 @@ async fn one_validator_makes_certified_blocks_and_goes_on_after_a_restart() {
     node.chain.reach(5, LIMIT).await;
     handle.stop().await.expect("stops");
     let (before, hashes) = (node.chain.height(), node.chain.hashes());
-    // At the first attempt: the stop has closed all files.
+    // The first attempt must succeed, because stopping closed all files.
     let handle = start(node.config.clone(), Arc::clone(&node.chain)).await.expect("starts again");
     assert_eq!(handle.role(), Role::Validator);
     node.chain.reach(before + 5, LIMIT).await;

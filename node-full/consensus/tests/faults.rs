@@ -1,4 +1,4 @@
-//! What goes wrong: files lost, keys used twice, disks full, processes killed.
+//! Failure tests: lost files, keys used twice, full disks and killed processes.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -24,7 +24,7 @@ async fn run_to(node: &Node, height: u64) {
     handle.stop().await.expect("stops");
 }
 
-/// Starts and gives the role; the node must make no block.
+/// Starts the node, asserts that it produces no block, and returns its role.
 async fn stays_silent(node: &Node) -> Role {
     let before = node.chain.height();
     let handle = node.start().await;
@@ -76,7 +76,7 @@ async fn a_new_key_is_enrolled_on_a_node_that_has_a_chain() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn votes_whose_log_is_lost_bind_a_validator_to_silence_at_their_height() {
-    // One of four by itself: it votes for nothing, and decides nothing.
+    // With only one of four validators running, it votes nil and nothing is decided.
     let node = Node::new(1, Memory::new(vec![(1, set([1, 2, 3, 4]))]));
     let handle = node.start().await;
     assert_eq!(handle.role(), Role::Validator);
@@ -111,7 +111,7 @@ async fn a_validator_with_an_older_chain_follows_past_its_votes() {
 async fn a_log_that_names_a_lost_block_is_given_up() {
     let (mut nodes, first) = two_of_which_the_second_stopped().await;
     let newest = nodes[1].chain.height();
-    // It voted for none, and the others decided: nothing but the log names the block.
+    // Simulate a nil vote at a height that the others decided, so that only the log refers to the block.
     let state = nodes[1].config.folder.join("signing.state");
     fs::remove_file(&state).unwrap();
     let key = PublicKey(nodes[1].key.verifying_key().to_bytes());
@@ -129,7 +129,7 @@ async fn a_log_that_names_a_lost_block_is_given_up() {
     votes_again(&nodes, first, second).await;
 }
 
-/// Two validators with as many blocks, and no vote on the next. The first runs.
+/// Runs two validators to the same height, with no vote on the next, and stops the second.
 async fn two_of_which_the_second_stopped() -> (Vec<Node>, Handle) {
     let nodes = network(2, 0, &vec![(1, set([1, 2]))]);
     nodes.iter().for_each(|node| node.chain.eager_to.store(4, Ordering::SeqCst));
@@ -141,7 +141,7 @@ async fn two_of_which_the_second_stopped() -> (Vec<Node>, Handle) {
     (nodes, first)
 }
 
-/// The second has all blocks again, and its vote is needed for more.
+/// Asserts that the second validator, now caught up, votes again. New blocks need its vote.
 async fn votes_again(nodes: &[Node], first: Handle, second: Handle) {
     let newest = nodes[0].chain.height();
     for node in nodes {
@@ -161,7 +161,7 @@ async fn a_key_seen_to_sign_elsewhere_is_spent() {
     let (first, second) = (nodes[0].start().await, nodes[1].start().await);
     nodes[1].chain.reach(4, LIMIT).await;
     second.stop().await.expect("stops");
-    // All of the second node is lost but its key, and not even the marker tells.
+    // The second node loses everything but its key, including the used marker.
     fs::remove_dir_all(&nodes[1].config.folder).unwrap();
     fs::remove_file(&nodes[1].config.validator.as_ref().unwrap().used_marker).unwrap();
     nodes[1].chain = Memory::new(schedule);
@@ -182,7 +182,7 @@ async fn killed_at_any_moment_a_validator_contradicts_itself_never() {
     nodes[0].chain.reach(2, LIMIT).await;
     for kill in 0..8_u64 {
         let victim = (kill % 2) as usize + 2;
-        // Dropped, not stopped: whatever it was about to do is not done.
+        // Drop the handle instead of stopping it, to abort whatever the node was doing.
         handles[victim] = None;
         tokio::time::sleep(Duration::from_millis(37 * kill)).await;
         handles[victim] = Some(nodes[victim].start().await);
@@ -213,7 +213,7 @@ async fn killed_again_and_again_alone_it_proposes_the_same_block_and_goes_on() {
     let height = node.chain.height();
     run_to(&node, height + 3).await;
     node.chain.verify();
-    // A block is proposed once for each height, whatever happened after it was kept.
+    // Once a block is stored, no second block is built for its height.
     let (proposed, decided) = (node.chain.proposed.load(Ordering::SeqCst) as u64, node.chain.height());
     assert!(proposed <= decided + 1, "{proposed} proposed, {decided} decided");
 }
@@ -244,7 +244,7 @@ async fn a_full_disk_under_the_write_ahead_log_ends_consensus() {
     assert_eq!(ended.expect_err("no log, no votes").code(), "consensus.engine");
 }
 
-/// Runs itself once more where no file may grow above 512 bytes: enough to begin, too little for a height.
+/// Reruns itself with a 512-byte file size limit, which is enough to start but not to complete a height.
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_ahead_log_that_cannot_grow_ends_consensus() {
@@ -310,7 +310,7 @@ async fn a_signing_state_that_cannot_be_written_ends_consensus() {
     let node = alone();
     let mut handle = node.start().await;
     node.chain.reach(2, LIMIT).await;
-    // A folder in the place of the next file, as soon as there is none: even root cannot write there.
+    // Create a folder at the temporary file's path as soon as it is free, so that even root cannot write it.
     while fs::create_dir(node.config.folder.join("signing.next")).is_err() {}
     let ended = tokio::time::timeout(LIMIT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Disk(_)))), "{ended:?}");

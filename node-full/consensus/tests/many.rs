@@ -1,4 +1,4 @@
-//! Several nodes over loopback: agreement, catching up, following, and sets that change.
+//! Multi-node tests over loopback: agreement, catching up, followers and validator set changes.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -91,7 +91,7 @@ async fn large_blocks_travel_in_pieces_and_messages_beside_them() {
 #[tokio::test(flavor = "multi_thread")]
 async fn one_that_has_work_wakes_the_others_and_without_work_nobody_makes_blocks() {
     let nodes = network(4, 1, &vec![(1, set([1, 2, 3, 4]))]);
-    // Set before the start, so that nobody is in the middle of a further height, however slow the machine is.
+    // Set before starting, so that no node starts another height, however slow the machine is.
     let idle = 3;
     nodes.iter().for_each(|node| node.chain.eager_to.store(idle, Ordering::SeqCst));
     let handles = start_all(&nodes).await;
@@ -144,8 +144,8 @@ async fn a_stranger_is_not_let_in() {
     stop_all(vec![first, second]).await;
 }
 
-/// A validator whose key runs twice votes for two blocks at once. Below a third of the power that decides
-/// nothing twice, and the others say who it is, or the key finds itself spent.
+/// A key running on two nodes votes for two blocks at once. With less than a third of the power it cannot cause a fork,
+/// and either the other validators report it or the key marks itself as spent.
 #[tokio::test(flavor = "multi_thread")]
 async fn twins_divide_nothing_and_are_noticed() {
     let schedule = vec![(1, set([1, 2, 3, 4]))];

@@ -1,4 +1,4 @@
-//! What an operator of a node by itself reads: nothing, as long as nothing is wrong.
+//! Tests that a healthy single node logs nothing.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -12,7 +12,7 @@ use std::{
 };
 use tracing_subscriber::EnvFilter;
 
-/// Takes what is logged.
+/// A writer that captures log output.
 #[derive(Clone, Default)]
 struct Log(Arc<Mutex<Vec<u8>>>);
 
@@ -35,7 +35,7 @@ async fn a_node_by_itself_has_nothing_to_report() {
     let node = Node::new(1, Memory::new(vec![(1, set([1]))]));
     let handle = node.start().await;
     node.chain.reach(20, Duration::from_secs(120)).await;
-    // What the engine's parts say of one another while they stop is its own.
+    // Read the log before stopping, because the engine's actors may log messages during shutdown.
     let text = String::from_utf8(log.0.lock().unwrap().clone()).unwrap();
     handle.stop().await.expect("stops");
     assert_eq!(text, "");

@@ -1,4 +1,4 @@
-//! The signing state: whatever the order of votes, crashes and restarts, no two signatures contradict.
+//! Tests that no sequence of votes, crashes and restarts produces conflicting signatures.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -24,13 +24,13 @@ fn open(path: &Path) -> SigningState {
     SigningState::open(path, &CHAIN, &KEY).unwrap().expect("there")
 }
 
-/// As by a new process: only the file remembers.
+/// Reopens the state from its file, as a new process would.
 fn reopen(state: SigningState, path: &Path) -> SigningState {
     drop(state);
     open(path)
 }
 
-/// What a crash would leave now, read from a copy.
+/// Reads a copy of the file to get the state that a crash would leave.
 fn on_disk(path: &Path) -> SigningState {
     let copy = path.with_extension("copy.state");
     fs::copy(path, &copy).unwrap();
@@ -41,7 +41,7 @@ fn kinds() -> impl Strategy<Value = VoteKind> {
     prop_oneof![Just(VoteKind::Proposal), Just(VoteKind::Prevote), Just(VoteKind::Precommit)]
 }
 
-/// What happens to a validator: it is asked to sign, or the process dies before or after the signature left.
+/// A test step: a signing request or a crash.
 #[derive(Clone, Debug)]
 enum Step {
     Sign(u64, u32, VoteKind, u8),
@@ -71,13 +71,13 @@ proptest! {
             let place = (height, round, rank);
             match state.record(&ballot(height, round, kind, value)) {
                 Ok(()) => {
-                    // On disk before the caller has the signature: a crash here loses nothing.
+                    // The vote is on disk before the caller gets the signature, so a crash here loses nothing.
                     prop_assert_eq!(on_disk(&path).height(), Height(height));
                     prop_assert_eq!(*signed.entry(place).or_insert(value), value, "contradicts");
                     prop_assert!(place >= newest || place.0 == newest.0, "an earlier height");
                     newest = newest.max(place);
                 }
-                // Refused: there is an earlier vote that it would contradict, or it comes too late.
+                // A ballot is rejected only if it conflicts with an earlier vote or is too old.
                 Err(SigningError::Contradiction) => prop_assert_ne!(signed.get(&place), Some(&value)),
                 Err(SigningError::Past) => prop_assert!(place < newest),
                 Err(other) => panic!("{other:?}"),
@@ -102,7 +102,7 @@ proptest! {
     }
 }
 
-/// All orders of one round's three kinds with two values each, with a crash after each vote.
+/// Tries every ordering of a round's three vote kinds with two values each, crashing after each vote.
 #[test]
 fn all_orders_of_one_round() {
     let all: Vec<_> = [VoteKind::Proposal, VoteKind::Prevote, VoteKind::Precommit]
@@ -118,7 +118,7 @@ fn all_orders_of_one_round() {
         let mut signed = BTreeMap::new();
         for place in order {
             let ballot = all[*place];
-            // Killed after each: only the file remembers.
+            // Reopen the file for each vote to simulate a crash.
             if open(&path).record(&ballot).is_ok() {
                 let first = *signed.entry(ballot.vote.kind as u8).or_insert(ballot.vote.header_hash);
                 assert_eq!(first, ballot.vote.header_hash, "{order:?}");

@@ -1,4 +1,5 @@
-//! How many packs a second one core reads, hashes and maps: 1,000 events of 10 packs in one document.
+//! Measures packs per second for parsing, hashing and mapping on one core, using a document with 1,000 events of 10
+//! packs each.
 //!
 //! `cargo bench -p medproof-epcis`
 
@@ -17,7 +18,7 @@ const EVENTS: usize = 1000;
 const PACKS: usize = 10;
 const ROUNDS: usize = 20;
 
-/// Every pack is registered and someone else's.
+/// A registry in which every pack is registered and held by another member.
 struct Everything;
 
 impl Registry for Everything {

@@ -1,8 +1,9 @@
-//! Answers: events as they were received, in an `EPCISQueryDocument`.
+//! Query responses: stored events wrapped in an `EPCISQueryDocument`.
 //!
-//! The document's context is that of its events, joined. An event whose own context says otherwise brings it along. In front of
-//! each stands when it was recorded here. Else events keep their bytes, but for words of the vocabularies, which are bare in JSON
-//! whatever an XML document had, and for identifiers where Digital Links are wanted.
+//! The document's context is the union of its events' contexts. An event whose context conflicts with it includes its
+//! own. Each event starts with the time at which this node recorded it. Otherwise events are returned byte for byte,
+//! with two exceptions: vocabulary terms are written in their bare JSON form even if they came from XML, and
+//! identifiers are converted if Digital Links are requested.
 
 use crate::{
     context::Context,
@@ -17,31 +18,31 @@ use std::collections::HashSet;
 
 /// An event as it was stored.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "the node fills it in")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct StoredEvent<'a> {
-    /// Its bytes, as received.
+    /// The event's bytes, as received.
     pub bytes: &'a str,
-    /// The context that held for it.
+    /// The context that applied to the event.
     pub context: &'a Context,
-    /// When it was recorded here, RFC 3339.
+    /// The time at which this node recorded the event, in RFC 3339 format.
     pub record_time: &'a str,
 }
 
-/// The header `GS1-EPC-Format`: in which form identifiers are wanted.
+/// The identifier format requested by the `GS1-EPC-Format` header.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum EpcFormat {
     /// `No_Preference`, `Never_Translates`: as received.
     AsReceived,
-    /// `Always_GS1_Digital_Link`, which holds where nobody says otherwise.
+    /// `Always_GS1_Digital_Link`, the default.
     #[default]
     DigitalLink,
 }
 
 impl EpcFormat {
-    /// Reads the header's value.
+    /// Parses the header's value.
     ///
-    /// `Always_EPC_URN` cannot be honoured: the length of the company prefix is not in a Digital Link.
+    /// `Always_EPC_URN` is not supported, because a Digital Link does not include the length of the company prefix.
     pub fn of_header(value: &str) -> Option<Self> {
         match value {
             "No_Preference" | "Never_Translates" => Some(Self::AsReceived),
@@ -51,7 +52,7 @@ impl EpcFormat {
     }
 }
 
-/// The answer to a question; `creation_date` is RFC 3339.
+/// Builds the response to a query. `creation_date` is in RFC 3339 format.
 pub fn query_document(
     events: &[StoredEvent<'_>],
     query_name: &str,
@@ -62,7 +63,7 @@ pub fn query_document(
     document(events, &format!("\"queryName\":{name}"), creation_date, format)
 }
 
-/// What is sent to whoever subscribed to a query.
+/// Builds the document sent to a query's subscribers.
 pub fn subscription_document(
     events: &[StoredEvent<'_>],
     (query_name, subscription): (&str, &str),
@@ -74,12 +75,12 @@ pub fn subscription_document(
     document(events, &about, creation_date, format)
 }
 
-/// One event with its context, as the answer to whoever sent it.
+/// Formats a single event with its context, as the response to its sender.
 pub fn bare_event(event: &StoredEvent<'_>, format: EpcFormat) -> Result<String, Fault> {
     written(event, Some(event.context), format)
 }
 
-/// A document with `about` before its events: members that say what was asked.
+/// Builds a document in which `query_members`, the JSON members that identify the query, precede the events.
 fn document(events: &[StoredEvent<'_>], about: &str, creation_date: &str, format: EpcFormat) -> Result<String, Fault> {
     let joined = joined(events);
     let mut list = Vec::with_capacity(events.len());
@@ -98,7 +99,7 @@ fn document(events: &[StoredEvent<'_>], about: &str, creation_date: &str, format
     ))
 }
 
-/// The first event's context with what the others add to it.
+/// Merges the events' contexts, starting from the first.
 fn joined(events: &[StoredEvent<'_>]) -> Context {
     let mut contexts = events.iter().map(|event| event.context);
     let first = contexts.next().cloned().unwrap_or_default();
@@ -106,10 +107,10 @@ fn joined(events: &[StoredEvent<'_>]) -> Context {
     contexts.fold(first, |joined, context| if joined.entries() < MAX_JOINED { joined.joined(context) } else { joined })
 }
 
-/// Number of entries after which the context of an answer stops growing: joining takes quadratic time.
+/// Number of entries at which the merged context stops growing, because merging takes quadratic time.
 const MAX_JOINED: usize = 256;
 
-/// The event in the form that is wanted, with `context` as its own.
+/// Formats the event in the requested identifier format, with `context` as its own context.
 fn written(event: &StoredEvent<'_>, context: Option<&Context>, format: EpcFormat) -> Result<String, Fault> {
     let received = received(event, context)?;
     let mut written = String::with_capacity(received.len());
@@ -117,7 +118,7 @@ fn written(event: &StoredEvent<'_>, context: Option<&Context>, format: EpcFormat
     Ok(written)
 }
 
-/// The event with the time at which it was recorded here, and with `context` as its own; the rest keeps its bytes.
+/// Sets the event's record time and, if given, its context. The rest is copied unchanged.
 fn received(event: &StoredEvent<'_>, context: Option<&Context>) -> Result<String, Fault> {
     let members = raw_members(event.bytes, &Trail::Root(""))?;
     let mut out = format!("{{\"recordTime\":{}", Value::from(event.record_time));
@@ -137,10 +138,11 @@ fn received(event: &StoredEvent<'_>, context: Option<&Context>) -> Result<String
     Ok(out)
 }
 
-/// Writes `text`, which is a value of the member `key`, in the form that is wanted. The rest keeps its bytes.
+/// Writes `text`, the value of the member `key`, converting identifiers and vocabulary terms and copying the rest
+/// unchanged.
 fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Result<(), Fault> {
     let trail = Trail::Root("");
-    // A member's own data has a prefix in its name.
+    // Extension fields have a prefix in their name.
     let is_own = key.contains(':') || matches!(key, "@context" | "ilmd");
     let has_urn = format == EpcFormat::DigitalLink && text.contains(URN);
     if is_own || !(has_urn || WORD_PARTS.iter().any(|part| text.contains(part))) {
@@ -163,7 +165,7 @@ fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Resu
                 elements.push(translated);
             }
             if IDENTIFIERS.contains(&key) {
-                // Two spellings of one thing are one now.
+                // Different spellings of one identifier are now duplicates.
                 let mut seen = HashSet::new();
                 elements.retain(|element| seen.insert(element.clone()));
             }
@@ -184,10 +186,10 @@ fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Resu
 
 const URN: &str = "urn:epc:";
 
-/// What is in each word that is not bare.
+/// Substrings, one of which occurs in every vocabulary term written as a URI.
 const WORD_PARTS: [&str; 3] = [CBV_URN, CBV_WEB, "gs1.org/voc/"];
 
-/// Members that hold words of the vocabularies.
+/// Members that hold vocabulary terms.
 const WORDS: [&str; 8] = ["bizStep", "disposition", "set", "unset", "type", "reason", "component", "exception"];
 
 /// Members that hold identifiers.

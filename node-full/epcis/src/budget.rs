@@ -12,13 +12,13 @@ use crate::{
     pre_hash,
 };
 
-/// The bytes to which the rest of a document may still expand.
+/// The remaining number of bytes that a document may expand to.
 pub(crate) struct Budget {
     left_bytes: usize,
 }
 
 impl Budget {
-    /// Returns the budget for `text`, or refuses a text whose JSON tree alone would take too much memory.
+    /// Returns the budget for `text`, or an error if its JSON tree alone would use too much memory.
     pub(crate) fn new(text: &str) -> Result<Self, Fault> {
         let (mut values, mut containers) = (0_usize, 0_usize);
         let (mut in_string, mut escaped) = (false, false);
@@ -61,7 +61,7 @@ impl Budget {
     }
 }
 
-/// Refuses a `@context` or a list of ignored fields that has too many entries, or too long ones.
+/// Rejects a `@context` or list of ignored fields whose entries are too many or too long.
 pub(crate) fn check_declarations(declarations: &Json<'_>, trail: &Trail<'_>) -> Result<(), Fault> {
     let parts = if let Json::List(parts) = declarations { parts } else { std::slice::from_ref(declarations) };
     let entries = parts.iter().map(|part| part.members().len().max(1)).sum();
@@ -72,7 +72,7 @@ pub(crate) fn check_declarations(declarations: &Json<'_>, trail: &Trail<'_>) -> 
     require(longest.unwrap_or(0), MAX_NAMESPACE_BYTES, "bytes in a term or namespace", trail)
 }
 
-/// Refuses `count` of `what` if that exceeds `max`.
+/// Returns an error if `count` exceeds `max`. `what` names the things counted.
 pub(crate) fn require(count: usize, max: usize, what: &str, trail: &Trail<'_>) -> Result<(), Fault> {
     if count > max {
         return Err(Fault::new(trail, Rule::Expansion, format!("at most {max} {what}"), &count.to_string()));

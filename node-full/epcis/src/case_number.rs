@@ -1,22 +1,23 @@
-//! The number under which the ledger keeps a case that has an SGTIN and no SSCC.
+//! Derives a ledger unit number for a case that has an SGTIN but no SSCC.
 //!
 //! ```text
 //! digit ‖ 2 ‖ 15 digits ‖ check digit      the digits from SHA-256("medproof case" ‖ canonical SGTIN)
 //! ```
 //!
-//! GS1 gives no company a prefix that begins with 2, so no label has such an SSCC. Everybody forms the same number.
+//! GS1 assigns no company prefix starting with 2, so the number cannot collide with a real SSCC. Every node derives the
+//! same number.
 
 use medproof_core::identity::{PackId, Sscc};
 use sha2::{Digest, Sha256};
 
-/// The number of the case that `case` names.
+/// Derives the unit number for `case`.
 pub(crate) fn case_number(case: &PackId) -> Option<Sscc> {
     let hash = Sha256::new().chain_update("medproof case").chain_update(case.product.code());
     let hash = hash.chain_update("/").chain_update(case.serial.as_str()).finalize();
     let number = hash.iter().take(8).fold(0_u64, |number, byte| number << 8 | u64::from(*byte));
     let digits = format!("{:016}", number % 10_u64.pow(16));
     let (first, rest) = digits.split_at_checked(1)?;
-    // One of ten check digits fits.
+    // Exactly one of the ten check digits is valid.
     (0..10).find_map(|check| Sscc::new(&format!("{first}2{rest}{check}")).ok())
 }
 

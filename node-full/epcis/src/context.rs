@@ -1,13 +1,13 @@
-//! The JSON-LD context of a document: which edition of the standard's, and which prefixes it declares.
+//! A document's JSON-LD context: the edition of the standard context and the declared prefixes.
 //!
-//! Nothing is fetched. The standard's own contexts are carried as this table; they differ in one entry:
+//! Nothing is fetched over the network. The standard's contexts are built in, and differ in only one entry:
 //!
 //! | declared URL | `gs1:` is |
 //! |---|---|
 //! | `…/epcis/2.0.0/epcis-context.jsonld` | `https://gs1.org/voc/` |
 //! | `…/epcis/2.0.1/epcis-context.jsonld`, `…/epcis/epcis-context.jsonld`, any other | `https://ref.gs1.org/voc/` |
 //!
-//! What other remote contexts declare is not known here, so that an extension needs its prefix declared inline.
+//! The contents of other remote contexts are unknown, so an extension's prefix must be declared inline.
 
 use crate::{
     fault::{Fault, Rule},
@@ -18,13 +18,13 @@ use crate::{
 use serde_json::{Map, Value};
 use std::borrow::Cow;
 
-/// Which of the standard's contexts a document declares.
+/// The edition of the standard context that a document declares.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Edition {
-    /// The first, of 2022.
+    /// The original edition from 2022.
     V2_0_0,
-    /// The corrected one, which is also the unversioned one.
+    /// The corrected edition, which the unversioned URL also refers to.
     #[default]
     V2_0_1,
 }
@@ -33,7 +33,7 @@ impl Edition {
     /// All editions.
     pub const ALL: [Self; 2] = [Self::V2_0_0, Self::V2_0_1];
 
-    /// What the prefix `gs1` stands for.
+    /// Returns the namespace of the `gs1` prefix.
     pub const fn gs1_vocabulary(self) -> &'static str {
         match self {
             Self::V2_0_0 => "https://gs1.org/voc/",
@@ -41,7 +41,7 @@ impl Edition {
         }
     }
 
-    /// The URL that a document declares it by.
+    /// Returns the URL of this edition's context.
     pub const fn url(self) -> &'static str {
         match self {
             Self::V2_0_0 => "https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld",
@@ -50,19 +50,19 @@ impl Edition {
     }
 }
 
-/// The context that holds for an event: the document's with the event's own on top.
+/// The effective context of an event: the document's context, overridden by the event's own.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Context {
     edition: Edition,
     prefixes: Vec<(String, String)>,
     terms: Vec<String>,
     remote: Vec<String>,
-    /// Members of events that their hash leaves out, as it would write them.
+    /// Full keys of the event members that are excluded from the event hash.
     ignored: Vec<String>,
 }
 
 impl Context {
-    /// Reads a `@context` and lays it over this one.
+    /// Parses a `@context` and applies it on top of this one.
     pub(crate) fn with(&self, value: &Json<'_>, trail: &Trail<'_>) -> Result<Self, Fault> {
         let mut context = self.clone();
         match value {
@@ -76,7 +76,7 @@ impl Context {
         Ok(context)
     }
 
-    /// This context with the members that `fields` names, a list of keys or an object with them, left out of hashes.
+    /// Excludes the members named in `fields`, a list of keys or an object, from event hashes.
     pub(crate) fn ignoring(mut self, fields: &Json<'_>) -> Self {
         let keys =
             fields.elements().iter().filter_map(|key| key.as_text()).chain(fields.members().iter().map(|of| &of.0));
@@ -84,12 +84,12 @@ impl Context {
         self
     }
 
-    /// Whether the event hash leaves out a member, by its full key.
+    /// Returns true if the member with this full key is excluded from the event hash.
     pub(crate) fn ignores(&self, full_key: &str) -> bool {
         self.ignored.iter().any(|key| key == full_key)
     }
 
-    /// `{namespace}name` for an extension.
+    /// Expands an extension key to `{namespace}name`. Other keys are returned unchanged.
     pub(crate) fn full_key<'k>(&self, key: &'k str) -> Cow<'k, str> {
         match key.split_once(':') {
             Some((prefix, name)) => match self.namespace(prefix) {
@@ -111,17 +111,17 @@ impl Context {
         namespaces.chain(&self.terms).chain(&self.remote).chain(&self.ignored).map(String::len).sum()
     }
 
-    /// The edition of the standard's context.
+    /// Returns the edition of the standard context.
     pub const fn edition(&self) -> Edition {
         self.edition
     }
 
-    /// The prefixes that the document declares itself, without those of the standard.
+    /// Returns the prefixes declared by the document, excluding the standard ones.
     pub fn prefixes(&self) -> impl Iterator<Item = (&str, &str)> {
         self.prefixes.iter().map(|(prefix, uri)| (prefix.as_str(), uri.as_str()))
     }
 
-    /// What `prefix` stands for.
+    /// Returns the namespace of `prefix`.
     pub fn namespace(&self, prefix: &str) -> Option<&str> {
         let own = self.prefixes.iter().find(|(own, _)| own == prefix).map(|(_, uri)| uri.as_str());
         own.or_else(|| match prefix {
@@ -130,7 +130,7 @@ impl Context {
         })
     }
 
-    /// A shortened URI in full; nothing if `text` is no shortened one.
+    /// Expands a compact URI. Returns `None` if `text` is not one.
     pub(crate) fn expanded(&self, text: &str) -> Option<String> {
         let (prefix, rest) = text.split_once(':')?;
         if rest.starts_with("//") {
@@ -139,7 +139,7 @@ impl Context {
         self.namespace(prefix).map(|namespace| [namespace, rest].concat())
     }
 
-    /// Whether an extension may have this key: a declared prefix or term, or a URI in full.
+    /// Returns true if `key` is a valid extension key: a declared term, a name with a declared prefix, or a full URI.
     pub(crate) fn declares(&self, key: &str) -> bool {
         match key.split_once(':') {
             None => self.terms.iter().any(|term| term == key),
@@ -148,14 +148,14 @@ impl Context {
         }
     }
 
-    /// Whether what `other` declares is declared here, with the same meaning.
+    /// Returns true if this context declares everything in `other`, with the same meaning.
     pub(crate) fn covers(&self, other: &Self) -> bool {
         self.edition == other.edition
             && other.prefixes.iter().all(|prefix| self.prefixes.contains(prefix))
             && other.remote.iter().all(|url| self.remote.contains(url))
     }
 
-    /// This context with what `other` adds and does not contradict.
+    /// Adds the declarations from `other` that do not conflict with this context.
     pub(crate) fn joined(mut self, other: &Self) -> Self {
         for (prefix, uri) in &other.prefixes {
             if self.prefixes.iter().all(|(own, _)| own != prefix) {
@@ -171,7 +171,7 @@ impl Context {
         self
     }
 
-    /// The `@context` that says the same, for output.
+    /// Serializes the context as a `@context` value.
     pub fn to_json(&self) -> Value {
         let mut parts = vec![Value::from(self.edition.url())];
         parts.extend(self.remote.iter().map(|url| Value::from(url.as_str())));
@@ -183,7 +183,7 @@ impl Context {
         Value::Array(parts)
     }
 
-    /// Takes from `text` what [`to_json`](Self::to_json) wrote.
+    /// Parses the output of [`to_json`](Self::to_json).
     pub fn from_json(text: &str) -> Result<Self, Fault> {
         let root = Trail::Root("");
         Self::default().with(&Json::read(text, &root, MAX_DEPTH)?, &root)
@@ -198,7 +198,7 @@ impl Context {
                     self.define(term, meaning);
                 }
             }
-            // JSON-LD: forget what stands before.
+            // In JSON-LD, `null` resets the preceding context.
             Json::Null => {}
             other => return Err(Fault::new(trail, Rule::Type, "a URL or an object", &other.type_name())),
         }

@@ -1,7 +1,7 @@
 //! Documents: an `EPCISDocument`, an `EPCISQueryDocument`, a bare event, or a list of bare events.
 //!
-//! The bytes of each event are kept exactly as received, so that a commitment to them stays good.
-//! A fault of the document refuses all of it. A fault of an event stands with that event, and the others are read.
+//! Each event's bytes are preserved exactly as received, so that commitments to them remain valid. An error at document
+//! level rejects the whole document. An error in an event is reported for that event, and the others are still parsed.
 
 use crate::{
     budget::{Budget, check_declarations},
@@ -16,31 +16,31 @@ use crate::{
 };
 use std::{borrow::Cow, sync::Arc};
 
-/// What a reader takes at most.
+/// Size limits for parsing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Limits {
-    /// Bytes of a document.
+    /// Maximum document size, in bytes.
     pub bytes: usize,
-    /// Events of a document.
+    /// Maximum number of events in a document.
     pub events: usize,
-    /// Elements of all lists of an event.
+    /// Maximum total number of list elements in an event.
     pub elements: usize,
 }
 
-/// A document whose frame is right.
+/// A document with a valid envelope.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Document<'a> {
-    /// Which form it has.
+    /// The form of the document.
     pub form: DocumentForm,
     /// The context of the document.
     pub context: Arc<Context>,
-    /// When the document was made.
+    /// The document's creation time.
     pub creation_date: Option<Moment>,
-    /// What a document says besides its type, context and body: version and date, senders, header, master data.
+    /// All members except the type, context and body: version, date, senders, header and master data.
     pub header: Json<'a>,
-    /// The events in their order.
+    /// The events, in document order.
     pub events: Vec<Received<'a>>,
 }
 
@@ -58,20 +58,20 @@ pub enum DocumentForm {
     List,
 }
 
-/// One event of a document: its bytes, and what was read from them.
+/// One event of a document, with its raw bytes and parse result.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Received<'a> {
-    /// Where it stands: a JSON pointer.
+    /// The event's location in the document, as a JSON pointer.
     pub pointer: String,
-    /// Its bytes, as received.
+    /// The event's bytes, as received.
     pub bytes: &'a str,
-    /// The event, or everything that is wrong with it.
+    /// The parsed event, or all of its errors.
     pub event: Result<Event<'a>, Vec<Fault>>,
 }
 
 impl Default for Limits {
-    /// 16 MiB, 10,000 events, 50,000 elements an event.
+    /// Returns limits of 16 MiB, 10,000 events and 50,000 elements per event.
     fn default() -> Self {
         Self { bytes: 16 << 20, events: 10_000, elements: 50_000 }
     }
@@ -180,7 +180,7 @@ fn frame_type(members: &RawMembers<'_>) -> Result<Frame, Vec<Fault>> {
     }
 }
 
-/// The members of a document without its body.
+/// Parses all members of a document except its body.
 fn read_frame<'a>(members: &RawMembers<'a>) -> Result<Json<'a>, Vec<Fault>> {
     let root = Trail::Root("");
     let small = members.iter().filter(|(key, _)| key != "epcisBody");
@@ -200,14 +200,14 @@ fn context_of(frame: &Json<'_>) -> Result<Arc<Context>, Vec<Fault>> {
     Ok(Arc::new(context.ignoring(ignored)))
 }
 
-/// The frame without what is kept with each event.
+/// Removes the envelope's type and context, which are stored with each event.
 fn header_of(frame: Json<'_>) -> Json<'_> {
     let Json::Object(mut members) = frame else { return Json::Null };
     members.retain(|(key, _)| !matches!(key.as_ref(), "@context" | "type"));
     Json::Object(members)
 }
 
-/// The faults of a document's own members.
+/// Validates a document's envelope and returns the errors.
 fn check_frame(frame: &Json<'_>, form: DocumentForm, context: &Context) -> Vec<Fault> {
     let root = Trail::Root("");
     let mut faults = Vec::from_iter(check_characters(frame, &root).err());
@@ -220,7 +220,7 @@ fn check_frame(frame: &Json<'_>, form: DocumentForm, context: &Context) -> Vec<F
             "type" | "instanceIdentifier" | "sender" | "receiver" => checker.check(&Shape::Text, value, &trail),
             "schemaVersion" => checker.check(&Shape::Form(is_version, "a version such as 2.0"), value, &trail),
             "creationDate" => checker.check(&Shape::Time, value, &trail),
-            // The UN/CEFACT header, which the standard has in XML only.
+            // The UN/CEFACT header, which the standard only defines for XML.
             "sbdh" => checker.check(&Shape::Any, value, &trail),
             "epcisHeader" => checker.check(&Shape::Object(&HEADER), value, &trail),
             key if context.declares(key) => checker.check(&Shape::Any, value, &trail),
@@ -235,7 +235,7 @@ fn check_frame(frame: &Json<'_>, form: DocumentForm, context: &Context) -> Vec<F
     faults
 }
 
-/// Where the list of events is, and its text.
+/// Returns the JSON pointer and text of the event list.
 fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), Fault> {
     let (path, pointer): (&[&str], _) = match form {
         DocumentForm::QueryDocument => {
@@ -254,7 +254,7 @@ fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), Fa
     Ok((pointer, text))
 }
 
-/// An event that brings its own context.
+/// Parses a standalone event, which must have its own context.
 fn read_bare<'a>(text: &'a str, pointer: String, intake: &mut Intake) -> Result<Received<'a>, Vec<Fault>> {
     let trail = Trail::Root(&pointer);
     let mut event = intake.event(text, &trail, &Arc::default()).map_err(|fault| vec![fault])?;
@@ -268,7 +268,8 @@ fn missing(trail: &Trail<'_>) -> Fault {
     Fault::new(trail, Rule::Missing, "a value", "nothing")
 }
 
-/// The member in which a repository names what it added to events, and what their hash leaves out.
+/// Suffix of the member in which a repository lists the fields that it added to events. They are excluded from the
+/// hash.
 const IGNORE_FIELDS: &str = ":ignoreFields";
 
 const MAX_DEPTH: usize = 32;

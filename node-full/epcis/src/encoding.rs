@@ -1,7 +1,7 @@
-//! The text of a document, in whichever encoding it was saved.
+//! Character encoding detection and decoding.
 //!
-//! The first of these that is there tells the encoding: a byte-order mark, the zero bytes that UTF-16 has beside ASCII,
-//! the `charset` of the call, the declaration of XML. Without any of them it is UTF-8.
+//! The encoding is taken from the first of these that is present: a byte-order mark, the zero bytes of ASCII characters
+//! in UTF-16, the request's `charset`, or the XML declaration. The default is UTF-8.
 
 use crate::{
     fault::{Fault, Rule},
@@ -10,7 +10,7 @@ use crate::{
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 use std::borrow::Cow;
 
-/// The text of `bytes`, without its byte-order mark.
+/// Decodes `bytes` and strips any byte-order mark.
 pub(crate) fn decoded<'b>(bytes: &'b [u8], charset: Option<&str>) -> Result<Cow<'b, str>, Fault> {
     let (encoding, bytes) = match Encoding::for_bom(bytes) {
         Some((encoding, mark_len)) => (encoding, bytes.get(mark_len..).unwrap_or_default()),
@@ -33,11 +33,11 @@ fn encoding_of(bytes: &[u8], charset: Option<&str>) -> Result<&'static Encoding,
     let Some(label) = charset.map(str::to_owned).or_else(|| declared(bytes)) else { return Ok(UTF_8) };
     let encoding = Encoding::for_label(label.as_bytes());
     let encoding = encoding.ok_or_else(|| refused("an encoding of the web, such as UTF-8 or GB18030", &label))?;
-    // Programs declare UTF-16 and save UTF-8: there would be zero bytes.
+    // Some programs declare UTF-16 but write UTF-8. Real UTF-16 would have had zero bytes.
     Ok(if [UTF_16BE, UTF_16LE].contains(&encoding) { UTF_8 } else { encoding })
 }
 
-/// What `<?xml … encoding="…"?>` says.
+/// Returns the encoding named in `<?xml … encoding="…"?>`.
 fn declared(bytes: &[u8]) -> Option<String> {
     let start = String::from_utf8_lossy(bytes.get(..LONGEST_DECLARATION).unwrap_or(bytes)).into_owned();
     let (declaration, _) = start.trim_start().strip_prefix("<?xml")?.split_once("?>")?;

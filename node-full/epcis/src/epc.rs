@@ -1,4 +1,4 @@
-//! The canonical form of an identifier: a GS1 Digital Link URI at `id.gs1.org` with the finest key only.
+//! The canonical form of an identifier: a GS1 Digital Link URI on `id.gs1.org` with only the most specific qualifier.
 //!
 //! ```text
 //! urn:epc:id:sgtin:0614141.107346.2017                       https://id.gs1.org/01/10614141073464/21/2017
@@ -6,12 +6,12 @@
 //! urn:epc:id:sgln:0614141.07346.1234                         https://id.gs1.org/414/0614141073467/254/1234
 //! ```
 //!
-//! It is what the CBV's event hash writes (CBV 2.0 section 8.9) and what queries compare, so that one thing is found by any
-//! of its spellings. Check digits of URNs are computed (EPC Tag Data Standard section 6); a Digital Link is read by core.
+//! The CBV event hash (CBV 2.0 section 8.9) and queries use this form, so that every spelling of an identifier matches.
+//! Check digits are computed for URNs (EPC Tag Data Standard section 6). Digital Links are parsed by core.
 
 use medproof_core::scan::digital_link;
 
-/// The canonical form of `text`, if it is an EPC URN or a Digital Link.
+/// Returns the canonical form of `text` if it is an EPC URN or a Digital Link.
 pub fn canonical(text: &str) -> Option<String> {
     match text.strip_prefix("urn:epc:") {
         Some(urn) => of_urn(urn),
@@ -20,7 +20,7 @@ pub fn canonical(text: &str) -> Option<String> {
     }
 }
 
-/// The canonical form of what follows `urn:epc:`.
+/// Converts the part of a URN after `urn:epc:` to canonical form.
 fn of_urn(urn: &str) -> Option<String> {
     let (class, rest) = urn.split_once(':')?;
     let (scheme, body) = rest.split_once(':')?;
@@ -80,14 +80,14 @@ fn of_pattern(scheme: &str, body: &str) -> Option<String> {
     }
 }
 
-/// A GTIN with a qualifier: `prefix.item.value`.
+/// Converts `prefix.item.value` to a GTIN with a qualifier.
 fn of_keyed(body: &str, qualifier: &str) -> Option<String> {
     let (class, value) = last_part(body)?;
     let max = if qualifier == "235" { 28 } else { 20 };
     Some(format!("01/{}/{qualifier}/{}", key(class, 13, true)?, escaped(value, max)?))
 }
 
-/// `prefix.item.piece.total`.
+/// Converts an ITIP of the form `prefix.item.piece.total`.
 fn of_itip(body: &str) -> Option<String> {
     let (rest, total) = body.rsplit_once('.')?;
     let (class, piece) = rest.rsplit_once('.')?;
@@ -96,20 +96,21 @@ fn of_itip(body: &str) -> Option<String> {
     Some(format!("8006/{}{piece}{total}", key(class, 13, true)?))
 }
 
-/// A key of 12 digits with check digit, behind which the serial stands without separator.
+/// Converts a 12-digit key, appending its check digit and then the serial without a separator.
 fn of_appended(body: &str, start: &str, max: usize) -> Option<String> {
     let (class, serial) = last_part(body)?;
     Some(format!("{start}{}{}", key(class, 12, false)?, escaped(serial, max)?))
 }
 
-/// `prefix.reference.value` at its second dot: a value may hold dots.
+/// Splits `prefix.reference.value` at its second dot, since the value may contain dots.
 fn last_part(body: &str) -> Option<(&str, &str)> {
     let first = body.find('.')?;
     let second = first + 1 + body.get(first + 1..)?.find('.')?;
     Some((body.get(..second)?, body.get(second + 1..)?))
 }
 
-/// The digits of `prefix.reference` with check digit; `turned` puts the reference's first digit in front.
+/// Joins `prefix.reference` and appends the check digit. `has_indicator` moves the reference's first digit to the
+/// front.
 fn key(class: &str, len: usize, turned: bool) -> Option<String> {
     let (prefix, reference) = class.split_once('.')?;
     if !(6..=12).contains(&prefix.len()) || prefix.len() + reference.len() != len {
@@ -130,7 +131,7 @@ fn check_digit(digits: &str) -> char {
     char::from_digit((10 - sum % 10) % 10, 10).unwrap_or('0')
 }
 
-/// `prefix.reference` without the dot.
+/// Joins `prefix.reference` without the dot.
 fn joined(body: &str, max: usize) -> Option<String> {
     let (prefix, reference) = body.split_once('.')?;
     (is_digits(prefix) && (6..=12).contains(&prefix.len()) && !reference.is_empty()).then_some(())?;
@@ -141,7 +142,7 @@ fn is_digits(text: &str) -> bool {
     text.bytes().all(|c| c.is_ascii_digit())
 }
 
-/// A value with the characters escaped that a Digital Link escapes; what is escaped already stays so.
+/// Percent-encodes a value for a Digital Link, preserving existing escapes.
 fn escaped(value: &str, max: usize) -> Option<String> {
     let mut out = String::with_capacity(value.len());
     let mut count = 0;
@@ -159,7 +160,8 @@ fn escaped(value: &str, max: usize) -> Option<String> {
     (1..=max).contains(&count).then_some(out)
 }
 
-/// Digital Link Standard, table of reserved characters; nothing for what no key may hold.
+/// Appends a byte, escaping the Digital Link Standard's reserved characters. Returns `None` if the byte is not allowed
+/// in a key.
 fn push_escaped(out: &mut String, byte: u8) -> Option<()> {
     match byte {
         b'!' | b'"' | b'#' | b'%' | b'&' | b'(' | b')' | b'*' | b'+' | b',' | b'/' | b':' | b'<' | b'>' | b'?' => {

@@ -1,4 +1,4 @@
-//! EPCIS events, read and checked (EPCIS 2.0 section 7.4).
+//! Parsing and validation of EPCIS events (EPCIS 2.0 section 7.4).
 
 use crate::{
     context::Context,
@@ -16,63 +16,63 @@ use crate::{
 };
 use std::{borrow::Cow, sync::Arc};
 
-/// One event. A value of this type keeps the standard's rules: nothing else can be built.
+/// A validated event. It can only be constructed from input that follows the standard.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Event<'a> {
-    /// Which of the five kinds.
+    /// The event type.
     pub kind: EventType,
-    /// What happened to the link between object and event; none for a transformation.
+    /// The event's action; `None` for a transformation.
     pub action: Option<Action>,
-    /// When it happened.
+    /// The time at which the event happened.
     pub event_time: Moment,
-    /// When an earlier repository recorded it; this node writes its own.
+    /// The time at which a previous repository recorded the event. This node sets its own.
     pub record_time: Option<Moment>,
-    /// The offset at the place of the event, as written.
+    /// The time zone offset at the event's location, as written.
     pub offset: Cow<'a, str>,
-    /// The identifier that the event came with.
+    /// The event ID supplied by the sender.
     pub event_id: Option<Cow<'a, str>>,
     /// The declaration that an earlier event was wrong.
     pub error: Option<ErrorDeclaration<'a>>,
-    /// The unit, or the whole, that the children belong to.
+    /// The parent unit or assembly of the children.
     pub parent: Option<Identifier<'a>>,
     /// `epcList` or `childEPCs`.
     pub epcs: Vec<Identifier<'a>>,
     /// `quantityList` or `childQuantityList`.
     pub quantities: Vec<Quantity<'a>>,
-    /// What a transformation used.
+    /// The inputs of a transformation.
     pub inputs: Vec<Identifier<'a>>,
-    /// What a transformation used, by class.
+    /// The inputs of a transformation, by class.
     pub input_quantities: Vec<Quantity<'a>>,
-    /// What a transformation made.
+    /// The outputs of a transformation.
     pub outputs: Vec<Identifier<'a>>,
-    /// What a transformation made, by class.
+    /// The outputs of a transformation, by class.
     pub output_quantities: Vec<Quantity<'a>>,
-    /// What links the events of one transformation.
+    /// The ID that links the events of one transformation.
     pub transformation_id: Option<Cow<'a, str>>,
     /// The business step.
     pub biz_step: Option<Word<'a>>,
     /// The state after the event.
     pub disposition: Option<Word<'a>>,
-    /// States that hold until they are taken back.
+    /// Persistent dispositions that the event sets.
     pub persistent_set: Vec<Word<'a>>,
-    /// States that are taken back.
+    /// Persistent dispositions that the event unsets.
     pub persistent_unset: Vec<Word<'a>>,
-    /// Where it was read.
+    /// The location at which the event was captured.
     pub read_point: Option<Cow<'a, str>>,
-    /// Where the objects are afterwards.
+    /// The location of the objects after the event.
     pub biz_location: Option<Cow<'a, str>>,
-    /// The documents that it belongs to: type and identifier.
+    /// The related business transactions, each with its type.
     pub transactions: Vec<Typed<'a>>,
-    /// Where the objects come from: type and party or place.
+    /// The source parties or locations, each with its type.
     pub sources: Vec<Typed<'a>>,
-    /// Where they go: type and party or place.
+    /// The destination parties or locations, each with its type.
     pub destinations: Vec<Typed<'a>>,
-    /// What sensors reported.
+    /// The sensor data.
     pub sensors: Vec<SensorElement<'a>>,
-    /// The whole event.
+    /// The complete event as JSON.
     pub json: Json<'a>,
-    /// The context that holds for it.
+    /// The event's effective context.
     pub context: Arc<Context>,
 }
 
@@ -80,39 +80,39 @@ pub struct Event<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum EventType {
-    /// Something about objects.
+    /// Something happened to one or more objects.
     Object,
     /// Objects joined or left a unit.
     Aggregation,
     /// Objects belong to a business transaction.
     Transaction,
-    /// Objects were used up for others.
+    /// Input objects were consumed to produce outputs.
     Transformation,
-    /// An object was fixed to another.
+    /// An object was attached to another.
     Association,
 }
 
-/// What happened to the link between object and event (EPCIS 2.0 section 7.3.2).
+/// The effect of an event on the lifecycle of the entity that it describes (EPCIS 2.0 section 7.3.2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Action {
-    /// It began.
+    /// The entity was created or added to.
     Add,
-    /// It is unchanged.
+    /// The entity is unchanged.
     Observe,
-    /// It ended.
+    /// The entity was removed, or had objects removed from it.
     Delete,
 }
 
-/// An amount of a class.
+/// A quantity of an object class.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Quantity<'a> {
     /// The class.
     pub class: Identifier<'a>,
-    /// How much of it.
+    /// The amount.
     pub quantity: Option<f64>,
-    /// The unit of measure (UN/ECE Recommendation 20); pieces if there is none.
+    /// The unit of measure (UN/ECE Recommendation 20); `None` means a count of items.
     pub uom: Option<Cow<'a, str>>,
 }
 
@@ -130,11 +130,11 @@ pub struct Typed<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ErrorDeclaration<'a> {
-    /// When it was declared.
+    /// The time of the declaration.
     pub time: Option<Moment>,
-    /// Why.
+    /// The reason for the declaration.
     pub reason: Option<Word<'a>>,
-    /// The events that correct it.
+    /// The IDs of the corrective events.
     pub corrective_event_ids: Vec<Cow<'a, str>>,
 }
 
@@ -143,7 +143,7 @@ impl EventType {
     pub const ALL: [Self; 5] =
         [Self::Object, Self::Aggregation, Self::Transaction, Self::Transformation, Self::Association];
 
-    /// The name in documents and queries.
+    /// Returns the name used in documents and queries.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Object => "ObjectEvent",
@@ -154,7 +154,7 @@ impl EventType {
         }
     }
 
-    /// The kind with this name.
+    /// Looks up an event type by name.
     pub fn of_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
@@ -174,7 +174,7 @@ impl Action {
     /// All actions.
     pub const ALL: [Self; 3] = [Self::Add, Self::Observe, Self::Delete];
 
-    /// The name in documents and queries.
+    /// Returns the name used in documents and queries.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Add => "ADD",
@@ -183,14 +183,14 @@ impl Action {
         }
     }
 
-    /// The action with this name.
+    /// Looks up an action by name.
     pub fn of_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|action| action.name() == name)
     }
 }
 
 impl<'a> Event<'a> {
-    /// Reads the event `text`, which stands at `trail` in a document with `context`.
+    /// Parses the event `text`, located at `path` in a document with `context`.
     pub(crate) fn read(
         text: &'a str,
         trail: &Trail<'_>,
@@ -226,22 +226,22 @@ impl<'a> Event<'a> {
         }
     }
 
-    /// Whether a word is the persistent disposition that the event sets.
+    /// Returns true if the event sets this persistent disposition.
     pub fn sets(&self, word: &str) -> bool {
         self.persistent_set.iter().any(|set| set.as_str() == word)
     }
 
-    /// Whether a word is the persistent disposition that the event takes back.
+    /// Returns true if the event unsets this persistent disposition.
     pub fn unsets(&self, word: &str) -> bool {
         self.persistent_unset.iter().any(|unset| unset.as_str() == word)
     }
 
-    /// The value of the extension or master data `name` in `namespace`, at the top or in `ilmd`.
+    /// Returns the extension or master data field `name` in any of `namespaces`, from `ilmd` or the top level.
     pub fn extension(&self, namespaces: &[&str], name: &str) -> Option<&Json<'a>> {
         self.extension_member(namespaces, name).map(|(_, _, value)| value)
     }
 
-    /// The same with the member in which it stands, if it does not stand at the top, and its key.
+    /// Like [`Self::extension`], but also returns the enclosing member, if any, and the key.
     pub(crate) fn extension_member(
         &self,
         namespaces: &[&str],
@@ -280,7 +280,7 @@ fn kind_of(json: &Json<'_>, trail: &Trail<'_>) -> Result<EventType, Fault> {
     })
 }
 
-/// The rules that hold between members of an event.
+/// Checks the rules that involve several members of an event.
 fn check_together(checker: &mut Checker<'_>, kind: EventType, json: &Json<'_>, trail: &Trail<'_>) {
     let has = |key: &str| json.get(key).is_some_and(|value| !value.elements().is_empty());
     let action = json.text("action").map(Cow::as_ref);
@@ -322,7 +322,7 @@ const fn objects_of(kind: EventType) -> &'static str {
     }
 }
 
-/// Takes the typed event out of checked JSON.
+/// A builder that extracts a typed event from validated JSON.
 struct Reader<'r, 'a> {
     json: &'r Json<'a>,
     context: &'r Arc<Context>,
@@ -424,5 +424,5 @@ impl<'a> Reader<'_, 'a> {
     }
 }
 
-/// Objects and lists in an event are nested at most so deep.
+/// Maximum nesting depth of objects and lists in an event.
 pub(crate) const MAX_DEPTH: usize = 32;

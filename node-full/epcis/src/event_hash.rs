@@ -1,22 +1,23 @@
-//! The CBV's event hash (CBV 2.0 section 8.9): a name for an event that everyone computes alike.
+//! The CBV event hash (CBV 2.0 section 8.9): an event ID that every implementation computes identically.
 //!
 //! ```text
 //! event hash = "ni:///sha-256;" ‖ hex(SHA-256(pre-hash string)) ‖ "?ver=CBV2.0"
 //! ```
 //!
-//! It is no signature and no commitment: who has the event can compute it, and what the hash leaves out
-//! (`recordTime`, `eventID`, `errorDeclaration`) can change under it. The ledger commits to the bytes instead.
+//! It is neither a signature nor a commitment. Anyone with the event can compute it, and the excluded fields
+//! (`recordTime`, `eventID`, `errorDeclaration`) can change without affecting it. The ledger commits to the event's
+//! bytes instead.
 
 use crate::{event::Event, pre_hash};
 use sha2::{Digest, Sha256};
 
-/// The event hash, as a URI.
+/// Returns the event hash as a URI.
 pub fn event_hash(event: &Event<'_>) -> String {
     uri(&pre_hash_string(event))
 }
 
-/// The event hash under which earlier versions of this program kept the event, where it was another: they wrote whole
-/// numbers of more than 15 digits with zeros at the end.
+/// Returns the hash that earlier versions computed for the event, if it contains whole numbers of more than 15 digits.
+/// Those versions replaced the trailing digits with zeros.
 pub fn earlier_event_hash(event: &Event<'_>) -> Option<String> {
     pre_hash::write_rounded(event).map(|text| uri(&text))
 }
@@ -33,12 +34,12 @@ fn uri(pre_hash_string: &str) -> String {
     uri
 }
 
-/// What the event hash is the hash of.
+/// Returns the string that is hashed to produce the event hash.
 pub fn pre_hash_string(event: &Event<'_>) -> String {
     pre_hash::write(event)
 }
 
-/// The identifier of an event: its own, or its hash where it has none.
+/// Returns the event's own ID, or its hash if it has none.
 pub fn event_id(event: &Event<'_>) -> String {
     event.event_id.as_ref().map_or_else(|| event_hash(event), |id| id.as_ref().into())
 }

@@ -1,25 +1,25 @@
-//! What is wrong with a document: where, which rule, what was expected and what was found.
+//! Validation errors, each with its location, rule, and expected and actual value.
 
 use crate::pointer::Trail;
 use core::fmt;
 
-/// One fault of a document or event.
+/// A validation error in a document or event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Fault {
-    /// Where: a JSON pointer from the document's root; empty for the root itself.
+    /// A JSON pointer from the document's root; empty for the root itself.
     pub pointer: String,
-    /// Which rule.
+    /// The rule that was violated.
     pub rule: Rule,
-    /// What the rule expects here, as it would stand in the document.
+    /// A description of the expected value.
     pub expected: String,
-    /// What stands there, shortened.
+    /// The actual value, truncated.
     pub found: String,
 }
 
 macro_rules! rules {
     ($($(#[$doc:meta])* $name:ident = $code:literal,)*) => {
-        /// The rules of reading, each with a stable code.
+        /// The validation rules, each with a stable code.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         #[non_exhaustive]
         pub enum Rule { $($(#[$doc])* $name,)* }
@@ -28,7 +28,7 @@ macro_rules! rules {
             /// All rules.
             pub const ALL: &[Self] = &[$(Self::$name,)*];
 
-            /// The stable code.
+            /// Returns the stable error code.
             pub const fn code(self) -> &'static str {
                 match self { $(Self::$name => $code,)* }
             }
@@ -37,11 +37,11 @@ macro_rules! rules {
 }
 
 rules! {
-    /// The bytes are no JSON text in UTF-8.
+    /// The input is not valid UTF-8 JSON.
     Syntax = "epcis.json.syntax",
-    /// An object has a member twice.
+    /// An object has a duplicate member.
     Duplicate = "epcis.json.duplicate",
-    /// Objects and lists are nested too deep.
+    /// Objects and lists are nested too deeply.
     Depth = "epcis.json.depth",
     /// The document has too many bytes.
     Size = "epcis.limit.bytes",
@@ -51,27 +51,27 @@ rules! {
     Elements = "epcis.limit.elements",
     /// A required member is missing.
     Missing = "epcis.missing",
-    /// A value of another JSON type.
+    /// A value has the wrong JSON type.
     Type = "epcis.type",
-    /// A word outside its vocabulary.
+    /// A term is not in its vocabulary.
     Word = "epcis.word",
-    /// No URI.
+    /// A value is not a valid URI.
     Uri = "epcis.uri",
-    /// No date and time with offset.
+    /// A value is not a date and time with an offset.
     Time = "epcis.time",
-    /// Text of another form.
+    /// A string has the wrong format.
     Form = "epcis.form",
-    /// An empty list where one element is needed.
+    /// A list that needs at least one element is empty.
     Empty = "epcis.empty",
-    /// An element stands twice.
+    /// A list has a duplicate element.
     Twice = "epcis.twice",
-    /// A member that the standard does not know here.
+    /// A member is not defined by the standard at this position.
     Unknown = "epcis.unknown",
     /// An extension whose prefix the context does not declare.
     Prefix = "epcis.prefix",
-    /// A member that is not allowed beside another.
+    /// A member is not allowed together with another.
     NotAllowed = "epcis.not-allowed",
-    /// An event that says nothing about any object.
+    /// An event does not refer to any object.
     NoObject = "epcis.no-object",
     /// A patient's identifier (AI 7250 to 7259, 8018).
     PatientData = "epcis.patient-data",
@@ -82,7 +82,7 @@ rules! {
 }
 
 impl Fault {
-    /// A fault at `trail`.
+    /// Creates an error at `path`.
     pub(crate) fn new(trail: &Trail<'_>, rule: Rule, expected: impl Into<String>, found: &str) -> Self {
         let pointer = shortened(&trail.to_string(), MAX_POINTER_CHARS);
         Self { pointer, rule, expected: expected.into(), found: shortened(found, MAX_FOUND_CHARS) }
@@ -100,7 +100,7 @@ impl core::error::Error for Fault {}
 const MAX_FOUND_CHARS: usize = 80;
 const MAX_POINTER_CHARS: usize = 512;
 
-/// Truncates `text`, so that a fault never repeats a document.
+/// Truncates `text` so that an error never echoes a whole document.
 fn shortened(text: &str, max_chars: usize) -> String {
     match text.char_indices().nth(max_chars) {
         None => text.into(),

@@ -1,4 +1,4 @@
-//! Identifiers in events, and what of this ledger they name.
+//! Identifiers in events, and the ledger entities that they refer to.
 
 use crate::epc::canonical;
 use medproof_core::{
@@ -7,21 +7,21 @@ use medproof_core::{
 };
 use std::borrow::Cow;
 
-/// An identifier of an event.
+/// An identifier used in an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Identifier<'a> {
-    /// As it stands in the event.
+    /// The identifier as written in the event.
     pub text: Cow<'a, str>,
-    /// What it names.
+    /// The entity that it refers to.
     pub named: Named,
-    /// The lot that stands beside a serial.
+    /// The lot given together with a serial number.
     pub lot: Option<Lot>,
-    /// The last day of use that stands beside it.
+    /// The expiry date given together with the identifier.
     pub expiry: Option<Day>,
 }
 
-/// What an identifier names on this ledger.
+/// The ledger entity that an identifier refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Named {
@@ -33,16 +33,16 @@ pub enum Named {
     Product(ProductCode),
     /// A logistic unit.
     Unit(Sscc),
-    /// Nothing that this ledger knows: assets, documents, places, identifiers outside GS1, and broken ones.
+    /// Anything that the ledger does not track: assets, documents, locations, and non-GS1 or malformed identifiers.
     Other,
 }
 
-/// The identifier is a patient's (AI 7250 to 7259, 8018): nothing with it is taken.
+/// The error for a patient identifier (AI 7250 to 7259, 8018). Events that contain one are rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PatientData;
 
 impl<'a> Identifier<'a> {
-    /// Reads an identifier; what is not understood is kept as [`Named::Other`].
+    /// Parses an identifier. Unrecognized ones become [`Named::Other`].
     pub(crate) fn read(text: &Cow<'a, str>) -> Result<Self, PatientData> {
         if is_patient_data(text) {
             return Err(PatientData);
@@ -55,15 +55,15 @@ impl<'a> Identifier<'a> {
         Ok(Self { text: text.clone(), named, lot, expiry })
     }
 
-    /// The form that all spellings share: the canonical Digital Link, or the text where there is none.
+    /// Returns the canonical Digital Link, or the original text if there is none.
     pub fn canonical(&self) -> Cow<'_, str> {
         canonical(&self.text).map_or(Cow::Borrowed(&self.text), Cow::Owned)
     }
 }
 
-/// Whether `text` is a Digital Link or a bracketed element string that holds a patient's identifier.
+/// Returns true if `text` is a Digital Link or bracketed element string that contains a patient identifier.
 ///
-/// An EPC URN of the scheme `gsrn` is not taken for one: EPCIS documents use it for any service relation.
+/// EPC URNs with the `gsrn` scheme do not count, because EPCIS documents use them for any service relation.
 pub(crate) fn is_patient_data(text: &str) -> bool {
     if !(text.contains("8018") || text.contains("725")) {
         return false;
@@ -73,19 +73,19 @@ pub(crate) fn is_patient_data(text: &str) -> bool {
         || text.split('(').skip(1).any(|part| part.split_once(')').is_some_and(|(label, _)| is_patient_label(label)))
 }
 
-/// Whether a path has the key 8018 with a number behind it; the check digit does not matter.
+/// Returns true if the path has the key 8018 followed by a number, regardless of its check digit.
 fn is_patient_link(link: &str) -> bool {
     let mut parts = link.split(['/', '?', '#']).skip(3).skip_while(|part| *part != "8018").skip(1);
     parts.next().is_some_and(|number| number.len() >= 10 && number.bytes().all(|c| c.is_ascii_digit()))
 }
 
-/// Whether the query of `link` has one of the patient's identifiers.
+/// Returns true if the query string of `link` contains a patient identifier.
 fn has_patient_query(link: &str) -> bool {
     let query = link.split_once('?').map_or("", |(_, query)| query);
     query.split('&').filter_map(|pair| pair.split_once('=')).any(|(label, _)| is_patient_label(label))
 }
 
-/// Whether an Application Identifier is a patient's.
+/// Returns true if an Application Identifier denotes patient data.
 fn is_patient_label(label: &str) -> bool {
     matches!(label.as_bytes(), b"8018" | [b'7', b'2', b'5', b'0'..=b'9'])
 }

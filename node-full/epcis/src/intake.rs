@@ -12,14 +12,14 @@ use crate::{
 };
 use std::sync::Arc;
 
-/// An event, or its faults.
+/// A validated event or its errors.
 type Checked<'a> = Result<Event<'a>, Vec<Fault>>;
 
-/// The state that the events of one document share.
+/// The parser state shared by the events of one document.
 pub(crate) struct Intake {
     budget: Budget,
     max_elements: usize,
-    /// Number of faults reported so far.
+    /// Number of errors reported so far.
     faults: usize,
 }
 
@@ -28,7 +28,7 @@ impl Intake {
         Self { budget, max_elements, faults: 0 }
     }
 
-    /// Reads the next event. The outer error refuses the whole document.
+    /// Parses the next event. The outer error rejects the whole document.
     pub(crate) fn event<'a>(
         &mut self,
         text: &'a str,
@@ -65,7 +65,7 @@ impl Intake {
     }
 }
 
-/// Refuses the first key or text in `json` with a control or bidirectional character.
+/// Rejects the first key or string in `json` that contains a control or bidirectional character.
 pub(crate) fn check_characters(json: &Json<'_>, trail: &Trail<'_>) -> Result<(), Fault> {
     let check = |text: &str, is_unsafe: fn(char) -> bool| match text.chars().find(|c| is_unsafe(*c)) {
         Some(c) => Err(Fault::new(trail, Rule::Character, "no control or bidirectional character", &code_point(c))),
@@ -84,5 +84,5 @@ pub(crate) fn check_characters(json: &Json<'_>, trail: &Trail<'_>) -> Result<(),
     }
 }
 
-/// Number of faults in a document after which each further event reports only its first.
+/// Number of errors in a document after which each further event reports only its first.
 const MAX_FAULTS: usize = 1_000;

@@ -1,6 +1,6 @@
-//! JSON values that borrow from the text, with the limits of a reader that faces strangers.
+//! JSON values that borrow from the input, with limits for untrusted documents.
 //!
-//! The decoder is `serde_json`'s. What is added: no member twice, a stated depth, and where a fault was found.
+//! Parsing uses `serde_json`. This module adds duplicate member detection, a depth limit and error locations.
 
 use crate::{
     fault::{Fault, Rule},
@@ -10,7 +10,7 @@ use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visi
 use serde_json::{error::Category, value::RawValue};
 use std::{borrow::Cow, cell::RefCell, collections::HashSet, fmt};
 
-/// A value; text borrows from the input where nothing was escaped.
+/// A JSON value. Strings borrow from the input unless they contain escapes.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Json<'a> {
@@ -20,19 +20,19 @@ pub enum Json<'a> {
     Bool(bool),
     /// A number, as the nearest 64-bit float.
     Number(f64),
-    /// Text.
+    /// A string.
     Text(Cow<'a, str>),
     /// A list.
     List(Vec<Json<'a>>),
-    /// An object; no member stands twice.
+    /// An object with unique member names.
     Object(Vec<(Cow<'a, str>, Json<'a>)>),
 }
 
-/// The members of an object, not yet read.
+/// The members of an object, with unparsed values.
 pub(crate) type RawMembers<'a> = Vec<(Cow<'a, str>, &'a RawValue)>;
 
 impl<'a> Json<'a> {
-    /// Reads `text`, which stands at `trail`.
+    /// Parses `text`, which is located at `path`.
     pub(crate) fn read(text: &'a str, trail: &Trail<'_>, depth: usize) -> Result<Self, Fault> {
         let notes = Notes::default();
         let mut decoder = serde_json::Deserializer::from_str(text);
@@ -43,7 +43,7 @@ impl<'a> Json<'a> {
         value.map_err(|error| notes.fault(trail, &error))
     }
 
-    /// The text, if it is text.
+    /// Returns the value if it is a string.
     pub fn as_text(&self) -> Option<&Cow<'a, str>> {
         match self {
             Self::Text(text) => Some(text),
@@ -51,7 +51,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// The number, if it is one.
+    /// Returns the value if it is a number.
     pub const fn as_number(&self) -> Option<f64> {
         match self {
             Self::Number(number) => Some(*number),
@@ -59,7 +59,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// The elements; none if it is no list.
+    /// Returns the elements, or an empty slice if this is not a list.
     pub fn elements(&self) -> &[Self] {
         match self {
             Self::List(elements) => elements,
@@ -67,7 +67,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// The members; none if it is no object.
+    /// Returns the members, or an empty slice if this is not an object.
     pub fn members(&self) -> &[(Cow<'a, str>, Self)] {
         match self {
             Self::Object(members) => members,
@@ -75,17 +75,17 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// The member `key`.
+    /// Returns the member `key`.
     pub fn get(&self, key: &str) -> Option<&Self> {
         self.members().iter().find(|(name, _)| name == key).map(|(_, value)| value)
     }
 
-    /// The text of the member `key`.
+    /// Returns the member `key` if it is a string.
     pub(crate) fn text(&self, key: &str) -> Option<&Cow<'a, str>> {
         self.get(key).and_then(Self::as_text)
     }
 
-    /// The JSON type, for faults.
+    /// Describes the value for error messages.
     pub(crate) fn type_name(&self) -> Cow<'static, str> {
         Cow::Borrowed(match self {
             Self::Null => "null",
@@ -98,7 +98,7 @@ impl<'a> Json<'a> {
     }
 }
 
-/// Reads the members of the object `text` without reading their values.
+/// Splits the object `text` into its members without parsing their values.
 pub(crate) fn raw_members<'a>(text: &'a str, trail: &Trail<'_>) -> Result<RawMembers<'a>, Fault> {
     let notes = Notes::wanting("an object");
     let mut decoder = serde_json::Deserializer::from_str(text);
@@ -109,7 +109,7 @@ pub(crate) fn raw_members<'a>(text: &'a str, trail: &Trail<'_>) -> Result<RawMem
     members.map_err(|error| notes.fault(trail, &error))
 }
 
-/// Reads at most `max` elements of the list `text` without reading what is in them.
+/// Splits the list `text` into at most `max` elements without parsing them.
 pub(crate) fn raw_elements<'a>(text: &'a str, trail: &Trail<'_>, max: usize) -> Result<Vec<&'a RawValue>, Fault> {
     let notes = Notes::wanting("a list");
     let mut decoder = serde_json::Deserializer::from_str(text);
@@ -120,7 +120,7 @@ pub(crate) fn raw_elements<'a>(text: &'a str, trail: &Trail<'_>, max: usize) -> 
     elements.map_err(|error| notes.fault(trail, &error))
 }
 
-/// What a decoder cannot say in its own error: our rule, and the way to the value.
+/// Error details that a `serde` error cannot carry: the violated rule and the path to the value.
 #[derive(Default)]
 struct Notes(RefCell<Note>);
 
@@ -128,7 +128,7 @@ struct Notes(RefCell<Note>);
 struct Note {
     rule: Option<(Rule, String)>,
     steps: Vec<String>,
-    /// The type of JSON value that is read.
+    /// The expected JSON type.
     wanted: &'static str,
 }
 
@@ -342,7 +342,7 @@ impl<'de> Visitor<'de> for RawList<'_> {
     }
 }
 
-/// The first key that stands twice.
+/// Returns the first duplicate key.
 fn repeated<'m, V>(members: &'m [(Cow<'_, str>, V)]) -> Option<&'m str> {
     if members.len() <= 16 {
         let is_repeated = |(index, (key, _)): &(usize, &(Cow<'_, str>, V))| {

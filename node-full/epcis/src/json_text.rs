@@ -1,4 +1,4 @@
-//! Values as JSON text: members keep their order, and nothing stands between them.
+//! Compact JSON serialization that preserves member order.
 
 use crate::json::Json;
 use std::fmt::{self, Write};

@@ -1,13 +1,13 @@
-//! EPCIS documents: reading, checking, the CBV event hash, and what an event asks of the ledger.
+//! EPCIS documents: parsing, validation, the CBV event hash, and mapping to ledger events.
 //!
 //! ```text
-//! bytes ── source ── Document ── Received ── Event ──┬─ event_hash   its name, ni:///sha-256;…?ver=CBV2.0
-//!                                                    ├─ mapping      which event of the ledger it asks for
-//!                                                    └─ query        whether it answers a question; index keys
+//! bytes ── source ── Document ── ReceivedEvent ── Event ──┬─ event_hash   event ID
+//!                                                         ├─ mapping      ledger events
+//!                                                         └─ query        filters and index keys
 //! ```
 //!
-//! The crate is pure: no file, no clock, no network. `source` writes XML and other encodings as JSON in UTF-8; all else
-//! reads that. The standard's contexts are carried as a table and never fetched.
+//! The crate is pure: it uses no files, clock or network. `source` converts XML and other encodings to UTF-8 JSON,
+//! which all other modules work on. The standard's contexts are built in and never fetched.
 
 #![forbid(unsafe_code)]
 #![warn(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs)]

@@ -1,13 +1,13 @@
-//! What a commissioning says of the lot of its packs: its number, and the last day of use.
+//! The lot number and expiry date in a commissioning event.
 //!
-//! | `itemExpirationDate` | the day |
+//! | `itemExpirationDate` | expiry date |
 //! |---|---|
-//! | `2030-05-31` | that |
-//! | `2030-05-31T00:00:00Z`, `2030-05-31T23:59:59Z`, also without offset | the date as written |
-//! | `2030-05-30T16:00:00.000Z` in an event at `+08:00` | 31 May, the date at the place of the event |
+//! | `2030-05-31` | the date as written |
+//! | `2030-05-31T00:00:00Z`, `2030-05-31T23:59:59Z`, with or without offset | the date as written |
+//! | `2030-05-30T16:00:00.000Z` in an event at `+08:00` | 31 May, the local date at the event's location |
 //!
-//! What cannot be read refuses the event when it is sent: a lot without its day would be missing when the packs are
-//! dispensed.
+//! An event with unparsable values is rejected on submission. Otherwise the lot would not be created without its expiry
+//! date, and this would only show when the packs are dispensed.
 
 use crate::{
     event::{Action, Event, EventType},
@@ -19,7 +19,7 @@ use crate::{
 };
 use medproof_core::identity::{Day, Lot};
 
-/// What the event says beside its serials.
+/// The lot data that accompanies an event's serial numbers.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct LotData {
     pub(crate) lot: Option<Lot>,
@@ -27,7 +27,7 @@ pub(crate) struct LotData {
 }
 
 impl LotData {
-    /// Reads it from `event`, which stands at `trail`.
+    /// Extracts the lot data from `event`, which is located at `path`.
     pub(crate) fn read(event: &Event<'_>, trail: &Trail<'_>) -> Result<Self, Vec<Fault>> {
         let lot = value(event, trail, "lotNumber", LOT, |text| Lot::new(text).ok());
         let expiry = value(event, trail, "itemExpirationDate", EXPIRY, |text| day(text, &event.offset));
@@ -37,7 +37,7 @@ impl LotData {
         }
     }
 
-    /// Refuses an event that registers packs of a lot that cannot be read.
+    /// Rejects an event that registers packs with invalid lot data.
     pub(crate) fn check<'a>(event: Event<'a>, trail: &Trail<'_>) -> Result<Event<'a>, Vec<Fault>> {
         if registers_packs(&event) {
             Self::read(&event, trail)?;
@@ -69,7 +69,7 @@ fn value<T>(
     read(text.trim()).map(Some).ok_or_else(|| refuse(Rule::Form))
 }
 
-/// The day that a date or a time stands for, in an event at `offset`.
+/// Parses a date or timestamp as a day, for an event in the time zone `offset`.
 fn day(text: &str, offset: &str) -> Option<Day> {
     let (date, time) = text.split_at_checked("2030-05-31".len())?;
     let midnight = Moment::read(&[date, "T00:00:00Z"].concat())?.unix_micros();
@@ -89,14 +89,14 @@ fn of_micros(local: i64) -> Option<Day> {
     u32::try_from(local.div_euclid(86_400_000_000)).ok().map(Day)
 }
 
-/// Times with which programs write a date alone.
+/// Times of day that programs use to represent a plain date.
 const DAY_ENDS: [&str; 2] = ["T00:00:00", "T23:59:59"];
 
 const LOT: &str = "text of 1 to 20 characters, such as \"L1\"";
 
 const EXPIRY: &str = "a date such as 2030-05-31";
 
-/// Where master data stand: the CBV's, also as EPCIS 1.x wrote it, and the GS1 Web Vocabulary's.
+/// Master data namespaces: the CBV's, including its EPCIS 1.x form, and the GS1 Web Vocabulary's.
 pub(crate) const MASTER_DATA: [&str; 4] =
     ["urn:epcglobal:cbv:mda:", "urn:epcglobal:cbv:mda", "https://ref.gs1.org/voc/", "https://gs1.org/voc/"];
 

@@ -1,25 +1,25 @@
-//! JSON pointers (RFC 6901), written only where a fault needs one.
+//! JSON pointers (RFC 6901), formatted only when an error needs one.
 
 use core::fmt;
 
-/// Where a value stands: the way back to the root, one step a link.
+/// The location of a value, as a linked list of steps back to the root.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Trail<'t> {
-    /// A pointer that is already written.
+    /// An already formatted pointer.
     Root(&'t str),
-    /// A member of the object before it.
+    /// A member of the parent object.
     Key(&'t Trail<'t>, &'t str),
-    /// An element of the list before it.
+    /// An element of the parent list.
     Index(&'t Trail<'t>, usize),
 }
 
 impl<'t> Trail<'t> {
-    /// The member `key`.
+    /// Returns the path of the member `key`.
     pub(crate) const fn key(&'t self, key: &'t str) -> Self {
         Self::Key(self, key)
     }
 
-    /// The element `index`.
+    /// Returns the path of the element at `index`.
     pub(crate) const fn index(&'t self, index: usize) -> Self {
         Self::Index(self, index)
     }
@@ -35,7 +35,7 @@ impl fmt::Display for Trail<'_> {
     }
 }
 
-/// A key as it stands in a pointer.
+/// Escapes a key for use in a JSON pointer.
 pub(crate) fn escaped(key: &str) -> String {
     key.replace('~', "~0").replace('/', "~1")
 }

@@ -1,13 +1,13 @@
-//! The pre-hash string: the members of an event in a fixed order, each `name=value`, joined by nothing.
+//! The pre-hash string: an event's members in a fixed order, each as `name=value`, with no separators.
 //!
-//! Where the text of the CBV and the published vectors differ, the vectors count:
+//! Where the CBV text and the published test vectors disagree, we follow the vectors:
 //!
 //! * `certificationInfo` follows `eventTimeZoneOffset`, and `parentID` comes before `epcList`.
-//! * The lists of transactions, sources and destinations, `ilmd`, and extensions follow all other members, sorted by
-//!   what they write; within a list `type` comes first.
-//! * An extension inside a member is written behind it if its namespace ends with `/`; all else that the order below
-//!   does not name is written at the end, under the names of what it stands in.
-//! * A value that reads as a number is written as one, whatever it means: a lot `00123` is `123`.
+//! * The transaction, source and destination lists, `ilmd` and extensions follow all other members, sorted by their
+//!   output. Within a list, `type` comes first.
+//! * An extension inside a member follows that member if its namespace ends with `/`. Anything else without a fixed
+//!   position is written at the end, prefixed with the names of its parents.
+//! * A value that parses as a number is always written as one, so the lot `00123` becomes `123`.
 
 use crate::{
     context::Context,
@@ -22,7 +22,7 @@ use crate::{
 };
 use std::borrow::Cow;
 
-/// The pre-hash string of `event`.
+/// Returns the pre-hash string of `event`.
 pub(crate) fn write(event: &Event<'_>) -> String {
     let builder = Builder { context: &event.context };
     let mut nodes = builder.members(&event.json, "", IGNORED);
@@ -33,8 +33,8 @@ pub(crate) fn write(event: &Event<'_>) -> String {
     out
 }
 
-/// The string as it was before whole numbers were written in full: with zeros behind the digits that a float holds. None
-/// where there is no such number.
+/// Returns the legacy pre-hash string, in which digits beyond float precision were written as zeros. Returns `None` if
+/// the event has no such number.
 pub(crate) fn write_rounded(event: &Event<'_>) -> Option<String> {
     let numbers = long_numbers(&event.json);
     let rounded = |text: String, number: f64| text.replace(&format!("={number:.0}"), &format!("={number}"));
@@ -48,7 +48,7 @@ pub(crate) fn long_numbers(json: &Json<'_>) -> Vec<f64> {
     numbers
 }
 
-/// Adds the whole numbers in `json` of which a float holds the first digits only.
+/// Collects the whole numbers in `json` that exceed float precision.
 fn add_long_numbers(json: &Json<'_>, numbers: &mut Vec<f64>) {
     let is_long = |number: &f64| number.fract() == 0.0 && number.abs() >= MOST_EXACT;
     match json {
@@ -62,7 +62,7 @@ fn add_long_numbers(json: &Json<'_>, numbers: &mut Vec<f64>) {
     }
 }
 
-/// One member with what is in it.
+/// A member and its children.
 #[derive(Debug)]
 struct Node<'a> {
     name: Cow<'a, str>,
@@ -71,7 +71,8 @@ struct Node<'a> {
 }
 
 impl Node<'_> {
-    /// `name=value` and what `order` takes out of it; nothing if it says nothing.
+    /// Formats `name=value` followed by the children named in `order`, which are removed. Returns an empty string if
+    /// there is no content.
     fn take(&mut self, order: &'static [Slot]) -> String {
         let inner = if order.is_empty() { String::new() } else { in_order(&mut self.inner, order) };
         let text = match self.text.trim() {
@@ -97,7 +98,7 @@ impl Node<'_> {
     }
 }
 
-/// What `order` names, in its order; it is taken out of `nodes`, and what is left of it stays.
+/// Formats the nodes named in `order` and removes them from `nodes`, except those that have children left.
 fn in_order(nodes: &mut Vec<Node<'_>>, order: &'static [Slot]) -> String {
     let extensions = own_extensions(nodes);
     let mut out = String::new();
@@ -114,7 +115,7 @@ fn in_order(nodes: &mut Vec<Node<'_>>, order: &'static [Slot]) -> String {
     out
 }
 
-/// The extensions inside a member, taken out; those of the event itself stay.
+/// Removes and returns the extensions inside a member. The event's top-level extensions are left in place.
 fn own_extensions<'a>(nodes: &mut Vec<Node<'a>>) -> Vec<Node<'a>> {
     let is_event = |node: &Node<'_>| node.name.contains("eventTime") || node.name.contains("action");
     if nodes.len() <= 1 || nodes.iter().any(is_event) {
@@ -123,7 +124,7 @@ fn own_extensions<'a>(nodes: &mut Vec<Node<'a>>) -> Vec<Node<'a>> {
     nodes.extract_if(.., |node| node.is_own_extension()).collect()
 }
 
-/// All of `nodes`, sorted by what they write.
+/// Formats all of `nodes`, sorted by their output.
 fn sorted(nodes: &[Node<'_>]) -> String {
     let mut values: Vec<String> = nodes.iter().map(written).collect();
     if !nodes.iter().any(Node::is_typed) {
@@ -138,7 +139,7 @@ fn written(node: &Node<'_>) -> String {
     [&node.name, equals, &text, &sorted(&node.inner)].concat()
 }
 
-/// Makes nodes of JSON, with the names that XML has for them.
+/// A converter from JSON to nodes that uses the XML element names.
 struct Builder<'c> {
     context: &'c Context,
 }
@@ -205,7 +206,7 @@ impl Builder<'_> {
         nodes.push(node);
     }
 
-    /// A transaction, source or destination: its type comes first.
+    /// Builds the nodes of a transaction, source or destination, with its type first.
     fn typed<'a>(&self, object: &'a Json<'_>, list: &str) -> Vec<Node<'a>> {
         let mut inner = self.members(object, list, &[]);
         inner.sort_by_key(|node| node.name != "type");
@@ -236,7 +237,7 @@ impl Builder<'_> {
     }
 }
 
-/// The vocabulary of the member `key` in `parent`.
+/// Returns the vocabulary of the member `key` in `parent`.
 fn vocabulary(key: &str, parent: &str) -> Option<&'static Vocabulary> {
     match (parent, key) {
         ("", "bizStep") => Some(&BIZ_STEP),
@@ -255,7 +256,7 @@ fn is_time(name: &str) -> bool {
     name.contains("time") && !name.contains("offset")
 }
 
-/// A value in its canonical form.
+/// Converts a value to its canonical form.
 fn value(text: &str) -> Cow<'_, str> {
     if let Some(number) = numeric(text) {
         return Cow::Owned(number);
@@ -267,19 +268,19 @@ fn value(text: &str) -> Cow<'_, str> {
     canonical(text).map_or(Cow::Borrowed(text), Cow::Owned)
 }
 
-/// Whether a number may begin so.
+/// Returns true if a number can start with `c`.
 fn is_numeric(c: char) -> bool {
     c.is_ascii_digit() || matches!(c, '+' | '-' | '.')
 }
 
-/// The number that `text` reads as.
+/// Returns the canonical form of `text` if it parses as a number.
 fn numeric(text: &str) -> Option<String> {
     let number: f64 = if text.starts_with(is_numeric) { text.parse().ok()? } else { return None };
     number.is_finite().then(|| number_text(number))
 }
 
-/// A whole number in full, any other as the shortest decimal that gives it back; below 0.0001 with an exponent of at
-/// least two digits.
+/// Formats whole numbers in full and others as the shortest decimal that round-trips. Values below 0.0001 use an
+/// exponent of at least two digits.
 fn number_text(number: f64) -> String {
     let size = number.abs();
     if number == 0.0 {
@@ -295,7 +296,7 @@ fn number_text(number: f64) -> String {
     }
 }
 
-/// A member and the order inside it.
+/// A member's name and the order of its children.
 struct Slot(&'static str, &'static [Slot]);
 
 const fn plain(name: &'static str) -> Slot {
@@ -366,14 +367,14 @@ const EVENT: &[Slot] = &[
     ),
 ];
 
-/// Up to here a float holds every whole number.
+/// The limit up to which a float represents every whole number exactly.
 const MOST_EXACT: f64 = 9_007_199_254_740_992.0;
 const MOST_EXACT_DIGITS: usize = 16;
 
-/// Members of an event that its hash leaves out.
+/// Top-level event members that are excluded from the hash.
 const IGNORED: &[&str] = &["@context", "type", "recordTime", "eventID", "errorDeclaration"];
 
-/// Members that no hash sees, wherever they stand.
+/// Members that are excluded from the hash at any depth.
 const COMMENTS: [&str; 3] = ["#text", "rdfs:comment", "comment"];
 
 const TYPED: [&str; 3] = ["bizTransactionList", "sourceList", "destinationList"];

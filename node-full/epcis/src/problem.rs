@@ -4,37 +4,37 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Problem {
-    /// The document breaks the standard's rules.
+    /// The document does not conform to the standard.
     Validation,
-    /// A stored query breaks them.
+    /// A stored query does not conform to the standard.
     QueryValidation,
-    /// A parameter is unknown or has no such value.
+    /// A parameter is unknown or has an invalid value.
     QueryParameter,
-    /// A subscription cannot be made so.
+    /// The subscription settings are invalid.
     SubscriptionControls,
-    /// Who asks is not known.
+    /// The client is not authenticated.
     Unauthorised,
-    /// Who asks may not.
+    /// The client lacks permission.
     Security,
     /// There is no such resource.
     NoSuchResource,
-    /// No answer in a form that was asked for.
+    /// None of the accepted media types is available.
     NotAcceptable,
-    /// There is such a resource already.
+    /// The resource already exists.
     ResourceAlreadyExists,
-    /// The document is larger than announced.
+    /// The document exceeds the advertised capture limits.
     CaptureLimitExceeded,
-    /// The answer would be too large.
+    /// The response would be too large.
     QueryTooLarge,
-    /// The question is too complex.
+    /// The query is too complex.
     QueryTooComplex,
     /// The URI is too long.
     UriTooLong,
-    /// A body of another media type.
+    /// The request body has an unsupported media type.
     UnsupportedMediaType,
     /// The node failed.
     Implementation,
-    /// The node does not have this.
+    /// The node does not implement this feature.
     NotImplemented,
 }
 
@@ -59,7 +59,7 @@ impl Problem {
         Self::NotImplemented,
     ];
 
-    /// The `type` of the problem document.
+    /// Returns the `type` of the problem document.
     pub const fn uri(self) -> &'static str {
         match self {
             Self::Validation => "epcisException:ValidationException",
@@ -79,7 +79,7 @@ impl Problem {
         }
     }
 
-    /// The HTTP status.
+    /// Returns the HTTP status.
     pub const fn status(self) -> u16 {
         match self {
             Self::Validation | Self::QueryValidation | Self::QueryParameter | Self::SubscriptionControls => 400,

@@ -1,4 +1,4 @@
-//! What sensors reported (EPCIS 2.0 section 7.3.7).
+//! Sensor data (EPCIS 2.0 section 7.3.7).
 
 use crate::{
     context::Context,
@@ -8,15 +8,15 @@ use crate::{
 };
 use std::borrow::Cow;
 
-/// Reports with what they share.
+/// A group of sensor reports with shared metadata.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct SensorElement<'a> {
-    /// When all of it was measured, if at one moment.
+    /// The time of measurement, if all reports share one.
     pub time: Option<Moment>,
-    /// When measuring began.
+    /// The start of the measurement period.
     pub start: Option<Moment>,
-    /// When measuring ended.
+    /// The end of the measurement period.
     pub end: Option<Moment>,
     /// The device.
     pub device: Option<Cow<'a, str>>,
@@ -28,11 +28,11 @@ pub struct SensorElement<'a> {
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct SensorReport<'a> {
-    /// What was measured.
+    /// The measurement type.
     pub kind: Option<Word<'a>>,
-    /// What the sensor warns of.
+    /// The alarm or error condition reported by the sensor.
     pub exception: Option<Word<'a>>,
-    /// When, where it differs from the element's time.
+    /// The time of measurement, if it differs from the element's.
     pub time: Option<Moment>,
     /// The value.
     pub value: Option<f64>,
@@ -44,7 +44,7 @@ pub struct SensorReport<'a> {
     pub mean: Option<f64>,
     /// The unit of measure (UN/ECE Recommendation 20).
     pub uom: Option<Cow<'a, str>>,
-    /// The device, where it differs from the element's.
+    /// The device, if it differs from the element's.
     pub device: Option<Cow<'a, str>>,
 }
 

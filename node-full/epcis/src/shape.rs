@@ -1,7 +1,7 @@
-//! The shapes of the standard's JSON schema, as a table that one function walks.
+//! Table-driven validation against the standard's JSON schema.
 //!
-//! EPCIS 2.0 section 10 with its JSON schema. Where the schema and the examples of its own authors differ
-//! (words in the spelling of EPCIS 1.x, `persistentDisposition` in every event), the wider one is taken.
+//! This follows EPCIS 2.0 section 10 and its JSON schema. Where the official examples violate the schema (EPCIS 1.x
+//! spellings of terms, `persistentDisposition` in any event), the more permissive rule applies.
 
 use crate::{
     context::Context,
@@ -17,11 +17,11 @@ use crate::{
 };
 use std::{borrow::Cow, collections::HashSet};
 
-/// What a value may be.
+/// The schema of a value.
 pub(crate) enum Shape {
     /// Anything.
     Any,
-    /// A JSON-LD context, which is read before.
+    /// A JSON-LD context, which has already been parsed.
     Context,
     Uri,
     Time,
@@ -29,7 +29,7 @@ pub(crate) enum Shape {
     Text,
     Number,
     Bool,
-    /// Text that a test accepts.
+    /// A string accepted by a predicate, with a description for errors.
     Form(fn(&str) -> bool, &'static str),
     Enum(&'static [&'static str]),
     Word(&'static Vocabulary),
@@ -39,27 +39,27 @@ pub(crate) enum Shape {
     OneOrMany(&'static ListShape),
 }
 
-/// A list of one shape.
+/// The schema of a list.
 pub(crate) struct ListShape {
     of: Shape,
     min: usize,
     unique: bool,
 }
 
-/// An object.
+/// The schema of an object.
 pub(crate) struct ObjectShape {
-    /// The members that the standard names, in groups.
+    /// The members defined by the standard, in groups.
     pub(crate) fields: &'static [&'static [Field]],
     pub(crate) required: &'static [&'static str],
-    /// Members of which one is required; any if empty.
+    /// Members of which at least one is required. An empty list imposes no requirement.
     pub(crate) one_of: &'static [&'static str],
     pub(crate) others: Others,
 }
 
-/// A member that the standard names.
+/// A member defined by the standard.
 pub(crate) type Field = (&'static str, Shape);
 
-/// Which members an object may have besides.
+/// The additional members that an object may have.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Others {
     /// None.
@@ -70,11 +70,11 @@ pub(crate) enum Others {
     Any,
 }
 
-/// Walks values and gathers faults.
+/// A validator that walks values and collects errors.
 pub(crate) struct Checker<'c> {
     pub(crate) context: &'c Context,
     pub(crate) faults: &'c mut Vec<Fault>,
-    /// How many elements of lists are still allowed.
+    /// Number of list elements still allowed.
     pub(crate) elements_left: usize,
 }
 
@@ -96,7 +96,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Notes a fault.
+    /// Records an error.
     pub(crate) fn refuse(&mut self, trail: &Trail<'_>, rule: Rule, expected: impl Into<String>, value: &Json<'_>) {
         if self.faults.len() < MAX_FAULTS {
             self.faults.push(Fault::new(trail, rule, expected, &value.type_name()));
@@ -172,7 +172,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Looks for patients' identifiers in what the standard leaves open.
+    /// Scans free-form content for patient identifiers.
     fn check_other(&mut self, value: &Json<'_>, trail: &Trail<'_>) {
         match value {
             Json::Text(text) if is_patient_data(text) => {
@@ -193,7 +193,7 @@ impl ObjectShape {
     }
 }
 
-/// What is expected, in words.
+/// Describes the expected value for error messages.
 fn text_of(shape: &Shape) -> Cow<'static, str> {
     Cow::Borrowed(match shape {
         Shape::Uri => "a URI",
@@ -214,12 +214,12 @@ fn is_hex(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|c| c.is_ascii_hexdigit())
 }
 
-/// `2.0`: numbers joined by dots.
+/// Returns true for dot-separated numbers such as `2.0`.
 pub(crate) fn is_version(text: &str) -> bool {
     text.split('.').all(|part| !part.is_empty() && part.bytes().all(|c| c.is_ascii_digit()))
 }
 
-/// A document says at most so much about one event.
+/// Maximum number of errors reported per event.
 const MAX_FAULTS: usize = 50;
 
 const NO_PATIENT: &str = "no identifier of a patient (AI 7250 to 7259, 8018)";
@@ -331,7 +331,7 @@ static MEASURED: [Field; 18] = [
     ("uriValue", Shape::Uri),
 ];
 
-/// What every event has.
+/// The members common to all event types.
 static COMMON: [Field; 13] = [
     ("@context", Shape::Context),
     ("type", Shape::Text),

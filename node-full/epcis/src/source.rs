@@ -1,13 +1,13 @@
-//! Documents as they are sent: JSON or XML, in any encoding that says what it is.
+//! Conversion of request bodies: JSON or XML, in any detectable encoding.
 
 use crate::{document::Limits, encoding, fault::Fault, xml};
 use std::borrow::Cow;
 
-/// The document in JSON and UTF-8, which [`Document::read`](crate::document::Document::read) takes; `charset` is what
-/// the call says of its body.
+/// Converts a document to UTF-8 JSON for [`Document::read`](crate::document::Document::read). `charset` comes from the
+/// request's content type.
 pub fn to_json<'b>(bytes: &'b [u8], charset: Option<&str>, limits: &Limits) -> Result<Cow<'b, [u8]>, Vec<Fault>> {
     if bytes.len() > limits.bytes {
-        // The reader of JSON refuses it with its size, whatever is in it.
+        // The JSON parser will reject it as too large, whatever it contains.
         return Ok(Cow::Borrowed(bytes));
     }
     let text = encoding::decoded(bytes, charset).map_err(|fault| vec![fault])?;
@@ -20,15 +20,15 @@ pub fn to_json<'b>(bytes: &'b [u8], charset: Option<&str>, limits: &Limits) -> R
     })
 }
 
-/// The text of a body, whatever it is; `charset` is what the call says of it.
+/// Decodes a body of any format to text. `charset` comes from the request's content type.
 pub fn to_text<'b>(bytes: &'b [u8], charset: Option<&str>) -> Result<Cow<'b, str>, Fault> {
     encoding::decoded(bytes, charset)
 }
 
-/// Whether a body is XML, whatever its media type says.
+/// Returns true if a body is XML, regardless of its media type.
 pub fn is_xml(bytes: &[u8]) -> bool {
     let start = bytes.get(..64).unwrap_or(bytes);
-    // UTF-16 has zero bytes beside these, and marks are no ASCII.
+    // Skip byte-order marks and the zero bytes of UTF-16, which are not printable ASCII.
     start.iter().find(|byte| byte.is_ascii_graphic()) == Some(&b'<')
 }
 

@@ -1,28 +1,28 @@
-//! Points in time: RFC 3339 with an offset, as `xsd:dateTimeStamp` asks for.
+//! Timestamps in RFC 3339 format with an offset, as `xsd:dateTimeStamp` requires.
 
 use jiff::{SignedDuration, Timestamp, civil, tz::Offset};
 
-/// A point in time, in microseconds since 1970-01-01 UTC; what is finer is cut off.
+/// A point in time, in microseconds since the Unix epoch. Finer precision is truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Moment(i64);
 
 impl Moment {
-    /// Microseconds since 1970-01-01 UTC.
+    /// Creates a timestamp from microseconds since the Unix epoch.
     pub const fn from_unix_micros(unix_micros: i64) -> Self {
         Self(unix_micros)
     }
 
-    /// Microseconds since 1970-01-01 UTC.
+    /// Returns the microseconds since the Unix epoch.
     pub const fn unix_micros(self) -> i64 {
         self.0
     }
 
-    /// Whole milliseconds since 1970-01-01 UTC; 0 for what is earlier.
+    /// Returns the whole milliseconds since the Unix epoch, or 0 for earlier times.
     pub fn unix_millis(self) -> u64 {
         u64::try_from(self.0.div_euclid(1000)).unwrap_or(0)
     }
 
-    /// Reads `2005-04-03T20:33:31.116-06:00` or with `Z`; the offset is required.
+    /// Parses a timestamp such as `2005-04-03T20:33:31.116-06:00`. An offset or `Z` is required.
     pub fn read(text: &str) -> Option<Self> {
         let (date_time, rest) = text.split_at_checked(19)?;
         let [year, month, day, hour, minute, mut second, _] = fields(date_time, b"dddd-dd-ddTdd:dd:dd")?;
@@ -38,7 +38,8 @@ impl Moment {
         Some(Self(seconds.checked_mul(1_000_000)?.checked_add(micros)?))
     }
 
-    /// `2005-04-04T02:33:31.116Z`: milliseconds, half to even, as the CBV's event hash writes it.
+    /// Formats the time for the CBV event hash, such as `2005-04-04T02:33:31.116Z`. Milliseconds are rounded half to
+    /// even.
     pub fn to_hash_text(self) -> String {
         let millis = self.0.div_euclid(1000);
         let rest = self.0.rem_euclid(1000);
@@ -60,13 +61,13 @@ impl Moment {
     }
 }
 
-/// Whether `text` is an `eventTimeZoneOffset`: from -14:00 to +14:00.
+/// Returns true if `text` is a valid `eventTimeZoneOffset`, from -14:00 to +14:00.
 pub(crate) fn is_offset(text: &str) -> bool {
     let fits = matches!(fields(text, b"sdd:dd"), Some([hour, minute, ..]) if hour <= 13 && minute <= 59);
     fits || matches!(text, "+14:00" | "-14:00")
 }
 
-/// The numbers of `text`, which must have the form `form`: `d` a digit, `s` a sign, `T` also in lower case.
+/// Extracts the numbers from `text`, which must match `form`: `d` is a digit, `s` a sign, and `T` is case-insensitive.
 fn fields(text: &str, form: &[u8]) -> Option<[i64; 7]> {
     if text.len() != form.len() {
         return None;
@@ -94,7 +95,7 @@ fn fields(text: &str, form: &[u8]) -> Option<[i64; 7]> {
     Some(numbers)
 }
 
-/// The microseconds of `.116…`, and what follows.
+/// Parses an optional fraction such as `.116` as microseconds, and returns it with the remaining text.
 fn fraction(text: &str) -> Option<(i64, &str)> {
     let Some(rest) = text.strip_prefix('.') else { return Some((0, text)) };
     let end = rest.bytes().position(|c| !c.is_ascii_digit())?;
@@ -107,7 +108,7 @@ fn fraction(text: &str) -> Option<(i64, &str)> {
     Some((micros, offset))
 }
 
-/// The seconds of `+08:00` or `Z`.
+/// Parses an offset such as `+08:00` or `Z` as seconds.
 pub(crate) fn offset_seconds(text: &str) -> Option<i64> {
     if matches!(text, "Z" | "z") {
         return Some(0);

@@ -1,6 +1,6 @@
-//! URIs as the standard's schema asks for them (RFC 3986).
+//! URI validation, as required by the standard's schema (RFC 3986).
 
-/// Whether `text` has a scheme and only characters of a URI.
+/// Returns true if `text` has a scheme and contains only URI characters.
 pub(crate) fn is_uri(text: &str) -> bool {
     let Some((scheme, rest)) = text.split_once(':') else { return false };
     is_scheme(scheme) && !rest.is_empty() && is_uri_text(rest.as_bytes())
@@ -11,7 +11,7 @@ fn is_scheme(scheme: &str) -> bool {
         && scheme.bytes().all(|c| c.is_ascii_alphanumeric() || matches!(c, b'+' | b'-' | b'.' | b'_'))
 }
 
-/// Characters of RFC 3986 section 2, and `%` only before two hexadecimal digits.
+/// Returns true if `text` has only the characters of RFC 3986 section 2, with two hex digits after each `%`.
 fn is_uri_text(text: &[u8]) -> bool {
     text.iter().enumerate().all(|(at, c)| match c {
         b'%' => text.get(at + 1..at + 3).is_some_and(|digits| digits.iter().all(u8::is_ascii_hexdigit)),

@@ -1,4 +1,4 @@
-//! The words of the Core Business Vocabulary and of the GS1 Web Vocabulary, each in its spellings.
+//! Terms of the Core Business Vocabulary and the GS1 Web Vocabulary, in all their spellings.
 //!
 //! ```text
 //! shipping                                       bare, in JSON
@@ -7,8 +7,8 @@
 //! urn:epcglobal:cbv:bizstep:shipping             of EPCIS 1.x
 //! ```
 //!
-//! Bare words of the CBV are a closed list; the GS1 Web Vocabulary grows without the standard, and its names only
-//! have to look like names. A URI outside the vocabularies is a member's own word and stays as it is.
+//! Bare CBV terms are a closed list. The GS1 Web Vocabulary evolves independently of the standard, so any well-formed
+//! name is accepted. A URI outside these vocabularies is a custom term and is left unchanged.
 
 use crate::{
     context::{Context, Edition},
@@ -16,18 +16,18 @@ use crate::{
 };
 use std::borrow::Cow;
 
-/// A word of a vocabulary, or a member's own.
+/// A standard vocabulary term or a custom one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Word<'a> {
-    /// A word of the vocabulary, bare.
+    /// A standard term in its bare form.
     Known(&'static str),
     /// A URI outside the vocabulary.
     Other(Cow<'a, str>),
 }
 
 impl Word<'_> {
-    /// The bare word, or the URI.
+    /// Returns the bare term or the URI.
     pub fn as_str(&self) -> &str {
         match self {
             Self::Known(word) => word,
@@ -36,21 +36,21 @@ impl Word<'_> {
     }
 }
 
-/// One vocabulary: which words it has and how they are written in full.
+/// A vocabulary's terms and their URI prefixes.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Vocabulary {
-    /// What it is called in faults.
+    /// The description used in error messages.
     pub name: &'static str,
-    /// What stands before a word behind `https://ref.gs1.org/cbv/`; empty for the GS1 Web Vocabulary.
+    /// The term prefix that follows `https://ref.gs1.org/cbv/`; empty for the GS1 Web Vocabulary.
     web: &'static str,
-    /// What stands before a word behind `urn:epcglobal:cbv:`; empty where EPCIS 1.x had none.
+    /// The term prefix that follows `urn:epcglobal:cbv:`; empty if EPCIS 1.x had none.
     urn: &'static str,
     words: &'static [&'static str],
 }
 
 impl Vocabulary {
-    /// Reads a word in any spelling.
+    /// Parses a term in any spelling.
     pub fn read<'a>(&self, text: &Cow<'a, str>, context: &Context) -> Option<Word<'a>> {
         if !text.contains(':') {
             let newer = || (self.web.is_empty() && is_name(text)).then(|| Word::Other(text.clone()));
@@ -61,7 +61,7 @@ impl Vocabulary {
         if let Some(word) = self.bare(&text) {
             return match self.known(word) {
                 Some(word) => Some(Word::Known(word)),
-                // The GS1 Web Vocabulary grows without the standard.
+                // The GS1 Web Vocabulary evolves independently of the standard.
                 None if self.web.is_empty() => Some(Word::Other(text)),
                 None => None,
             };
@@ -69,7 +69,7 @@ impl Vocabulary {
         (is_uri(&text) && !text.starts_with(CBV_URN) && !is_draft(&text)).then_some(Word::Other(text))
     }
 
-    /// The word in full, as the event hash writes it.
+    /// Returns the term's full URI, as used in the event hash.
     pub fn full<'w>(&self, word: &'w Word<'_>, edition: Edition) -> Cow<'w, str> {
         match word {
             Word::Known(word) if self.web.is_empty() => Cow::Owned([edition.gs1_vocabulary(), word].concat()),
@@ -78,7 +78,7 @@ impl Vocabulary {
         }
     }
 
-    /// The words.
+    /// Returns all terms of the vocabulary.
     pub const fn words(&self) -> &'static [&'static str] {
         self.words
     }
@@ -87,7 +87,7 @@ impl Vocabulary {
         self.words.iter().find(|known| **known == word).copied()
     }
 
-    /// What a URI of this vocabulary names.
+    /// Strips this vocabulary's prefix from a URI.
     fn bare<'t>(&self, uri: &'t str) -> Option<&'t str> {
         if self.web.is_empty() {
             return Edition::ALL.iter().find_map(|edition| uri.strip_prefix(edition.gs1_vocabulary()));
@@ -97,12 +97,12 @@ impl Vocabulary {
     }
 }
 
-/// The word that a URI of a vocabulary names.
+/// Returns the bare term for a URI from any standard vocabulary.
 pub(crate) fn bare(uri: &str) -> Option<&'static str> {
     VOCABULARIES.iter().find_map(|vocabulary| vocabulary.known(vocabulary.bare(uri)?))
 }
 
-/// A name as the GS1 Web Vocabulary forms them, also those that it had before or will have.
+/// Returns true if `text` looks like a GS1 Web Vocabulary name, including past and future ones.
 fn is_name(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_uppercase()) && text.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'_')
 }
@@ -111,13 +111,13 @@ fn is_draft(uri: &str) -> bool {
     uri.starts_with("http://ns.gs1.org/cbv/") || uri.starts_with("https://ns.gs1.org/cbv/")
 }
 
-/// What the web spelling of the CBV begins with.
+/// Prefix of the CBV's web URIs.
 pub(crate) const CBV_WEB: &str = "https://ref.gs1.org/cbv/";
 
-/// What the spelling of EPCIS 1.x begins with.
+/// Prefix of the CBV's EPCIS 1.x URNs.
 pub(crate) const CBV_URN: &str = "urn:epcglobal:cbv:";
 
-/// The spellings of EPCIS 1.x with those of the web, for values whose vocabulary is not known.
+/// EPCIS 1.x prefixes and their web equivalents, for values whose vocabulary is unknown.
 pub(crate) const RENAMED: [(&str, &str); 5] =
     [("bizstep:", "BizStep-"), ("disp:", "Disp-"), ("btt:", "BTT-"), ("sdt:", "SDT-"), ("er:", "ER-")];
 
@@ -149,11 +149,11 @@ pub static ERROR_REASON: Vocabulary =
 pub static COMPONENT: Vocabulary =
     Vocabulary { name: "a component of the CBV or a URI", web: "Comp-", urn: "", words: COMPONENTS };
 
-/// What a sensor measures (GS1 Web Vocabulary).
+/// Sensor measurement types (GS1 Web Vocabulary).
 pub static MEASUREMENT: Vocabulary =
     Vocabulary { name: "a measurement type of the GS1 Web Vocabulary or a URI", web: "", urn: "", words: MEASUREMENTS };
 
-/// What a sensor warns of (GS1 Web Vocabulary).
+/// Sensor alert types (GS1 Web Vocabulary).
 pub static ALERT: Vocabulary =
     Vocabulary { name: "ALARM_CONDITION, ERROR_CONDITION or a URI", web: "", urn: "", words: ALERTS };
 

@@ -1,4 +1,4 @@
-//! Broken documents: each fault with its pointer and its rule.
+//! Tests that each error in an invalid document is reported with the right pointer and rule.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -9,7 +9,7 @@ use medproof_epcis::{
 };
 use serde_json::{Value, json};
 
-/// A document that has nothing wrong with it.
+/// Builds a valid document.
 fn sound() -> Value {
     json!({
         "@context": ["https://ref.gs1.org/standards/epcis/epcis-context.jsonld", {"ext": "https://example.com/"}],
@@ -74,7 +74,7 @@ fn sound() -> Value {
     })
 }
 
-/// All faults of a document, those of its events with the others.
+/// Returns all errors of a document, including those of its events.
 fn faults(bytes: &[u8], limits: &Limits) -> Vec<Fault> {
     match Document::read(bytes, limits) {
         Err(faults) => faults,
@@ -82,7 +82,7 @@ fn faults(bytes: &[u8], limits: &Limits) -> Vec<Fault> {
     }
 }
 
-/// What `change` does to the sound document.
+/// A modification to the valid document.
 enum Change {
     Set(Value),
     Remove,
@@ -103,7 +103,7 @@ fn changed(pointer: &str, change: Change) -> Value {
     document
 }
 
-/// Change at a pointer; the fault's pointer where it is another; the rule.
+/// Returns the test cases: the pointer to change, the change, the error's pointer if different, and the rule.
 fn table() -> Vec<(String, Change, Option<&'static str>, &'static str)> {
     let mut rows = Vec::new();
     let mut row = |at: &str, change, elsewhere, rule| rows.push((at.to_owned(), change, elsewhere, rule));

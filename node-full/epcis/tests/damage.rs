@@ -1,6 +1,6 @@
-//! Sound documents with a few bytes changed, cut off or taken out: the same ones in each run.
+//! Deterministic mutations of valid documents: bytes are replaced, truncated or removed.
 
-/// 5,000 versions of `sound`; what is written into them is one of `signs`.
+/// Generates 5,000 mutations of `valid`, taking replacement bytes from `replacements`.
 pub(crate) fn damaged(sound: Vec<u8>, signs: &[u8; 15]) -> impl Iterator<Item = Vec<u8>> {
     let mut random = 1_u64;
     let mut next = move |below: usize| {

@@ -1,4 +1,4 @@
-//! What events ask of the ledger, against a small ledger.
+//! Tests the mapping of EPCIS events against a stub ledger.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -16,7 +16,8 @@ const GTIN: &str = "10614141073464";
 const UNIT: &str = "urn:epc:id:sscc:4012345.0000000333";
 const EXPIRY: Day = Day(21_000);
 
-/// Serials: `H…` held, `Q…` held and in quarantine, `F…` elsewhere, `U…` held inside the unit; others not registered.
+/// A stub ledger. Serials starting with `H` are held, `Q` held in quarantine, `F` held by another member, and `U` held
+/// inside the unit. Others are unregistered.
 struct Ledger {
     dispenses: bool,
 }
@@ -101,7 +102,7 @@ fn asked_of(ledger: &Ledger, event: &Value) -> Answer {
     map(event, ledger).unwrap()
 }
 
-/// Kinds asked for, or the reason.
+/// Formats the mapped kinds, or the reason if the event is only stored.
 fn outcome(answer: &Answer) -> String {
     match &answer.stored_only {
         Some(why) => why.reason.code().into(),
@@ -217,7 +218,7 @@ fn each_row_leads_to_its_kind() {
         (object, "OBSERVE", "picking", json!({"epcList": held}), "905"),
         (aggregation, "ADD", "packing", json!({"parentID": UNIT, "childEPCs": held}), "700"),
         (aggregation, "ADD", "packing", json!({"parentID": sgtin("H2"), "childEPCs": held}), "epcis.stored.no-unit"),
-        // A case that has an SGTIN; a registered product's is a pack.
+        // An SGTIN parent is a case, unless it belongs to a registered product.
         (
             aggregation,
             "ADD",
@@ -379,7 +380,8 @@ fn details_are_taken_from_the_event() {
     assert_eq!(why.take_back.map(|kind| kind.number()), Some(901));
 }
 
-/// What is in a pack is counted in pieces of its class; a class without that, beside serials, is left out and named.
+/// A class quantity with a counting unit gives the pack's contents. Any other class listed with serials is reported as
+/// unmapped.
 #[test]
 fn quantities_of_a_class_are_what_is_in_a_pack_or_left_out() {
     let (own, other) = ("https://id.gs1.org/01/10614141073464", "https://id.gs1.org/01/04012345123456");
@@ -447,7 +449,7 @@ fn temperatures_become_readings_of_the_topmost_unit() {
         (1200, [unit()].as_slice(), 1)
     );
     let Detail::Readings(readings) = &wish.detail else { panic!("{wish:?}") };
-    // Both reports are over the same time and become one: 1.9 to 10.0 °C.
+    // Both reports cover the same period and are merged into 1.9 to 10.0 °C.
     assert_eq!(readings.len(), 1);
     assert_eq!((readings[0].lowest_decicelsius, readings[0].highest_decicelsius), (19, 100));
     assert_eq!(readings[0].end_ms - readings[0].start_ms, 10 * 3_600_000);

@@ -1,4 +1,4 @@
-//! Questions: parameters, matching, index keys.
+//! Tests for query parameters, matching and index keys.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -38,7 +38,7 @@ fn answers(name: &str, value: &str) -> bool {
     let keys = index_keys(event, "urn:uuid:1");
     let matches = query.matches(&recorded);
     if let (true, Some(lookup)) = (matches, query.lookup()) {
-        // What matches must be found under the keys that the node looks up.
+        // A matching event must be indexed under one of the lookup keys.
         assert!(
             lookup.keys.iter().any(|key| keys.contains(&(lookup.field, key.clone()))),
             "{name}={value}: {lookup:?}"
@@ -84,7 +84,7 @@ fn each_parameter_finds_the_event_and_not_another() {
         ("EQ_type", "Temperature", "Speed"),
         ("EQ_deviceID", "https://id.gs1.org/8004/4000001111", "urn:x:1"),
     ] {
-        // An input of a transformation is asked for above, and this event has none.
+        // `MATCH_inputEPC` never matches, because this event has no transformation inputs.
         let is_found = !yes.is_empty() && name != "MATCH_inputEPC";
         assert_eq!(!yes.is_empty() && answers(name, yes), is_found, "{name}={yes}");
         assert!(no.is_empty() || !answers(name, no), "{name}={no}");
@@ -165,7 +165,7 @@ fn events_are_found_by_the_lot_of_their_master_data() {
                 && answers("EQ_ILMD_urn:epcglobal:cbv:mda#lotNumber", "E05A")
         );
         assert!(!answers("EQ_ILMD_cbvmda:lotNumber", "E05") && !answers("EQ_ILMD_cbvmda:itemExpirationDate", "E05A"));
-        // A plus that was not escaped.
+        // An unescaped plus sign.
         assert!(answers("GE_eventTime", "2026-01-02T01:00:00 01:00"));
     }
 }

@@ -1,4 +1,4 @@
-//! The external suites: documents that are valid, and event hashes.
+//! Tests against the external suites of valid documents and event hashes.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -56,7 +56,7 @@ fn every_valid_document_in_xml_is_read() {
         assert!(!document.events.is_empty(), "{}", file.display());
         let faults = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
         let codes: Vec<_> = faults.map(|fault| fault.rule.code()).collect();
-        // One file has text where the standard asks for a URI, and master data of new items with OBSERVE.
+        // One file has plain text where the standard requires a URI, and `ilmd` with the action OBSERVE.
         let is_wrong = file.ends_with("ObjectEvent_all_possible_fields.xml");
         let expected: &[&str] = if is_wrong { &["epcis.uri", "epcis.not-allowed"] } else { &[] };
         assert_eq!(codes, expected, "{}", file.display());
@@ -81,7 +81,7 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
         for (received, hash) in document.events.iter().zip(expected) {
             let event = received.event.as_ref().unwrap();
             if let Some(text) = texts.next() {
-                // A line that does not hash to its own vector is a slip of the suite.
+                // A line that does not hash to its own vector is an error in the suite.
                 if hash.contains(&hex(text)) {
                     assert_eq!(pre_hash_string(event), text, "{}", file.display());
                     strings += 1;
@@ -97,7 +97,7 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
     report::ran("epcis/event-hash", hashes + strings);
 }
 
-/// The file as documents are read: in JSON.
+/// Reads a file and converts it to JSON.
 fn json_of(file: &Path) -> Vec<u8> {
     let bytes = fs::read(file).unwrap();
     let json = source::to_json(&bytes, None, &Limits::default());

@@ -1,4 +1,4 @@
-//! One event, written in every way in which people and programs save such a document: the same event, or refused by name.
+//! Tests that an event in any common encoding or spelling either has the same hash or is rejected with a precise error.
 
 use encoding_rs::{Encoding, GB18030, WINDOWS_1252};
 use medproof_epcis::{
@@ -39,7 +39,7 @@ const XML: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>
 </epcis:EPCISDocument>
 ";
 
-/// What the event of a document hashes to, or what is wrong with it, as `where: what is wanted`.
+/// Returns the hash of a document's event, or its first error as `pointer: expected`.
 fn read(bytes: &[u8], charset: Option<&str>) -> Result<String, String> {
     let told = |faults: &[medproof_epcis::fault::Fault]| format!("{}: {}", faults[0].pointer, faults[0].expected);
     let json = source::to_json(bytes, charset, &Limits::default()).map_err(|faults| told(&faults))?;
@@ -77,7 +77,7 @@ fn an_event_is_the_same_however_its_file_was_saved() {
                 assert_eq!(read(&bytes, charset).as_deref(), Ok(event.as_str()), "{saved}: {text}");
                 count += 1;
             }
-            // Nobody can tell these from others; only XML says it itself.
+            // Legacy encodings cannot be detected reliably, and only XML declares its encoding.
             let (plain, is_xml) = (text.replace("阿莫西林", "Ä"), text.starts_with("<?xml"));
             let refused = read(&encoded(&plain, WINDOWS_1252), None).expect_err("not UTF-8");
             assert!(refused.contains("UTF-8"), "{refused}");
@@ -90,7 +90,7 @@ fn an_event_is_the_same_however_its_file_was_saved() {
     report::ran("ways to save an EPCIS document", count);
 }
 
-/// Where something is written otherwise, how, and how a refusal begins; nothing where it means the same.
+/// Test cases: the field, an alternative value, and the expected error pointer, or `None` if it is equivalent.
 const WRITTEN: [(&str, &str, Option<&str>); 30] = [
     ("eventTime", r#""2026-03-02T08:00:00.000+08:00""#, None),
     ("eventTime", r#""2026-03-01T19:00:00-05:00""#, None),
@@ -130,7 +130,7 @@ fn an_event_is_the_same_or_refused_however_it_is_spelt() {
     let mut wrong = Vec::new();
     for (place, value, refused) in WRITTEN {
         let mut document = JSON();
-        // A number keeps its digits only in a text.
+        // Substitute the value as text, so that numbers keep their exact digits.
         *document.pointer_mut(&format!("/epcisBody/eventList/0/{place}")).expect("there") = json!("HERE");
         let found = read(document.to_string().replace("\"HERE\"", value).as_bytes(), None);
         let is_right = match (&found, refused) {

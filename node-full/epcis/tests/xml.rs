@@ -1,4 +1,4 @@
-//! XML: what is read as which JSON, and what is refused with which reason.
+//! Tests the conversion of XML to JSON, and its errors.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -37,7 +37,7 @@ fn json_of(text: &str) -> Value {
     serde_json::from_slice(&json).unwrap()
 }
 
-/// The first fault of a document.
+/// Returns the first error in a document.
 fn fault(text: &str, limits: &Limits) -> Fault {
     let json = match source::to_json(text.as_bytes(), None, limits) {
         Ok(json) => json,

@@ -13,7 +13,7 @@ pub(crate) struct Budget {
 }
 
 impl Budget {
-    /// Counts more cells and text, and refuses the file once it exceeds a limit.
+    /// Counts more cells and text, and rejects the file once it exceeds a limit.
     pub(crate) fn charge(&mut self, cells: usize, text_bytes: usize) -> Result {
         self.cells += cells;
         self.text_bytes += text_bytes;
@@ -25,7 +25,7 @@ impl Budget {
     }
 }
 
-/// Refuses a file that has more than `max` of something.
+/// Rejects the file if `count` exceeds `max`.
 pub(crate) fn require(count: usize, max: usize) -> Result {
     if count > max { Err(Fault::new(Code::Complex).with("most", max)) } else { Ok(()) }
 }

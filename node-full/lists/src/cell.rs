@@ -1,49 +1,49 @@
-//! A cell as a file has it.
+//! Raw cells, rows and tables, as read from a file.
 
 use icu_normalizer::ComposingNormalizerBorrowed;
 use medproof_core::identity::Day;
 
-/// What stands in one cell.
+/// The contents of one cell.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Cell {
-    /// Text, without the blanks around it; empty where nothing stands.
+    /// Trimmed text. An empty cell has an empty string.
     Text(Box<str>),
-    /// A number of a spreadsheet, which has no leading zeros and 15 digits at most.
+    /// A spreadsheet number, which has no leading zeros and at most 15 digits.
     Number(f64),
-    /// A day of a spreadsheet; the last of the month where it shows the month alone.
+    /// A spreadsheet date. If only the month is displayed, this is its last day.
     Day(Day),
-    /// What a spreadsheet shows in place of a value: `#N/A`.
+    /// A spreadsheet error value, such as `#N/A`.
     Broken(Box<str>),
 }
 
-/// A row with the number that a spreadsheet gives it.
+/// A row and its spreadsheet row number.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Record {
     pub(crate) number: u32,
     pub(crate) cells: Vec<Cell>,
 }
 
-/// The rows of a file, without the empty ones.
+/// The non-empty rows of a file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Table {
     pub(crate) records: Vec<Record>,
-    /// Whether its cells are text, numbers or dates as somebody chose: text that looks like a number was meant as text.
+    /// Whether cells have explicit types, so that text that looks like a number was meant as text.
     pub(crate) is_typed: bool,
-    /// Whether each line is one value: nothing separates columns.
+    /// Whether the file has one value per line, with no column separator.
     pub(crate) is_plain: bool,
-    /// The sheet that was read, and how many others have something in them.
+    /// The name of the sheet that was read, and the number of other non-empty sheets.
     pub(crate) sheet: Option<(String, usize)>,
-    /// The encoding of text, where little speaks for it.
+    /// The guessed text encoding, if the guess is uncertain.
     pub(crate) encoding: Option<&'static str>,
 }
 
 impl Cell {
-    /// Text as a person sees it in the cell.
+    /// Creates a text cell, normalized to what a user would see.
     pub(crate) fn text(text: &str) -> Self {
         Self::Text(clean(text).into())
     }
 
-    /// Whether nothing stands in it.
+    /// Returns true if the cell is empty.
     pub(crate) fn is_empty(&self) -> bool {
         matches!(self, Self::Text(text) if text.is_empty())
     }
@@ -56,7 +56,7 @@ impl Cell {
         }
     }
 
-    /// What a sentence about the cell quotes.
+    /// Formats the cell for use in messages.
     pub(crate) fn shown(&self) -> String {
         match self {
             Self::Text(text) | Self::Broken(text) => text.to_string(),
@@ -67,44 +67,44 @@ impl Cell {
 }
 
 impl Record {
-    /// Whether nothing stands in the row.
+    /// Returns true if all cells are empty.
     pub(crate) fn is_empty(&self) -> bool {
         self.cells.iter().all(Cell::is_empty)
     }
 }
 
-/// Whether `c` shows nothing.
+/// Returns true for whitespace and invisible characters.
 pub(crate) fn is_blank(c: char) -> bool {
     c.is_whitespace() || matches!(c, '\u{feff}' | '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{202a}'..='\u{202e}')
 }
 
-/// Text without blanks around it, without the signs that keep a spreadsheet from computing it, with the letters and digits
-/// of a Chinese keyboard as those of others.
+/// Trims text, removes formula escapes, and converts full-width letters and digits to ASCII.
 fn clean(text: &str) -> String {
     let text = text.trim_matches(is_blank);
     let text = text.strip_prefix("=\"").and_then(|text| text.strip_suffix('"')).unwrap_or(text);
     let text = if is_guarded(text) { text.get(1..).unwrap_or_default() } else { text };
     let text: String = text.chars().map(narrow).collect();
-    // Apple writes an accent as a sign of its own: a search for the name would not find it.
+    // Apple software writes accents as combining characters, which a search by name would miss.
     if text.is_ascii() { text } else { ComposingNormalizerBorrowed::new_nfc().normalize(&text).into_owned() }
 }
 
-/// Whether `text` is one that [`guarded`] made.
+/// Returns true if `text` was escaped by [`guarded`].
 fn is_guarded(text: &str) -> bool {
     text.starts_with('\'') && begins_like_a_formula(text)
 }
 
-/// Whether a spreadsheet would take a text for a formula, but for apostrophes before it.
+/// Returns true if a spreadsheet would treat `text` as a formula, ignoring leading apostrophes.
 fn begins_like_a_formula(text: &str) -> bool {
     text.trim_start_matches('\'').starts_with(['=', '+', '-', '@', '\t', '\r'])
 }
 
-/// Text that stays text when a spreadsheet opens a file of text: with an apostrophe where it looks like a formula.
+/// Prefixes formula-like text with an apostrophe, so that a spreadsheet opening the file treats it as text.
 pub(crate) fn guarded(text: &str) -> String {
     if begins_like_a_formula(text) { format!("'{text}") } else { text.to_owned() }
 }
 
-/// The narrow form of wide letters, digits, brackets and blanks. Other signs stay, so that none becomes part of a serial.
+/// Converts full-width letters, digits, parentheses and spaces to ASCII. Other symbols are left alone so that they
+/// cannot become part of a valid serial.
 fn narrow(c: char) -> char {
     match c {
         '\u{3000}' | '\u{a0}' => ' ',

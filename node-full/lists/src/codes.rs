@@ -1,4 +1,4 @@
-//! Lists of scans: what is to be received, given out or moved.
+//! Lists of scanned codes, for receiving, dispensing or moving packs.
 
 use crate::{
     cell::Cell,
@@ -16,8 +16,8 @@ use medproof_core::{
     scan::write::with_check_digit,
 };
 
-/// The codes of a list, each as a scanner reads it, with its row: a column of codes as it stands, or made from the columns
-/// of products, lots and serials.
+/// Returns each row's number and code, in the form that a scanner produces. Codes come from a code column, or are built
+/// from the product, lot and serial columns.
 pub fn codes(bytes: &[u8], options: &Options) -> Result<Vec<(u32, String)>> {
     let table = table(bytes, options)?;
     if table.records.is_empty() {
@@ -47,7 +47,7 @@ pub fn codes(bytes: &[u8], options: &Options) -> Result<Vec<(u32, String)>> {
     cells.map(text).collect()
 }
 
-/// What a scanner reads on a pack with these particulars.
+/// Builds the code that a scanner would read from this pack.
 fn scan_of(list: &List, pack: &ListedPack) -> Result<String> {
     let product = list.products.get(pack.product).map(|product| &product.code);
     if let Some(china) = product.filter(|product| product.scheme() == Scheme::China) {

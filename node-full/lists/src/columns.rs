@@ -1,4 +1,4 @@
-//! Which column holds what: by its heading, or by what stands in it.
+//! Identifies each column's field from its heading or its contents.
 
 use crate::{
     cell::{Cell, Record, Table},
@@ -12,18 +12,18 @@ use crate::{
 /// The columns of a table.
 #[derive(Debug)]
 pub(crate) struct Columns {
-    /// What each column holds.
+    /// The field of each column.
     pub(crate) fields: Vec<Field>,
-    /// What sentences call each column: its heading, or its letter.
+    /// Each column's name in messages: its heading or its letter.
     pub(crate) names: Vec<String>,
-    /// The place of the headings among the records, if there are any.
+    /// The index of the heading row, if there is one.
     pub(crate) heading: Option<usize>,
-    /// Headings that are not known.
+    /// Unrecognized headings.
     pub(crate) unknown: Vec<String>,
 }
 
 impl Columns {
-    /// Finds the columns.
+    /// Identifies the columns of a table.
     pub(crate) fn of(table: &Table, options: &Options) -> Result<Self> {
         let Some(place) = heading_place(&table.records) else {
             let fields = content::fields(&table.records, options)?;
@@ -44,18 +44,18 @@ impl Columns {
         Ok(Self { fields, names, heading: Some(place), unknown })
     }
 
-    /// The place of the column with `field`.
+    /// Returns the index of the column for `field`.
     pub(crate) fn find(&self, field: Field) -> Option<usize> {
         self.fields.iter().position(|known| *known == field)
     }
 
-    /// What a sentence calls the column with `field`.
+    /// Returns the name of the column for `field`, for use in messages.
     pub(crate) fn name(&self, field: Field) -> &str {
         self.find(field).and_then(|place| self.names.get(place)).map_or("", String::as_str)
     }
 }
 
-/// The first row with the most known headings, of which one says what is registered.
+/// Finds the first row with the most known headings, at least one of which must be a field that we import.
 fn heading_place(records: &[Record]) -> Option<usize> {
     let mut best = (0, None);
     for (record, place) in records.iter().take(FIRST_ROWS).zip(0..) {
@@ -69,7 +69,7 @@ fn heading_place(records: &[Record]) -> Option<usize> {
     best.1
 }
 
-/// Whether a row above the headings is one of the list, and no title.
+/// Returns true if a row above the headings holds data instead of a title.
 fn is_data(record: &Record, heading: &Record) -> bool {
     let filled = |record: &Record| record.cells.iter().filter(|cell| !cell.is_empty()).count();
     match (filled(heading), filled(record)) {
@@ -81,8 +81,8 @@ fn is_data(record: &Record, heading: &Record) -> bool {
     }
 }
 
-/// Where several columns have one heading, the one with product codes is the product's; the first of names counts; other
-/// columns would have to be guessed.
+/// Resolves columns with the same field. For products, the column with the most valid codes wins, and for names the
+/// first. Other duplicates are errors, because we would have to guess.
 fn settle_twice(fields: &mut [Field], names: &[String], rows: &[Record]) -> Result {
     for field in [Field::Product, Field::Code, Field::Pzn, Field::Lot, Field::Expiry, Field::Serial] {
         let places: Vec<usize> =
@@ -114,12 +114,12 @@ fn name(heading: &Cell, place: usize) -> String {
     if heading.is_empty() { letter(place) } else { heading.shown() }
 }
 
-/// The letters that a spreadsheet gives a column: A to Z, then AA.
+/// Returns a column's spreadsheet letters: A to Z, then AA.
 pub(crate) fn letter(place: usize) -> String {
     let last = u8::try_from(place % 26).map_or('?', |of_alphabet| char::from(b'A' + of_alphabet));
     let before = (place / 26).checked_sub(1).map(letter).unwrap_or_default();
     format!("{before}{last}")
 }
 
-/// So many rows are looked at for headings.
+/// Number of rows searched for headings.
 const FIRST_ROWS: usize = 30;

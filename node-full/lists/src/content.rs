@@ -1,5 +1,5 @@
-//! What columns without headings hold. Only what can be nothing else is taken; two columns that may both be serials are
-//! refused.
+//! Infers the fields of columns without headings. Only unambiguous columns are accepted, so two possible serial columns
+//! are an error.
 
 use crate::{
     cell::{Cell, Record},
@@ -12,7 +12,7 @@ use crate::{
     value,
 };
 
-/// What each column holds.
+/// Infers the field of each column.
 pub(crate) fn fields(records: &[Record], options: &Options) -> Result<Vec<Field>> {
     let len = records.iter().map(|record| record.cells.len()).max().unwrap_or_default();
     if len == 1 {
@@ -43,7 +43,7 @@ pub(crate) fn fields(records: &[Record], options: &Options) -> Result<Vec<Field>
     Ok(fields.into_iter().map(|field| field.unwrap_or(Field::Serial)).collect())
 }
 
-/// What all cells of a column can be, if they can be nothing else.
+/// Returns a column's field if its cells identify it unambiguously.
 fn field(records: &[Record], place: usize, options: &Options) -> Option<Field> {
     let cells = || records.iter().filter_map(|record| record.cells.get(place)).filter(|cell| !cell.is_empty());
     if cells().next().is_none() {
@@ -70,7 +70,7 @@ fn field(records: &[Record], place: usize, options: &Options) -> Option<Field> {
     }
 }
 
-/// Whether a cell is a date and no number: serials may be of digits alone.
+/// Returns true if a cell is a date. Digit-only text does not count, because it could be a serial.
 fn is_date(cell: &Cell) -> bool {
     match cell {
         Cell::Day(_) => true,

@@ -1,18 +1,18 @@
-//! Days as people write them.
+//! Parsing of dates in common formats.
 //!
-//! | written | read |
+//! | input | result |
 //! |---|---|
-//! | `2030-05-31`, `2030/5/31`, `20300531`, `2030年5月31日`, `31-May-30`, `31.05.2030` | one day |
+//! | `2030-05-31`, `2030/5/31`, `20300531`, `2030年5月31日`, `31-May-30`, `31.05.2030` | that day |
 //! | `2030-05`, `05/2030`, `May 2030`, `2030年5月`, `300500` | the last day of the month |
-//! | `05/06/2030`, `05/06/30`, `300531` | by the order of day, month and year, which other rows or the user tell |
-//! | `47634` | Excel's number of a day |
+//! | `05/06/2030`, `05/06/30`, `300531` | depends on the date order, set by other rows or the user |
+//! | `47634` | an Excel serial date |
 
 use crate::cell::is_blank;
 use medproof_core::identity::Day;
 
-/// In which order day, month and year are written.
+/// The order of day, month and year in a date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "nobody writes another order")]
+#[expect(clippy::exhaustive_enums, reason = "no other order is in use")]
 pub enum DateOrder {
     /// `31/05/2030`.
     Dmy,
@@ -22,12 +22,12 @@ pub enum DateOrder {
     Ymd,
 }
 
-/// What a text says about a day.
+/// A parsed date, which may be ambiguous.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Written {
-    /// One day, in whatever order others are written.
+    /// An unambiguous date.
     Day(Day),
-    /// A day by each order, as [`DateOrder`] lists them.
+    /// The date under each order, indexed like [`DateOrder`].
     ByOrder([Option<Day>; 3]),
 }
 
@@ -35,12 +35,12 @@ impl DateOrder {
     /// All orders.
     pub const ALL: [Self; 3] = [Self::Dmy, Self::Mdy, Self::Ymd];
 
-    /// The order named `dmy`, `mdy` or `ymd`.
+    /// Parses `dmy`, `mdy` or `ymd`.
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|order| order.name() == name)
     }
 
-    /// Its name.
+    /// Returns the order's name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Dmy => "dmy",
@@ -50,7 +50,8 @@ impl DateOrder {
     }
 }
 
-/// Reads a day; `None` for what is none, also for a time of day that is not midnight: it may belong to the day before.
+/// Parses a date. Returns `None` if it is invalid or has a time other than midnight, since a time zone shift could then
+/// change the day.
 pub(crate) fn read(text: &str) -> Option<Written> {
     let text = date_part(text.trim_matches(is_blank))?.to_lowercase();
     let tokens = Tokens::of(&text)?;
@@ -70,7 +71,7 @@ pub(crate) fn read(text: &str) -> Option<Written> {
     }
 }
 
-/// A day that can be no other, in whatever spelling.
+/// Parses a date in any supported format, provided that it is unambiguous.
 pub fn day(text: &str) -> Option<Day> {
     match read(text)? {
         Written::Day(day) => Some(day),
@@ -82,24 +83,24 @@ pub fn day(text: &str) -> Option<Day> {
     }
 }
 
-/// The last day of a month, which is what a month alone means.
+/// Returns the last day of a month, which is the meaning of a date without a day.
 pub(crate) fn end_of_month(year: u32, month: u32) -> Option<Day> {
     Day::last_of_month(year, month).filter(|_| (1970..2170).contains(&year))
 }
 
-/// The day of Excel's number for it, in the system that counts from 1900.
+/// Converts an Excel serial date in the 1900 date system.
 pub(crate) fn of_excel_number(number: u32) -> Option<Day> {
-    // Before March 1900 Excel counts a day that never was; nobody's expiry is there.
+    // Excel counts a nonexistent 29 February 1900, but no expiry date is that early.
     (36_526..=73_415).contains(&number).then(|| Day(number - 25_569))
 }
 
-/// A day as `YYYY-MM-DD`.
+/// Formats a day as `YYYY-MM-DD`.
 pub fn written(day: Day) -> String {
     let date = jiff::civil::date(1970, 1, 1).checked_add(jiff::Span::new().days(i64::from(day.0)));
     date.map_or_else(|_| day.0.to_string(), |date| date.to_string())
 }
 
-/// Numbers and the name of a month, in the order of the text.
+/// The numbers and month name in a date, in input order.
 #[derive(Debug, Default)]
 struct Tokens<'a> {
     numbers: Vec<&'a str>,
@@ -140,7 +141,7 @@ impl<'a> Tokens<'a> {
     }
 }
 
-/// The date before a time of day that is midnight; `None` before another time.
+/// Strips a time of midnight from a date. Returns `None` for any other time.
 fn date_part(text: &str) -> Option<&str> {
     let Some(colon) = text.find(':') else { return Some(text) };
     let start = text.get(..colon)?.rfind(|c: char| !c.is_ascii_digit())?;
@@ -156,7 +157,7 @@ fn date_part(text: &str) -> Option<&str> {
 
 fn with_name(month: u32, is_month_first: bool, numbers: &[&str]) -> Option<Day> {
     match numbers {
-        // `30-May` is a day without a year; `May-30` is a month.
+        // `30-May` is a day without a year, but `May-30` is a month and year.
         [year] if is_month_first || year.len() == 4 => end_of_month(year_of(year)?, month),
         [year, day] if year.len() == 4 => Day::from_date(number(year)?, month, number(day)?),
         [day, year] => Day::from_date(year_of(year)?, month, number(day)?),
@@ -164,7 +165,7 @@ fn with_name(month: u32, is_month_first: bool, numbers: &[&str]) -> Option<Day> 
     }
 }
 
-/// Digits without anything between them.
+/// Parses a date that has digits but no separators.
 fn alone(digits: &str) -> Option<Written> {
     let part = |from: usize, to: usize| digits.get(from..to).and_then(number);
     let short = |year: Option<u32>| year.map(|year| year + 2000);
@@ -216,7 +217,7 @@ fn three([first, second, third]: [&str; 3], has_dots: bool, is_chinese: bool) ->
     Some(Written::ByOrder([day_first, month_first, year_first]))
 }
 
-/// A day, where day `00` is the last of the month, as in GS1 dates.
+/// Builds a date in which day `00` means the last of the month, as in GS1 dates.
 fn full_day(year: u32, month: u32, day: u32) -> Option<Day> {
     if day == 0 { end_of_month(year, month) } else { Day::from_date(year, month, day) }
 }
@@ -225,7 +226,7 @@ fn number(digits: &str) -> Option<u32> {
     digits.parse().ok()
 }
 
-/// A year of four digits, or of two in this century.
+/// Parses a four-digit year, or a two-digit year in this century.
 fn year_of(digits: &str) -> Option<u32> {
     match digits.len() {
         4 => number(digits),
@@ -234,13 +235,13 @@ fn year_of(digits: &str) -> Option<u32> {
     }
 }
 
-/// The month that a name begins with, in English, German, French, Spanish and Italian.
+/// Parses a full or abbreviated month name in English, German, French, Spanish or Italian.
 fn month_of_name(name: &str) -> Option<u32> {
     let found = MONTHS.iter().position(|names| names.split(' ').any(|known| is_name(name, known)));
     found.and_then(|place| u32::try_from(place + 1).ok())
 }
 
-/// Whether `name` is the month `full`, or its beginning of at least three letters.
+/// Returns true if `name` is a prefix of `full` with at least three letters.
 fn is_name(name: &str, full: &str) -> bool {
     name.chars().count() >= 3 && full.starts_with(name)
 }

@@ -1,4 +1,4 @@
-//! From bytes to text: with or without a mark, as Windows, spreadsheets and Chinese programs save it.
+//! Decodes text files from Windows, spreadsheets and Chinese programs, with or without a byte-order mark.
 
 use crate::{
     fault::{Code, Fault, Result},
@@ -7,7 +7,7 @@ use crate::{
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-/// The text of a file, with `\n` at the end of each line; and its encoding, where little speaks for it.
+/// Decodes a file and ends each line with a line feed. Also returns the encoding's name if it is an uncertain guess.
 pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
     let (encoding, is_sure) = match Encoding::for_bom(bytes) {
         Some((encoding, _)) => (encoding, true),
@@ -29,11 +29,11 @@ pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
     Ok((text, Some(encoding.name()).filter(|_| !is_sure)))
 }
 
-/// The encoding of text that is not UTF-8 and does not say what it is, and whether more than a few letters speak for it.
+/// Guesses the encoding of non-UTF-8 text without a byte-order mark, and returns whether the guess is confident.
 fn unmarked(bytes: &[u8]) -> (&'static Encoding, bool) {
     if bytes.contains(&0) {
         let zeros = |offset: usize| bytes.iter().skip(offset).step_by(2).filter(|byte| **byte == 0).count();
-        // What separates columns and rows, and every digit, has its zero on one side.
+        // Separators and digits are ASCII, so the position of their zero bytes gives the byte order.
         return (if zeros(0) > zeros(1) { UTF_16BE } else { UTF_16LE }, true);
     }
     let sample = bytes.get(..SAMPLE_BYTES).unwrap_or(bytes);
@@ -41,10 +41,10 @@ fn unmarked(bytes: &[u8]) -> (&'static Encoding, bool) {
     detector.feed(sample, sample.len() == bytes.len());
     let guess = detector.guess(None, Utf8Detection::Deny);
     let guess = if guess == encoding_rs::GBK { GB18030 } else { guess };
-    // A few words look like those of many languages; Chinese and Western computers are the usual ones.
+    // Short samples fit many languages, so prefer the common Chinese and Western encodings.
     let is_short = sample.iter().filter(|byte| !byte.is_ascii()).count() < FEW_BYTES;
     let usual = if is_chinese(sample) { GB18030 } else { WINDOWS_1252 };
-    // Headings that are known say more than a guess.
+    // Recognized headings are stronger evidence than the detector's guess.
     let known = |encoding: &'static Encoding| heading::count_in(&encoding.decode_without_bom_handling(sample).0);
     let first = if is_short { usual } else { guess };
     let mut best = (first, known(first));
@@ -57,19 +57,20 @@ fn unmarked(bytes: &[u8]) -> (&'static Encoding, bool) {
     (best.0, best.0 == guess || best.1 > known(guess))
 }
 
-/// Whether bytes are UTF-8 by more than chance: two Chinese characters of GB18030 may be two letters of Arabic there.
+/// Returns true if the bytes are UTF-8 and not just valid by chance: two GB18030 characters can decode as two Arabic
+/// letters.
 fn is_utf8(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
     !bytes.contains(&0) && (!is_chinese(bytes.get(..SAMPLE_BYTES).unwrap_or(bytes)) || is_of_one_script(text))
 }
 
-/// Whether text has letters of one script beside the Latin ones, as people write.
+/// Returns true if the text plausibly uses only one script besides Latin.
 fn is_of_one_script(text: &str) -> bool {
     let (mut script, mut before) = (None, ' ');
     for letter in text.chars() {
         match letter {
             ..'\u{250}' => {}
-            // An accent by itself, as Apple writes it.
+            // A combining accent, as written by Apple software.
             '\u{300}'..'\u{370}' if before.is_ascii_alphabetic() => {}
             '\u{370}'..'\u{800}' if *script.get_or_insert(u32::from(letter) >> 8) == u32::from(letter) >> 8 => {}
             '\u{800}'.. => return true,
@@ -80,14 +81,14 @@ fn is_of_one_script(text: &str) -> bool {
     true
 }
 
-/// Whether most of what is not ASCII are the usual Chinese characters of GB18030. An accent of Windows-1252 stands before
-/// another letter, and makes a rare character with it.
+/// Returns true if most non-ASCII bytes form common GB18030 characters. A Windows-1252 accented letter pairs with the
+/// next letter to form a rare one.
 fn is_chinese(bytes: &[u8]) -> bool {
     let (mut usual, mut others, mut rest) = (0, 0, bytes);
     while let Some(start) = rest.iter().position(|byte| !byte.is_ascii()) {
         let (len, is_usual) = match rest.get(start..).unwrap_or_default() {
             [0xa1..=0xf7, 0xa1..=0xfe, ..] => (2, true),
-            // Letters of other languages in a Chinese file.
+            // Four-byte sequences encode letters of other languages.
             [_, b'0'..=b'9', 0x81..=0xfe, b'0'..=b'9', ..] => (4, true),
             [_, 0x40..=0xfe, ..] => (2, false),
             _ => (1, false),
@@ -98,8 +99,8 @@ fn is_chinese(bytes: &[u8]) -> bool {
     usual > others
 }
 
-/// So much of a file is looked at to tell its encoding.
+/// Number of bytes sampled to detect the encoding.
 const SAMPLE_BYTES: usize = 64 << 10;
 
-/// Fewer bytes beyond ASCII are too few to tell languages apart.
+/// Minimum number of non-ASCII bytes needed to tell languages apart.
 const FEW_BYTES: usize = 64;

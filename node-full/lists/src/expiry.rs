@@ -1,4 +1,4 @@
-//! The order of day, month and year in a column: one row may settle it for all.
+//! Infers the date order of a column. One unambiguous row can determine it for all.
 
 use crate::{
     cell::{Cell, Record},
@@ -7,15 +7,16 @@ use crate::{
 };
 use medproof_core::identity::Day;
 
-/// How the dates of one column are read.
+/// A parser for the dates of one column.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Dates {
-    /// The orders, as [`DateOrder`] lists them, in which they may be written.
+    /// The orders that are still possible, indexed like [`DateOrder`].
     may_be: [bool; 3],
 }
 
 impl Dates {
-    /// Looks at the whole column at `place`; asks where a date may be two days and nothing settles it.
+    /// Infers the date order from the column at `index`. Fails if a date remains ambiguous, so that the user can
+    /// choose.
     pub(crate) fn of(records: &[Record], place: usize, heading: &str, stated: Option<DateOrder>) -> Result<Self> {
         let stated = stated.or_else(|| order_of_heading(heading));
         let only = |order: DateOrder| DateOrder::ALL.map(|known| known == order);
@@ -29,7 +30,7 @@ impl Dates {
             let mut fits = dates.may_be;
             fits.iter_mut().zip(days).for_each(|(may_be, day)| *may_be &= day.is_some());
             if fits == [false; 3] {
-                // Rows in different orders settle nothing for others.
+                // The rows use different orders, so they say nothing about the others.
                 dates.may_be = [true; 3];
                 break;
             }
@@ -41,7 +42,8 @@ impl Dates {
                 return Err(asked.with("first", written(*first)).with("second", written(*second)));
             }
         }
-        // What Excel did not take for a date it left as text; what it took may have day and month exchanged.
+        // Excel leaves dates that it cannot parse as text, so the ones that it did parse may have day and month
+        // swapped.
         let made = cells().find(|(_, cell)| matches!(cell, Cell::Day(_)));
         if let (Some((row, cell)), Some((other, ..))) = (made, open().next()) {
             let fault = Fault::new(Code::DatesMixed).in_row(row).with("column", heading).with("other", other);
@@ -50,7 +52,7 @@ impl Dates {
         Ok(dates)
     }
 
-    /// The day in a cell.
+    /// Parses the date in a cell.
     pub(crate) fn read(self, cell: &Cell) -> Result<Day> {
         let fault = || Fault::new(Code::Date).with("found", cell.shown());
         let read = match cell {
@@ -67,7 +69,7 @@ impl Dates {
         }
     }
 
-    /// The different days that are left.
+    /// Returns the distinct dates under the orders that are still possible.
     fn among(self, days: [Option<Day>; 3]) -> Vec<Day> {
         let mut found: Vec<Day> =
             days.into_iter().zip(self.may_be).filter_map(|(day, may)| day.filter(|_| may)).collect();
@@ -89,7 +91,7 @@ fn by_order(cell: &Cell) -> Option<[Option<Day>; 3]> {
     }
 }
 
-/// The order that a heading such as `EXP (DD/MM/YYYY)` names.
+/// Extracts the order from a heading such as `EXP (DD/MM/YYYY)`.
 fn order_of_heading(heading: &str) -> Option<DateOrder> {
     let heading = heading.to_lowercase();
     let place = |names: [&str; 3]| names.iter().find_map(|name| heading.find(name));

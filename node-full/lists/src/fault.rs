@@ -1,31 +1,31 @@
-//! Why a list, or a row of it, is refused: a stable code with values; the sentences are in the message catalogue.
+//! Errors for a list or row: a stable code with values. The texts are in the message catalogue.
 
 use std::fmt;
 
-/// A refusal that names the row, the column and what was found there.
+/// An error or note about a list, with the row, column and value concerned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     code: Code,
     values: Vec<(&'static str, String)>,
 }
 
-/// The answer of whatever may refuse a list.
+/// The result type of list operations.
 pub type Result<T = ()> = std::result::Result<T, Fault>;
 
 macro_rules! codes {
     ($($name:ident = $text:literal,)*) => {
-        /// What may be wrong with a list, or worth a note: one line of the table below.
+        /// The code of a list error or note.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[non_exhaustive]
         pub enum Code { $(#[doc = concat!("`", $text, "`")] $name,)* }
 
         impl Code {
-            /// The stable text, which is the key of its sentences.
+            /// Returns the stable code string, which is the key in the message catalogue.
             pub const fn as_str(self) -> &'static str {
                 match self { $(Self::$name => $text,)* }
             }
 
-            /// The code with this text.
+            /// Looks up a code by its string.
             pub fn find(text: &str) -> Option<Self> {
                 [$(Self::$name,)*].into_iter().find(|code| code.as_str() == text)
             }
@@ -89,40 +89,40 @@ codes! {
 }
 
 impl Fault {
-    /// A refusal without values.
+    /// Creates an error without values.
     pub const fn new(code: Code) -> Self {
         Self { code, values: Vec::new() }
     }
 
-    /// The same refusal, with the value of the placeholder `name`.
+    /// Adds a value for the placeholder `name`.
     #[must_use]
     pub fn with(mut self, name: &'static str, value: impl fmt::Display) -> Self {
         self.values.push((name, shortened(&value.to_string())));
         self
     }
 
-    /// The same refusal of the row with this number, as a spreadsheet counts.
+    /// Sets the spreadsheet row number, unless it is already set.
     #[must_use]
     pub fn in_row(self, row: u32) -> Self {
         if self.row().is_some() { self } else { self.with("row", row) }
     }
 
-    /// What is wrong, or worth a note.
+    /// Returns the code.
     pub const fn code(&self) -> Code {
         self.code
     }
 
-    /// Values for the placeholders of the code's sentences.
+    /// Returns the placeholder values for the message.
     pub fn values(&self) -> &[(&'static str, String)] {
         &self.values
     }
 
-    /// The row, from 1 on, where one row is at fault.
+    /// Returns the one-based row number, if the error concerns a single row.
     pub fn row(&self) -> Option<u32> {
         self.value("row")?.parse().ok()
     }
 
-    /// The value of a placeholder.
+    /// Returns the value of a placeholder.
     pub fn value(&self, name: &str) -> Option<&str> {
         self.values.iter().find(|(known, _)| *known == name).map(|(_, value)| value.as_str())
     }
@@ -137,7 +137,7 @@ impl fmt::Display for Fault {
 
 impl std::error::Error for Fault {}
 
-/// As much of a value as a sentence has room for, on one line.
+/// Truncates a value and puts it on one line, for use in a message.
 fn shortened(value: &str) -> String {
     let line: String = value.chars().map(|c| if c.is_control() { ' ' } else { c }).take(MOST_CHARACTERS + 1).collect();
     match line.char_indices().nth(MOST_CHARACTERS) {

@@ -1,17 +1,17 @@
-//! What a column is called, in Chinese and English, and in the words of programs that make lists.
+//! Recognized column headings, in Chinese, English and the terms used by exporting programs.
 
 use std::{collections::HashMap, sync::LazyLock};
 
-/// What a column holds.
+/// The meaning of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Field {
-    /// A whole code of a pack: element string, trace code, link.
+    /// A complete pack code: element string, trace code or link.
     Code,
     /// A product's code: a GTIN, or scheme and code.
     Product,
     /// A German pharmacy product number.
     Pzn,
-    /// The name, in whichever language it is written.
+    /// The product name, in any language.
     Name,
     NameZh,
     NameEn,
@@ -27,12 +27,12 @@ pub(crate) enum Field {
     Lot,
     Expiry,
     Serial,
-    /// Known, and nothing that is registered: a running number, a price.
+    /// A recognized column that is not imported, such as a row number or price.
     Other,
 }
 
 impl Field {
-    /// The field that a heading names.
+    /// Looks up the field for a heading.
     pub(crate) fn of(heading: &str) -> Option<Self> {
         let whole = letters(heading);
         if whole.is_empty() || heading.len() > MAX_HEADING_BYTES {
@@ -44,12 +44,12 @@ impl Field {
     }
 }
 
-/// How many cells of a row are headings that are known.
+/// Counts the cells that are recognized headings.
 pub(crate) fn count<'a>(cells: impl Iterator<Item = &'a str>) -> usize {
     cells.filter(|cell| Field::of(cell).is_some()).count()
 }
 
-/// How many headings stand in the first lines of a text, whatever separates them.
+/// Counts the recognized headings in the first lines of a text, with any separator.
 pub(crate) fn count_in(text: &str) -> usize {
     let lines = text.split(['\n', '\r']).take(FIRST_LINES);
     count(lines.flat_map(|line| line.split(['\t', ';', ',', '|'])).map(|cell| cell.trim_matches('"')))
@@ -62,7 +62,7 @@ fn find(letters: &str) -> Option<Field> {
     FIELDS.get(letters).copied()
 }
 
-/// The letters and digits of a heading in lower case: `Lot No.` is `lotno`.
+/// Reduces a heading to lowercase letters and digits: `Lot No.` becomes `lotno`.
 fn letters(heading: &str) -> String {
     heading.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
@@ -70,7 +70,7 @@ fn letters(heading: &str) -> String {
 const MAX_HEADING_BYTES: usize = 80;
 const FIRST_LINES: usize = 30;
 
-/// Headings as [`letters`] has them.
+/// The recognized headings, in the form produced by [`letters`].
 const HEADINGS: &[(Field, &str)] = &[
     (
         Field::Code,

@@ -1,12 +1,12 @@
-//! Lists of medicines, lots and packs, as people keep them: Excel workbooks and text files.
+//! Reads and writes lists of medicines, lots and packs as Excel workbooks and text files.
 //!
 //! ```text
 //! bytes ─┬─ workbook ──────────────┬─ table ── columns ── rows ── List: products, lots, packs
 //!        └─ decode ── separated ───┘           heading, or content
 //! ```
 //!
-//! A value is read as people meant it, or refused with its row, its column and the form that is wanted. Nothing is
-//! guessed: a date that may be two days is asked about, and digits that a spreadsheet lost are not made up.
+//! Each value is either parsed as its author intended or rejected with its row, column and expected format. Nothing is
+//! guessed: ambiguous dates need the user's choice, and digits lost by a spreadsheet are never invented.
 //!
 //! ```
 //! let list = medproof_lists::read(b"GTIN;Lot;EXP;Serial\r\n9504000059101;L1;31.05.2030;A1\r\n", &Default::default());
@@ -53,14 +53,14 @@ pub fn read(bytes: &[u8], options: &Options) -> Result<List> {
     List::of(&table(bytes, options)?, options)
 }
 
-/// The rows of a file, by what its first bytes say that it is.
+/// Reads the rows of a file, detecting its format from its first bytes.
 fn table(bytes: &[u8], options: &Options) -> Result<Table> {
     if bytes.len() > MAX_FILE_BYTES {
         return Err(Fault::new(Code::Large).with("most", MAX_FILE_BYTES >> 20));
     }
     match bytes {
         [b'P', b'K', 3 | 5, ..] => workbook::table(bytes, options.sheet.as_deref()),
-        // Older workbooks, and those with a password.
+        // Legacy or password-protected workbooks.
         [0xd0, 0xcf, 0x11, 0xe0, ..] => Err(Fault::new(Code::Old)),
         [b'%', b'P', b'D', b'F', ..] | [0x89, b'P', b'N', b'G', ..] | [0xff, 0xd8, ..] => Err(Fault::new(Code::Kind)),
         _ => {

@@ -1,18 +1,18 @@
-//! What is read; more is refused at once.
+//! Size limits. Files that exceed them are rejected immediately.
 
-/// The longest file, in bytes.
+/// Maximum file size, in bytes.
 pub const MAX_FILE_BYTES: usize = 32 << 20;
 
-/// The most rows with something in them.
+/// Maximum number of non-empty rows.
 pub const MAX_ROWS: usize = 200_000;
 
-/// What the parts of a workbook may take when they are unpacked, in bytes.
+/// Maximum total size of a workbook's uncompressed parts, in bytes.
 pub(crate) const MAX_UNPACKED_BYTES: u64 = 256 << 20;
 
-/// The most columns.
+/// Maximum number of columns.
 pub(crate) const MAX_COLUMNS: usize = 256;
 
-/// The longest cell, in bytes.
+/// Maximum size of a cell, in bytes.
 pub(crate) const MAX_CELL_BYTES: usize = 4 << 10;
 
 /// Maximum number of cells in all sheets, with the empty ones before the last cell of a row.

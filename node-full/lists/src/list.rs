@@ -1,4 +1,4 @@
-//! A list as what it names: products, lots and packs, each with its row.
+//! The parsed list: products, lots and packs, each with its row number.
 
 use crate::{
     cell::{Cell, Record, Table},
@@ -17,65 +17,65 @@ use medproof_core::{
 };
 use std::collections::HashMap;
 
-/// What a list names.
+/// The contents of a parsed list.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct List {
-    /// Products, each once.
+    /// The distinct products.
     pub products: Vec<ListedProduct>,
-    /// Lots, each once.
+    /// The distinct lots.
     pub lots: Vec<ListedLot>,
-    /// Packs, each once, in the order of the rows.
+    /// The distinct packs, in row order.
     pub packs: Vec<ListedPack>,
-    /// The rows that cannot be read, the first thousand of them.
+    /// The errors of the first thousand invalid rows.
     pub faults: Vec<Fault>,
-    /// How many rows cannot be read.
+    /// Total number of invalid rows.
     pub refused_rows: usize,
-    /// What the reader should know: columns that are not used, other sheets.
+    /// Notes for the user, such as unused columns or other sheets.
     pub notes: Vec<Fault>,
 }
 
-/// A product, and what a row says about it.
+/// A product in a list.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_structs, reason = "what a row says about a product")]
+#[expect(clippy::exhaustive_structs, reason = "plain data")]
 pub struct ListedProduct {
-    /// The row that names it first.
+    /// The first row that mentions the product.
     pub row: u32,
     /// Its code.
     pub code: ProductCode,
-    /// Names and particulars, where a row has them.
+    /// The names and details, if a row provides them.
     pub info: Option<ProductInfo>,
 }
 
 /// A lot of a listed product.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "what a row says about a lot")]
+#[expect(clippy::exhaustive_structs, reason = "plain data")]
 pub struct ListedLot {
-    /// The row that names it first.
+    /// The first row that mentions the lot.
     pub row: u32,
-    /// The place of its product in the list.
+    /// The index of its product in the list.
     pub product: usize,
-    /// Its number.
+    /// The lot number.
     pub lot: Lot,
-    /// Its expiry, where a row has it.
+    /// The expiry date, if a row provides it.
     pub expiry: Option<Day>,
 }
 
 /// A pack of a listed product.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "what a row says about a pack")]
+#[expect(clippy::exhaustive_structs, reason = "plain data")]
 pub struct ListedPack {
     /// Its row.
     pub row: u32,
-    /// The place of its product in the list.
+    /// The index of its product in the list.
     pub product: usize,
-    /// The place of its lot in the list, where a row has it.
+    /// The index of its lot in the list, if the row has one.
     pub lot: Option<usize>,
     /// Its serial.
     pub serial: Serial,
 }
 
-/// Places of what is listed already.
+/// The indexes of the products and lots added so far.
 #[derive(Default)]
 struct Places {
     products: HashMap<ProductCode, usize>,
@@ -83,7 +83,7 @@ struct Places {
 }
 
 impl List {
-    /// Reads the rows of a table.
+    /// Parses the rows of a table.
     pub(crate) fn of(table: &Table, options: &Options) -> Result<Self> {
         if table.records.is_empty() {
             return Err(Fault::new(Code::Empty));
@@ -158,7 +158,7 @@ impl List {
         Ok(place)
     }
 
-    /// Leaves each pack once; one that stands there with two lots is refused.
+    /// Removes duplicate packs, and reports an error if a duplicate has a different lot.
     fn drop_twice(&mut self) {
         let mut order: Vec<usize> = (0..self.packs.len()).collect();
         let key = |place: &usize| self.packs.get(*place).map(|pack| (pack.product, &pack.serial, pack.row));
@@ -192,7 +192,7 @@ impl List {
     }
 }
 
-/// What is left out of a table.
+/// Builds notes about ignored sheets and columns, and an uncertain encoding.
 fn notes(table: &Table, columns: &Columns) -> Vec<Fault> {
     let mut notes = Vec::new();
     if let Some((sheet, others)) = table.sheet.as_ref().filter(|(_, others)| *others > 0) {
@@ -210,7 +210,7 @@ fn notes(table: &Table, columns: &Columns) -> Vec<Fault> {
     notes
 }
 
-/// Whether a row sums up others.
+/// Returns true for a totals row.
 fn is_total(record: &Record) -> bool {
     let first = record.cells.iter().find(|cell| !cell.is_empty()).map(Cell::shown).unwrap_or_default().to_lowercase();
     record.cells.len() > 1 && TOTALS.contains(&first.trim_end_matches([':', '：']))
@@ -218,7 +218,7 @@ fn is_total(record: &Record) -> bool {
 
 const TOTALS: [&str; 9] = ["total", "grand total", "subtotal", "sum", "summe", "合计", "总计", "小计", "共计"];
 
-/// So many refused rows are kept with their reasons.
+/// Maximum number of row errors stored.
 const MOST_FAULTS: usize = 1_000;
 
 const MOST_NOTES: usize = 100;

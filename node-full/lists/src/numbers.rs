@@ -1,4 +1,5 @@
-//! Codes that a spreadsheet took for numbers: one cell may look right, the whole column shows it.
+//! Detects codes that a spreadsheet corrupted by treating them as numbers. This is often visible only across a whole
+//! column.
 
 use crate::{
     cell::{Cell, Record},
@@ -7,10 +8,10 @@ use crate::{
     heading::Field,
 };
 
-/// The cells of one column with something in them, each with its row.
+/// The non-empty cells of a column, with their row numbers.
 type Column<'a> = Vec<(u32, &'a Cell)>;
 
-/// Refuses columns of codes in which digits are lost, or may be; notes where nothing but the lengths speaks for it.
+/// Rejects code columns that have, or may have, lost digits. Returns only a note if length is the only evidence.
 pub(crate) fn check(columns: &Columns, rows: &[Record], is_typed: bool) -> Result<Option<Fault>> {
     let mut note = None;
     for field in [Field::Code, Field::Serial, Field::Lot] {
@@ -31,7 +32,7 @@ pub(crate) fn check(columns: &Columns, rows: &[Record], is_typed: bool) -> Resul
     Ok(note)
 }
 
-/// The first of long numbers that all end in zeros after 15 digits: a spreadsheet keeps no more of them.
+/// Returns the first long number if all of them have only zeros after 15 digits, the precision of a spreadsheet.
 fn rounded<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
     let tail = |cell: &Cell| digits(cell).and_then(|digits| digits.get(15..).map(str::to_owned)).unwrap_or_default();
     let long = || column.iter().map(|(_, cell)| tail(cell)).filter(|tail| !tail.is_empty());
@@ -40,7 +41,8 @@ fn rounded<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
     column.iter().find(|(_, cell)| !tail(cell).is_empty()).filter(|_| is_rounded && zeros >= FEWEST_ZEROS).copied()
 }
 
-/// The first of numbers that were written with a fraction (`1007.0`) or with signs between thousands (`1,007`).
+/// Returns the first number with a fraction (`1007.0`) or thousands separators (`1,007`), if the whole column fits that
+/// format.
 fn formatted<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
     let text = |cell: &'a Cell| if let Cell::Text(text) = cell { &**text } else { "" };
     let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|c| c.is_ascii_digit());
@@ -56,7 +58,7 @@ fn formatted<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
     column.iter().find(|&&(_, cell)| text(cell).contains(['.', ','])).filter(|_| is_all).copied()
 }
 
-/// The first number that is a little shorter than nearly all others: zeros before it are lost.
+/// Returns the first number that is slightly shorter than most others, which suggests lost leading zeros.
 fn shorter<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
     let lengths: Vec<usize> =
         column.iter().map(|(_, cell)| digits(cell).map(|digits| digits.len())).collect::<Option<_>>()?;
@@ -67,19 +69,19 @@ fn shorter<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
     column.get(place).filter(|_| is_padded).copied()
 }
 
-/// The digits of a cell that has nothing else.
+/// Returns the cell's text if it consists only of digits.
 fn digits(cell: &Cell) -> Option<String> {
     let text = cell.shown();
     text.bytes().all(|c| c.is_ascii_digit()).then_some(text)
 }
 
-/// Fewer zeros at the end may stand there by chance.
+/// Minimum number of trailing zeros that indicates rounding. Fewer may occur by chance.
 const FEWEST_ZEROS: usize = 3;
 
-/// Shorter numbers are counted up, not drawn by lot: some have fewer digits than others.
+/// Minimum length for the leading zero check. Shorter serials are usually sequential, so their lengths vary.
 const FEWEST_DIGITS: usize = 10;
 
-/// So many zeros at the beginning are lost at most.
+/// Maximum number of leading zeros assumed to be lost.
 const MOST_ZEROS: usize = 4;
 
 #[cfg(test)]

@@ -1,20 +1,20 @@
-//! What the caller says about a list that the list does not say itself.
+//! Caller-supplied options for reading a list.
 
 use crate::date::DateOrder;
 use medproof_core::identity::{Day, Lot, ProductCode};
 
-/// What is known besides the list.
+/// Defaults and hints for information that the list does not contain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "callers fill in what they know")]
 pub struct Options {
-    /// The product of rows that name none.
+    /// The product for rows that do not specify one.
     pub product: Option<ProductCode>,
-    /// The lot of rows that name none.
+    /// The lot for rows that do not specify one.
     pub lot: Option<Lot>,
-    /// The expiry of lots without one.
+    /// The expiry date for lots that do not specify one.
     pub expiry: Option<Day>,
-    /// In which order day, month and year are written, where the list leaves it open.
+    /// The date order, for lists in which it is ambiguous.
     pub dates: Option<DateOrder>,
-    /// The sheet of a workbook.
+    /// The name of the workbook sheet to read.
     pub sheet: Option<String>,
 }

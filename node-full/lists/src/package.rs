@@ -19,7 +19,7 @@ use std::{
 };
 use zip::ZipArchive;
 
-/// Refuses a workbook that would take too much memory or time, whatever it says about its size.
+/// Rejects a workbook that would take too much memory or time, regardless of its declared sizes.
 pub(crate) fn check(bytes: &[u8]) -> Result {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
     if archive.index_for_name("[Content_Types].xml").is_none() {
@@ -52,7 +52,7 @@ struct Totals {
 impl Totals {
     fn add_part(&mut self, part: impl Read) -> Result {
         let mut reader = Reader::from_reader(BufReader::new(part).take(0));
-        // Calamine's setting: this pass must not stop where calamine reads on.
+        // Match calamine's setting, so that this pass does not stop where calamine would continue.
         reader.config_mut().check_end_names = false;
         let (mut buffer, mut depth) = (Vec::new(), 0_usize);
         loop {

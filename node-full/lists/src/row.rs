@@ -1,4 +1,4 @@
-//! From the cells of a row to what it names.
+//! Parses the cells of one row.
 
 use crate::{
     cell::{Cell, Record},
@@ -17,7 +17,7 @@ use medproof_core::{
     leaf::StorageLimits,
 };
 
-/// What one row names.
+/// The parsed values of one row.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Row {
     pub(crate) product: ProductCode,
@@ -27,7 +27,7 @@ pub(crate) struct Row {
     pub(crate) serial: Option<Serial>,
 }
 
-/// Reads rows of one table.
+/// A parser for the rows of one table.
 pub(crate) struct Reader<'a> {
     pub(crate) columns: &'a Columns,
     pub(crate) options: &'a Options,
@@ -35,7 +35,7 @@ pub(crate) struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Reads a row; a refusal names the column.
+    /// Parses a row. Errors include the column.
     pub(crate) fn read(&self, record: &Record) -> Result<Row> {
         if let Some(extra) = record.cells.iter().skip(self.columns.fields.len()).find(|cell| !cell.is_empty()) {
             return Err(Fault::new(Code::Cells).with("found", extra.shown()));
@@ -57,7 +57,7 @@ impl Reader<'_> {
         Ok(Row { product, info: self.info(record)?, lot, expiry, serial })
     }
 
-    /// The whole code of the row: in a column of its own, or where others have the serial.
+    /// Parses the row's complete pack code, from the code column or else the serial column.
     fn code(&self, record: &Record) -> Result<Option<Scanned>> {
         let own = self.value(record, Field::Code, |cell| scan::read(&value::code_text(cell)?))?;
         let beside = self.value(record, Field::Serial, |cell| {
@@ -79,7 +79,7 @@ impl Reader<'_> {
         let gtin = self.value(record, Field::Product, value::product)?;
         let pzn = self.value(record, Field::Pzn, value::pzn)?;
         let of_code = code.map(|code| code.product.clone());
-        // A Chinese trace code names the pack by a product code of its own beside the barcode of the shop.
+        // A Chinese trace code has its own product code, which differs from the retail barcode.
         let own = match (gtin.or(pzn), &of_code) {
             (Some(_), Some(code)) if code.scheme() == Scheme::China => None,
             (own, _) => own,
@@ -88,7 +88,7 @@ impl Reader<'_> {
         found.or_else(|| self.options.product.clone()).ok_or_else(|| Fault::new(Code::NoProduct))
     }
 
-    /// The names and particulars, if the row has a name.
+    /// Parses the product's names and details, if the row has a name.
     fn info(&self, record: &Record) -> Result<Option<ProductInfo>> {
         let text = |field| Ok(self.value(record, field, text)?.unwrap_or_default());
         let name: String = text(Field::Name)?;
@@ -101,7 +101,7 @@ impl Reader<'_> {
         if name_zh.is_empty() && name_en.is_empty() {
             return Ok(None);
         }
-        // A name in one language alone is better than none in the other.
+        // If the name is given in only one language, use it for both.
         let (zh, en) = (name_zh.clone(), name_en.clone());
         Ok(Some(ProductInfo {
             name_zh: if zh.is_empty() { en.clone() } else { zh.clone() },
@@ -129,14 +129,14 @@ impl Reader<'_> {
         }))
     }
 
-    /// The value in the column with `field`; `None` where it has no column or nothing stands there.
+    /// Parses the cell for `field`. Returns `None` if there is no such column or the cell is empty.
     fn value<T>(&self, record: &Record, field: Field, read: impl Fn(&Cell) -> Result<T>) -> Result<Option<T>> {
         let cell = self.columns.find(field).and_then(|place| record.cells.get(place)).filter(|cell| !cell.is_empty());
         cell.map(|cell| read(cell).map_err(|fault| fault.with("column", self.columns.name(field)))).transpose()
     }
 }
 
-/// The value that a column and a code name both, or one of them.
+/// Merges a value from a column with the same value from the pack code. Fails if they differ.
 fn agreed<T: PartialEq>(
     column: &str,
     own: Option<T>,
@@ -168,5 +168,5 @@ fn decicelsius(cell: &Cell) -> Result<i16> {
     Ok((number * 10.0).round() as i16)
 }
 
-/// The longest text of a product's information.
+/// Maximum length of a product information field, in bytes.
 const MAX_TEXT_BYTES: usize = 200;

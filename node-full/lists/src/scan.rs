@@ -1,4 +1,4 @@
-//! Whole codes of packs in cells: element strings, trace codes, links.
+//! Parses complete pack codes in cells: element strings, trace codes and links.
 
 use crate::fault::{Code, Fault, Result};
 use medproof_core::{
@@ -7,7 +7,7 @@ use medproof_core::{
     verdict::codes,
 };
 
-/// What a code says.
+/// The fields of a parsed code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Scanned {
     pub(crate) product: ProductCode,
@@ -16,13 +16,13 @@ pub(crate) struct Scanned {
     pub(crate) expiry: Option<Day>,
 }
 
-/// Whether a text is more than a serial: it names its product too.
+/// Returns true if `text` is a complete code that includes the product, instead of a bare serial.
 pub(crate) fn is_whole_code(text: &str) -> bool {
     let starts = ["(01)", "(00)", "]", "[)>", "http://", "https://", "urn:epc:", "\u{1d}"];
     starts.iter().any(|start| text.starts_with(start)) || (text.len() > MAX_SERIAL && text.starts_with("01"))
 }
 
-/// Reads a code as the scanner does; one with several readings is refused.
+/// Parses a code like a scan. Ambiguous codes are rejected.
 pub(crate) fn read(text: &str) -> Result<Scanned> {
     let refused = |code: &str| Fault::new(Code::Scan).with("found", text).with("cause", code);
     let reading = match parse(text, Mode::Tolerant) {
@@ -42,5 +42,5 @@ pub(crate) fn read(text: &str) -> Result<Scanned> {
     Ok(Scanned { product, serial, lot: reading.lot, expiry: reading.expiry })
 }
 
-/// The longest serial, and the shortest text that may be one and is taken for a whole code.
+/// Maximum length of a serial. Longer text that starts with `01` is treated as a complete code.
 const MAX_SERIAL: usize = 20;

@@ -1,4 +1,4 @@
-//! Columns in text: whichever of tab, semicolon, comma and bar separates them, with or without quotes.
+//! Parses text separated by tabs, semicolons, commas or vertical bars, with or without quotes.
 
 use crate::{
     budget::Budget,
@@ -9,7 +9,7 @@ use crate::{
 };
 use csv::{ReaderBuilder, StringRecord};
 
-/// The rows of a text.
+/// Parses text into a table.
 pub(crate) fn table(text: &str) -> Result<Table> {
     let (stated, text) = stated_separator(text);
     match stated.or_else(|| separator(text)) {
@@ -18,14 +18,14 @@ pub(crate) fn table(text: &str) -> Result<Table> {
     }
 }
 
-/// The separator that Excel's own first line `sep=;` names, and the text after it.
+/// Returns the separator from Excel's `sep=;` first line, if present, and the remaining text.
 fn stated_separator(text: &str) -> (Option<u8>, &str) {
     let line = text.split('\n').next().unwrap_or_default();
     let stated = line.trim_matches('"').strip_prefix("sep=").and_then(|rest| rest.as_bytes().first());
     (stated.copied(), if stated.is_some() { text.get(line.len()..).unwrap_or_default() } else { text })
 }
 
-/// What separates columns: what makes most known headings, else what all rows have equally often.
+/// Picks the separator that yields the most known headings, or else a consistent column count.
 fn separator(text: &str) -> Option<u8> {
     let mut best = (None, 0, 0);
     for separator in SEPARATORS {
@@ -41,14 +41,14 @@ fn separator(text: &str) -> Option<u8> {
     best.0
 }
 
-/// The first rows of a text, as `separator` makes them.
+/// Parses the first rows of a text using `separator`.
 fn sample(text: &str, separator: u8) -> Vec<StringRecord> {
     let end = (0..=SAMPLE_BYTES.min(text.len())).rfind(|end| text.is_char_boundary(*end)).unwrap_or_default();
     let text = text.get(..end).unwrap_or_default();
     reader(text, separator).into_records().map_while(std::result::Result::ok).take(SAMPLE_ROWS).collect()
 }
 
-/// How many columns nearly all rows have that are more than a title.
+/// Returns the column count shared by at least 80% of the rows, or 0 if there is none above one.
 fn common_len(records: &[StringRecord]) -> usize {
     let widest = records.iter().map(StringRecord::len).max().unwrap_or_default();
     let alike = |len: usize| records.iter().filter(|record| record.len() == len).count();
@@ -61,11 +61,11 @@ fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
     let (mut records, mut record, mut inner_lines) = (Vec::new(), StringRecord::new(), 0);
     let mut budget = Budget::default();
     while reader.read_record(&mut record).map_err(|_| Fault::new(Code::Kind))? {
-        // A spreadsheet counts a cell of several lines as one row. The reader stands behind the row's own line end.
+        // A spreadsheet counts a multi-line cell as one row. The reader is already past this row's line ending.
         inner_lines += record.iter().map(|cell| cell.matches('\n').count() as u64).sum::<u64>();
         let line = reader.position().line().saturating_sub(inner_lines + 1);
         let number = u32::try_from(line).unwrap_or(u32::MAX);
-        // A quotation mark without its twin takes in everything behind it, the last line end too.
+        // An unclosed quote consumes the rest of the text, including the final line ending.
         let is_open = reader.position().byte() >= text.len() as u64
             && record.iter().next_back().is_some_and(|cell| cell.ends_with('\n'))
             && !text.trim_end_matches('\n').ends_with('"');
@@ -84,7 +84,7 @@ fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
     Ok(records)
 }
 
-/// One value a line: a code may have any sign in it, so nothing is taken for a separator.
+/// Parses one value per line, without separators, because a code may contain any character.
 fn plain(text: &str) -> Result<Table> {
     let mut records = Vec::new();
     for (line, number) in text.split('\n').zip(1..) {
@@ -119,6 +119,6 @@ fn reader(text: &str, separator: u8) -> csv::Reader<&[u8]> {
 
 const SEPARATORS: [u8; 4] = [b'\t', b';', b',', b'|'];
 
-/// So many rows tell what separates their columns.
+/// Number of rows sampled to detect the separator.
 const SAMPLE_ROWS: usize = 200;
 const SAMPLE_BYTES: usize = 2 << 20;

@@ -1,4 +1,4 @@
-//! Codes, lots and serials in cells, and what spreadsheets make of them.
+//! Parses codes, lots and serials from cells, allowing for spreadsheet conversions.
 
 use crate::{
     cell::{Cell, is_blank},
@@ -7,7 +7,7 @@ use crate::{
 };
 use medproof_core::identity::{Lot, ProductCode, Scheme, Serial};
 
-/// The text of a code, as it was before a spreadsheet took it for a number; refused where digits are lost.
+/// Recovers the text of a code that a spreadsheet may have converted to a number. Fails if digits were lost.
 pub(crate) fn code_text(cell: &Cell) -> Result<String> {
     let lost = || Fault::new(Code::Rounded).with("found", cell.shown());
     match cell {
@@ -22,18 +22,18 @@ pub(crate) fn code_text(cell: &Cell) -> Result<String> {
     }
 }
 
-/// A lot's number.
+/// Parses a lot number.
 pub(crate) fn lot(cell: &Cell) -> Result<Lot> {
     let text = code_text(cell)?;
     Lot::new(&text).map_err(|_| Fault::new(Code::Lot).with("found", text))
 }
 
-/// A serial.
+/// Parses a serial number.
 pub(crate) fn serial(text: &str) -> Result<Serial> {
     Serial::new(text).map_err(|_| Fault::new(Code::Serial).with("found", text))
 }
 
-/// A product's code: a GTIN of 8 to 14 digits, whose zeros a spreadsheet may have taken, or `scheme:code`.
+/// Parses a product code: a GTIN of 8 to 14 digits, possibly without leading zeros, or `scheme:code`.
 pub(crate) fn product(cell: &Cell) -> Result<ProductCode> {
     let wrong = || Fault::new(Code::Product).with("found", cell.shown());
     let text = match cell {
@@ -48,14 +48,14 @@ pub(crate) fn product(cell: &Cell) -> Result<ProductCode> {
     gtin(&text).ok_or_else(wrong)
 }
 
-/// A German pharmacy product number of 8 digits, or of 7 from before 2013.
+/// Parses a German pharmacy product number (PZN) of 8 digits, or 7 digits from before 2013.
 pub(crate) fn pzn(cell: &Cell) -> Result<ProductCode> {
     let text = code_text(cell)?;
     let digits: String = text.chars().filter(char::is_ascii_digit).collect();
     ProductCode::new(Scheme::Pzn, &format!("{digits:0>8}")).map_err(|_| Fault::new(Code::Pzn).with("found", text))
 }
 
-/// Whether a text is what a spreadsheet shows of a long number: `9.5E+12`.
+/// Returns true if `text` is in a spreadsheet's scientific notation, such as `9.5E+12`.
 pub(crate) fn is_scientific(text: &str) -> bool {
     let Some((mantissa, exponent)) = text.split_once(['E', 'e']) else { return false };
     let is_mantissa = mantissa.starts_with(|c: char| c.is_ascii_digit())
@@ -64,10 +64,10 @@ pub(crate) fn is_scientific(text: &str) -> bool {
     is_mantissa && power.len() >= 2 && power.bytes().all(|c| c.is_ascii_digit())
 }
 
-/// A number of 8 to 14 digits with the right check digit at its end, with its leading zeros.
+/// Parses a GTIN of 8 to 14 digits with a valid check digit, restoring its leading zeros.
 pub(crate) fn gtin(text: &str) -> Option<ProductCode> {
     let digits: String = text.chars().filter(|c| !is_blank(*c) && *c != '-').collect();
-    // Nobody's GTIN loses more than its first three digits; a GTIN-8 has eight.
+    // A GTIN loses at most three leading zeros, and a GTIN-8 has eight digits.
     let is_len = matches!(digits.len(), 8 | 11..=14);
     if !is_len || !digits.bytes().all(|c| c.is_ascii_digit()) {
         return None;
@@ -75,13 +75,13 @@ pub(crate) fn gtin(text: &str) -> Option<ProductCode> {
     ProductCode::from_gtin14(&format!("{digits:0>14}")).ok()
 }
 
-/// The digits of a number that a program wrote with a fraction, with signs between thousands, or as a power of ten; `None`
-/// where digits are missing.
+/// Recovers the digits of a number written with a fraction, thousands separators or an exponent. Returns `None` if
+/// digits are missing.
 fn written_out(text: &str) -> Option<String> {
     if is_scientific(text) {
         let (mantissa, power) = text.split_once(['E', 'e'])?;
         let digits: String = mantissa.chars().filter(char::is_ascii_digit).collect();
-        // Zeros that are not written may be digits that were rounded away.
+        // Implied trailing zeros may be digits that were rounded away.
         return (digits.len() == power.trim_start_matches('+').parse::<usize>().ok()?.checked_add(1)?)
             .then_some(digits);
     }
@@ -103,12 +103,12 @@ fn with_scheme(scheme: &str, code: &str) -> Option<ProductCode> {
     ProductCode::new(scheme, code.trim()).ok()
 }
 
-/// A product's code from text: a GTIN, with or without its leading zeros, or `scheme:code`.
+/// Parses a product code: a GTIN, with or without its leading zeros, or `scheme:code`.
 pub fn product_code(text: &str) -> Result<ProductCode> {
     product(&Cell::text(text))
 }
 
-/// A product's code as `product` reads it: a GTIN-14, or `scheme:code`.
+/// Formats a product code as a GTIN-14 or `scheme:code`, which `product_code` can parse.
 pub fn product_text(product: &ProductCode) -> String {
     match product.scheme() {
         Scheme::Gtin => product.code().to_owned(),
@@ -142,7 +142,7 @@ mod tests {
         // A UPC that begins with 0, and a GTIN-8.
         assert_eq!(product_of("12345678905"), Ok("00012345678905".into()));
         assert_eq!(product_of("96385074"), Ok("00000096385074".into()));
-        // 9.7E+12 has a right check digit by chance.
+        // 9.7E+12 happens to have a valid check digit.
         for text in ["9.5E+12", "9.7E+12", "9.50400005910E+12", "9,504E+12"] {
             assert_eq!(product_of(text), Err("list.rounded"), "{text}");
         }

@@ -1,4 +1,4 @@
-//! Sheets of Excel workbooks.
+//! Reads sheets of Excel workbooks.
 
 use crate::{
     budget::Budget,
@@ -16,7 +16,7 @@ use std::{collections::HashSet, io::Cursor, mem};
 
 type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
-/// The rows of one sheet: the named one, or the visible one with the most known headings.
+/// Reads the named sheet, or else the visible sheet with the most known headings.
 pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
     package::check(bytes)?;
     let mut budget = Budget::default();
@@ -69,7 +69,7 @@ fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Res
     while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
         let (row, column) = cell.get_position();
         let format = number_format(reader.styles().get(style));
-        // Before the copy: one shared string can fill any number of cells, and a format can pad a number.
+        // Charge before copying: one shared string can fill any number of cells, and a format can pad a number.
         budget.charge(0, cell.get_value().get_string().map_or(0, str::len) + padded_digits(format))?;
         let value = value(cell.get_value(), format);
         if value.is_empty() {
@@ -108,9 +108,9 @@ fn put(cells: &mut Vec<Cell>, column: usize, value: Cell, budget: &mut Budget) -
     Ok(())
 }
 
-/// Cells that span several rows: what stands in the first is meant for all.
+/// Cells merged across rows. The first row's value applies to all of them.
 struct Merged {
-    /// Those that have not begun, the last one first.
+    /// The regions not yet reached, in reverse order.
     regions: Vec<Dimensions>,
     values: Vec<(Dimensions, Cell)>,
 }
@@ -151,7 +151,7 @@ fn number_format(style: Option<&Style>) -> &str {
     }
 }
 
-/// A cell as the sheet shows it.
+/// Converts a cell to the value that the sheet displays.
 fn value(data: &DataRef<'_>, format: &str) -> Cell {
     match data {
         DataRef::Empty => Cell::text(""),
@@ -172,7 +172,7 @@ fn long(text: &str) -> Cell {
     if text.len() > MAX_CELL_BYTES { Cell::Broken(text.into()) } else { Cell::text(text) }
 }
 
-/// A number; with the zeros before it that a format such as `00000` shows.
+/// Converts a number, adding the leading zeros shown by a format such as `00000`.
 fn numbered(number: f64, format: &str) -> Cell {
     let digits = padded_digits(format);
     if digits > 1 && number >= 0.0 && number.fract() == 0.0 && number < MAX_EXACT {
@@ -186,14 +186,14 @@ fn padded_digits(format: &str) -> usize {
     if format.bytes().all(|sign| sign == b'0') { format.len() } else { 0 }
 }
 
-/// A day; the last of its month where the format shows no day. A time of day is none.
+/// Converts a date, using the last of the month if the format shows no day. Returns `None` if it includes a time.
 fn day(time: &ExcelDateTime, format: &str) -> Option<Day> {
     if !time.is_datetime() || time.as_f64().fract() != 0.0 {
         return None;
     }
     let (year, month, day, ..) = time.to_ymd_hms_milli();
     let (year, month) = (u32::from(year), u32::from(month));
-    // What stands in quotes or brackets names a language or a sign.
+    // Skip quoted literals and bracketed locale codes.
     let shown = format.split(['"', '[', ']']).step_by(2).collect::<String>().to_lowercase();
     let shows_month_alone = shown.contains('m') && shown.contains('y') && !shown.contains('d');
     if shows_month_alone { end_of_month(year, month) } else { Day::from_date(year, month, u32::from(day)) }
@@ -202,8 +202,8 @@ fn day(time: &ExcelDateTime, format: &str) -> Option<Day> {
 /// The built-in formats that show year and month in Simplified Chinese (ECMA-376 part 1, section 18.8.30).
 const CHINESE_MONTH_FORMATS: [u32; 5] = [27, 36, 50, 52, 57];
 
-/// Up to here a spreadsheet keeps every digit.
+/// The limit below which a spreadsheet preserves every digit.
 pub(crate) const MAX_EXACT: f64 = 1e15;
 
-/// So many rows are looked at for headings.
+/// Number of rows searched for headings.
 const FIRST_ROWS: usize = 30;

@@ -1,4 +1,4 @@
-//! Lists for spreadsheets, in which text stays text: also one that begins like a formula, and a code's leading zeros.
+//! Writes lists for spreadsheets, protecting formula-like text and, in workbooks, leading zeros.
 
 use crate::{
     cell::guarded,
@@ -9,30 +9,30 @@ use csv::{Terminator, WriterBuilder};
 use medproof_core::identity::Day;
 use rust_xlsxwriter::{ExcelDateTime, Format as Style, Workbook, Worksheet, XlsxError};
 
-/// A kind of file.
+/// An output file format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Format {
-    /// Text with commas, in UTF-8 with a mark, so that Excel reads Chinese.
+    /// Comma-separated UTF-8 text with a byte-order mark, which Excel needs to display Chinese.
     Csv,
     /// An Excel workbook.
     Xlsx,
 }
 
-/// What stands in a cell of a list that goes out.
+/// The value of a cell in an exported list.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_enums, reason = "what lists have in their cells")]
+#[expect(clippy::exhaustive_enums, reason = "these are all the cell types")]
 pub enum Value {
-    /// Text, and every code.
+    /// Text, including all codes.
     Text(String),
-    /// A number to count with.
+    /// A numeric value.
     Number(f64),
-    /// A day.
+    /// A date.
     Day(Day),
 }
 
 impl Format {
-    /// The format that the end of a file's name stands for.
+    /// Returns the format for a file name's extension.
     pub fn of_name(name: &str) -> Option<Self> {
         let ending = name.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
         match ending.as_str() {
@@ -43,7 +43,7 @@ impl Format {
     }
 }
 
-/// A list with its headings, as a file.
+/// Encodes headings and rows as a file.
 pub fn write(format: Format, headings: &[&str], rows: &[Vec<Value>]) -> Result<Vec<u8>> {
     match format {
         Format::Csv => separated(headings, rows).map_err(|cause| Fault::new(Code::Write).with("cause", cause)),
@@ -102,7 +102,7 @@ fn put(
     Ok(())
 }
 
-/// About how many letters wide a value is shown.
+/// Estimates a value's display width, in characters.
 fn width(value: &Value) -> usize {
     match value {
         Value::Text(text) => text.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum(),
@@ -110,8 +110,8 @@ fn width(value: &Value) -> usize {
     }
 }
 
-/// So many rows are looked at for a column's width.
+/// Number of rows sampled for a column's width.
 const SAMPLE_ROWS: usize = 200;
 
-/// Excel counts days from 1900, and a 29 February in that year.
+/// Excel's serial number for 1970-01-01. It counts from 1900 and includes a nonexistent 29 February.
 const DAYS_BEFORE_1970: f64 = 25_569.0;

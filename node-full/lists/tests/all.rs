@@ -1,4 +1,4 @@
-//! The tests of lists, as one program: linked once, and run side by side.
+//! The list integration tests, built as one binary so that they link once and run in parallel.
 
 #![allow(
     clippy::expect_used,

@@ -1,4 +1,4 @@
-//! Files as hospitals and makers save them, and what each of them names.
+//! Tests with files as hospitals and manufacturers typically save them.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -7,13 +7,13 @@ use medproof_lists::{DateOrder, Fault, List, Options, codes, product_text, read,
 use medproof_tests::{report, suites};
 use std::fs;
 
-/// The product and lot that are named beside a file of serials.
+/// Returns options with the default product and lot for a file of serials.
 fn beside() -> Options {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     Options { product: Some(product), lot: Some(Lot::new("L1").expect("a lot")), ..Options::default() }
 }
 
-/// Packs as `product lot expiry serial`, with a dash for what is not said.
+/// Formats packs as `product lot expiry serial`, with a dash for missing values.
 fn packs(list: &List) -> Vec<String> {
     let pack = |pack: &medproof_lists::ListedPack| {
         let lot = pack.lot.map(|place| &list.lots[place]);
@@ -133,7 +133,7 @@ fn a_file_of_codes_gives_what_a_scanner_reads() {
     assert_eq!(scans("GTIN,Lot,Exp,SN\n9504000059101,L1,2030-05,A1\n"), ["]d201095040000591011730053110L1\u{1d}21A1"]);
 }
 
-/// The lists of public bug reports, each with its right outcome.
+/// Checks lists taken from public bug reports against their expected results.
 #[test]
 fn lists_of_bug_reports_come_out_right() {
     let Some(folder) = suites::find("../cases/documents") else { return };

@@ -1,16 +1,16 @@
-//! A list of one row, in the encodings of Chinese and Western computers: little text to tell them apart by.
+//! Tests encoding detection on one-row lists in Chinese and Western encodings, which offer little evidence.
 
 use encoding_rs::{GB18030, UTF_8, WINDOWS_1252};
 use medproof_lists::{List, Options, read};
 use medproof_tests::report;
 
-/// Medicines of the demonstration: English and Chinese name, code, form.
+/// Returns the demo medicines: English name, Chinese name, code and form.
 fn medicines() -> impl Iterator<Item = [&'static str; 4]> {
     let rows = include_str!("../../src/demo/medicines.csv").lines().skip(1);
     rows.map(|row| row.splitn(4, ',').collect::<Vec<_>>().try_into().expect("four columns"))
 }
 
-/// Names with letters that English has not.
+/// Names with non-ASCII letters.
 const WESTERN: [&str; 12] = [
     "Paracétamol",
     "Acétylsalicylique",

@@ -1,9 +1,9 @@
-//! A date in one of Excel's built-in formats is read as that format shows it.
+//! Tests that dates in Excel's built-in formats are read as they are displayed.
 
 use medproof_lists::{Options, read, written_day};
 use rust_xlsxwriter::{Format, Workbook};
 
-/// Returns the expiry that a cell with 1 May 2035 gives in this built-in format.
+/// Returns the expiry date parsed from a cell holding 1 May 2035 in this built-in format.
 fn expiry(format_id: u8) -> String {
     let mut workbook = Workbook::new();
     let sheet = workbook.add_worksheet();

@@ -1,4 +1,4 @@
-//! Lists that go out, opened in LibreOffice: what is in a cell stands there as it was.
+//! Tests that exported lists display correctly in LibreOffice.
 
 use medproof_core::identity::Day;
 use medproof_lists::{Format, Value, write};
@@ -7,14 +7,14 @@ use std::{fs, path::Path, process::Command};
 
 const HEADINGS: [&str; 4] = ["GTIN", "名称", "Lot", "Expiry"];
 
-/// A code with a leading zero, Chinese, text that begins as formulas do, and a day.
+/// Test values: codes with leading zeros, Chinese text and formula-like text.
 const TEXTS: [[&str; 3]; 3] = [
     ["09504000059101", "阿莫西林胶囊", "0007"],
     ["09504000059102", "=SUM(1;2) Amoxicillin", "+7"],
     ["09504000059103", "@Maker, \"North\"", "-0-"],
 ];
 
-/// What LibreOffice shows of a list, as lines; nothing where it is not installed.
+/// Returns the lines that LibreOffice displays for a list, or `None` if it is not installed.
 fn shown(format: Format, name: &str) -> Option<Vec<String>> {
     let folder = tempfile::tempdir().expect("a folder");
     let day = Value::Day(Day::from_date(2030, 5, 31).expect("a day"));
@@ -26,12 +26,12 @@ fn shown(format: Format, name: &str) -> Option<Vec<String>> {
     Some(text.lines().map(str::to_owned).collect())
 }
 
-/// Saves a list again as text in UTF-8, every cell as it is shown.
+/// Converts a list to UTF-8 CSV, with each cell as displayed.
 fn convert(folder: &Path, name: &str) -> Option<()> {
     let mut office = Command::new("soffice");
     office.arg(format!("-env:UserInstallation=file://{}", folder.join("profile").display())).arg("--headless");
     if name.ends_with("csv") {
-        // Asked on the screen it finds commas and UTF-8 by itself; here it has to be told.
+        // The interactive import detects commas and UTF-8, but headless mode needs them specified.
         office.arg("--infilter=CSV:44,34,76,1");
     }
     office.args(["--convert-to", "csv:Text - txt - csv (StarCalc):44,34,76,1,,0,false,true,false"]);
@@ -59,7 +59,7 @@ fn a_workbook_is_the_same_in_libre_office() {
 #[test]
 fn text_in_a_csv_file_is_no_formula_in_libre_office() {
     let Some(lines) = shown(Format::Csv, "list.csv") else { return };
-    // As the manual says: codes lose their zeros there, and an apostrophe guards what looks like a formula.
+    // As documented, codes lose their leading zeros, and formula-like text is escaped with an apostrophe.
     let expected = [
         "GTIN,名称,Lot,Expiry",
         "9504000059101,阿莫西林胶囊,7,2030-05-31",

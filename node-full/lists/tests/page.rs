@@ -1,4 +1,4 @@
-//! What the pages about lists say of dates and codes.
+//! Tests the date and code examples in the list documentation.
 
 #![expect(clippy::expect_used, reason = "tests")]
 
@@ -6,7 +6,7 @@ use medproof_lists::{Options, day, product_code, product_text, read, written_day
 
 const PAGES: [&str; 2] = [include_str!("../../../docs/lists.en.md"), include_str!("../../../docs/lists.zh.md")];
 
-/// The spellings in the first cell of a row, and its second cell.
+/// Parses a table row into the examples in its first cell and the text of its second.
 fn row(line: &str) -> Option<(Vec<&str>, &str)> {
     let mut cells = line.strip_prefix("| `")?.split(" | ");
     let spellings = cells.next()?.split('`').step_by(2).filter(|text| !text.is_empty()).collect();

@@ -1,4 +1,4 @@
-//! One table, saved in every way in which people, Windows and spreadsheets do it: it is read as the same, or refused.
+//! Tests that a table saved in any common text format is either parsed identically or rejected.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -7,7 +7,7 @@ use medproof_core::{identity::Day, scan::write::with_check_digit};
 use medproof_lists::{Format, List, Options, Value, product_text, read, write, written_day};
 use medproof_tests::rng::Rng;
 
-/// A pack as the ledger will have it, with its medicine's name.
+/// The expected values of a pack, with its medicine's name.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Pack {
     pub(crate) gtin: String,
@@ -20,9 +20,9 @@ pub(crate) struct Pack {
 const ENCODINGS: [&str; 8] =
     ["UTF-8", "UTF-8 marked", "UTF-16LE marked", "UTF-16BE marked", "UTF-16LE", "UTF-16BE", "GB18030", "Windows-1252"];
 
-/// One way to save a table.
+/// The settings used to save a table as text.
 #[derive(Clone, Copy, Debug)]
-#[allow(dead_code, reason = "shown where a test fails")]
+#[allow(dead_code, reason = "printed when a test fails")]
 struct Way {
     encoding: &'static str,
     separator: char,
@@ -83,7 +83,7 @@ pub(crate) fn date(day: Day, spelling: usize) -> String {
         5 => (day.0 + 25_569).to_string(),
         6 => format!("{year}/{}/{} 0:00", short(month), short(of_month)),
         7 => format!("{iso}T00:00:00.000Z"),
-        // These may be two days.
+        // These formats can be ambiguous.
         8 => format!("{of_month}/{month}/{year}"),
         _ => format!("{}/{}/{}", short(month), short(of_month), &year[2..]),
     }
@@ -144,9 +144,9 @@ pub(crate) fn found(list: &List) -> Vec<Pack> {
     list.packs.iter().map(pack).collect()
 }
 
-/// What is read of a file is the table; what is refused is a date that may be two days, and says so.
+/// Asserts that a file parses to `packs` or is rejected for an ambiguous date. Returns true if it parsed.
 fn check(bytes: &[u8], packs: &[Pack], way: &dyn std::fmt::Debug) -> bool {
-    // The first name of a product counts.
+    // A product takes its name from its first row.
     let name = |gtin: &str| packs.iter().find(|pack| pack.gtin == gtin).expect("a pack").name.clone();
     let packs: Vec<Pack> = packs.iter().map(|pack| Pack { name: name(&pack.gtin), ..pack.clone() }).collect();
     match read(bytes, &Options::default()) {
@@ -169,7 +169,7 @@ fn text_is_read_the_same_however_it_was_saved() {
     let mut read = 0;
     for _ in 0..1_000 {
         let encoding = rng.below(8) as usize;
-        // Windows-1252 has no Chinese.
+        // Windows-1252 cannot encode Chinese.
         let is_western = encoding == 7;
         let (names, headings) =
             if is_western { (&NAMES[..3], [0, 2, 4].as_slice()) } else { (&NAMES[..], [0, 1, 2, 3, 4].as_slice()) };
@@ -205,7 +205,7 @@ fn what_goes_out_comes_in_again() {
         for format in [Format::Csv, Format::Xlsx] {
             let bytes = write(format, &headings, &rows).expect("written");
             assert!(check(&bytes, &packs, &format));
-            // No cell begins as a formula does.
+            // No cell may start like a formula.
             let text = String::from_utf8_lossy(&bytes);
             assert!(
                 format == Format::Xlsx

@@ -1,5 +1,5 @@
-//! One table as a workbook, kept in every way in which people and Excel do it: it is read as the same, or refused by row,
-//! column and cause.
+//! Tests that a table in any common workbook layout is either parsed identically or rejected with its row, column and
+//! cause.
 
 use crate::spellings::{HEADINGS, NAMES, Pack, date, found, pick, table};
 use medproof_core::identity::Day;
@@ -8,29 +8,29 @@ use medproof_tests::{report, rng::Rng};
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet};
 use std::collections::BTreeMap;
 
-/// How a code with leading zeros stands in its cell.
+/// The representation of a code with leading zeros in its cell.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Code {
     Text,
-    /// A number has no zeros before it.
+    /// A number, which loses the leading zeros.
     Number,
-    /// It shows them again.
+    /// A number with a format that displays the leading zeros.
     Padded,
     /// Pasted from a sheet that showed `9.504E+12`.
     Rounded,
 }
 
-/// How a date stands in its cell.
+/// The representation of a date in its cell.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Date {
-    /// A date of Excel's, shown so.
+    /// An Excel date with this display format.
     Shown(&'static str),
-    /// A date of Excel's that shows the month alone.
+    /// An Excel date whose format shows only the month and year.
     Month(&'static str),
-    /// Excel's number, after the column was formatted as a number.
+    /// An Excel serial date in a column formatted as a number.
     Number,
     Text(usize),
-    /// With an hour: it may be the day before.
+    /// A date with a time, which may belong to a different day.
     Hour,
 }
 
@@ -61,11 +61,11 @@ struct Way {
     /// Whether headings and names are typed in capitals.
     is_loud: bool,
     turned: usize,
-    /// Where the table begins: nobody has to begin at A1.
+    /// The table's top-left cell, which need not be A1.
     corner: (u32, u16),
     has_gaps: bool,
     has_total: bool,
-    /// A sheet with notes stands before that of the table.
+    /// Whether a sheet of notes precedes the table's sheet.
     has_notes: bool,
 }
 
@@ -84,7 +84,7 @@ impl Way {
         }
     }
 
-    /// The code of the refusal that names what cannot be known any more.
+    /// Returns the expected error code if this layout loses information.
     fn refusal(self) -> Option<&'static str> {
         match (self.code, self.date) {
             (Code::Rounded, _) => Some("list.rounded"),
@@ -119,7 +119,7 @@ impl Way {
         workbook.save_to_buffer().expect("a workbook")
     }
 
-    /// Where the column with the place `at` among the headings stands.
+    /// Returns the sheet column for the heading at index `at`.
     fn column(self, at: usize) -> u16 {
         self.corner.1 + ((at + self.turned) % 5) as u16
     }
@@ -155,7 +155,7 @@ impl Way {
         .expect("written");
     }
 
-    /// What the workbook says of a pack.
+    /// Returns the values expected when `pack` is read back.
     fn meant(self, pack: &Pack, names: &BTreeMap<&str, &str>) -> Pack {
         let expiry = match self.date {
             Date::Month(_) => {
@@ -165,7 +165,7 @@ impl Way {
             }
             _ => pack.expiry,
         };
-        // The first name of a product counts.
+        // A product takes its name from its first row.
         Pack { expiry, name: names[&*pack.gtin].to_owned(), ..pack.clone() }
     }
 }

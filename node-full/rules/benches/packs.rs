@@ -1,4 +1,4 @@
-//! Pack updates a second on one core: signed events of 10,000 packs each, executed without a tree.
+//! Measures pack updates per second on one core, using signed events of 10,000 packs each and no state tree.
 //!
 //! `cargo bench -p medproof-rules`
 
@@ -15,7 +15,7 @@ use std::time::Instant;
 const PACKS: usize = 10_000;
 const EVENTS: u32 = 5;
 
-/// Spans out of range that lie apart, the most that one event may carry.
+/// Builds the maximum number of disjoint out-of-range intervals for one event.
 fn temperatures(round: u64) -> Vec<Temperature> {
     let span = |n: u64| Temperature {
         start: UnixMillis(n * 100_000 + round),

@@ -1,6 +1,6 @@
-//! What every kind checks of the items that it names (`docs/EVENTS.md` section 4).
+//! The item checks shared by all kinds (`docs/EVENTS.md` section 4).
 //!
-//! In this order: it is there, where it is, its state, its lot and product, the sender's capacity.
+//! They run in this order: existence, location, state, lot and product, and the sender's capacity.
 
 use crate::{
     body::{Capacity, EventSalt, Items, Site},
@@ -20,14 +20,14 @@ use medproof_core::{
     state::Path,
 };
 
-/// What a kind asks of an item.
+/// The requirements that an event kind places on its items.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Ask {
     pub(crate) column: Column,
     pub(crate) capacity: Capacity,
-    /// Where, for what only the same place may do.
+    /// The site, for actions that are only allowed at the site of the last change.
     pub(crate) site: Option<Site>,
-    /// What is to be undone.
+    /// The kind of event being undone.
     pub(crate) undone: Option<EventKind>,
 }
 
@@ -44,33 +44,33 @@ impl Ask {
         Self { undone: Some(kind), ..self }
     }
 
-    /// Whether the kind reaches into a live unit.
+    /// Returns true if the kind may act on an item that is inside a live unit.
     const fn acts_in_place(self) -> bool {
         matches!(self.column, Column::Lock | Column::Unlock | Column::Quarantine | Column::Release | Column::Stolen)
     }
 }
 
-/// Where an item is.
+/// An item's parent unit and effective holder.
 #[derive(Clone, Debug)]
 pub(crate) struct At {
-    /// The unit that its leaf names.
+    /// The item's direct parent.
     pub(crate) parent: Option<Above>,
-    /// A unit above was stolen or destroyed.
+    /// The state of an enclosing unit that was stolen or destroyed.
     lost: Option<State>,
-    /// The leaf in which the holder stands.
+    /// The path of the leaf that has the holder commitment.
     holder_path: Path,
     holder: Digest,
 }
 
 impl At {
-    /// Inside a unit that was not dissolved.
+    /// Returns true if the item is inside a unit that has not been dissolved.
     pub(crate) fn is_inside(&self) -> bool {
         self.parent.as_ref().is_some_and(|parent| !parent.is_dissolved())
     }
 }
 
 impl Turn<'_, '_> {
-    /// Checks each item, lets `act` change it, and writes it with this event in its chain.
+    /// Checks each item, applies `act` to it, appends this event to its chain and writes it.
     pub(crate) fn each(
         &mut self,
         items: &Items,
@@ -85,7 +85,7 @@ impl Turn<'_, '_> {
         })
     }
 
-    /// Checks each item and hands it to `act`.
+    /// Checks each item and passes it to `act`.
     pub(crate) fn each_opened(
         &mut self,
         items: &Items,
@@ -103,19 +103,19 @@ impl Turn<'_, '_> {
         Ok(())
     }
 
-    /// A pack that passed all checks.
+    /// Loads a pack and runs all checks on it.
     pub(crate) fn open_pack(&mut self, pack: &PackId, salt: Option<EventSalt>, ask: &Ask) -> Result<Item, Fault> {
         let item = self.find_pack(pack)?;
         self.check(item, salt, ask)
     }
 
-    /// A unit that passed all checks.
+    /// Loads a unit and runs all checks on it.
     pub(crate) fn open_unit(&mut self, unit: Parent, salt: Option<EventSalt>, ask: &Ask) -> Result<Item, Fault> {
         let item = self.find_unit(unit)?;
         self.check(item, salt, ask)
     }
 
-    /// A registered pack under its canonical identity.
+    /// Loads a registered pack by its canonical identity.
     pub(crate) fn find_pack(&mut self, pack: &PackId) -> Result<Item, Fault> {
         let path = self.paths.pack(pack);
         let leaf = match self.leaves.leaf(&path)? {
@@ -135,7 +135,7 @@ impl Turn<'_, '_> {
         }
     }
 
-    /// A unit of the present generation, not dissolved.
+    /// Loads a unit, which must be the current generation and not dissolved.
     pub(crate) fn find_unit(&mut self, unit: Parent) -> Result<Item, Fault> {
         let Some(generation) = self.unit_head(unit.sscc)? else { return refuse(Rule::UnitAbsent) };
         require(generation == unit.generation, Rule::UnitGeneration)?;
@@ -144,7 +144,7 @@ impl Turn<'_, '_> {
         Ok(Item::of_unit(unit, path, leaf.clone(), Some(leaf)))
     }
 
-    /// Looks upward until a holder stands.
+    /// Walks up the enclosing units until it finds the holder.
     pub(crate) fn locate(&mut self, item: &Item) -> Result<At, Fault> {
         let (mut parent, mut lost, mut holder_path, mut place) = (None, None, item.path, item.place);
         for _ in 0..=MAX_UNIT_DEPTH {
@@ -162,7 +162,7 @@ impl Turn<'_, '_> {
         Err(ReadError::Tree(item.path).into())
     }
 
-    /// Checks 2 to 5 of section 4.
+    /// Runs checks 2 to 5 of section 4.
     fn check(&mut self, mut item: Item, salt: Option<EventSalt>, ask: &Ask) -> Result<Item, Fault> {
         let at = self.locate(&item)?;
         let inside = match item.level() {
@@ -187,7 +187,7 @@ impl Turn<'_, '_> {
         Ok(item)
     }
 
-    /// What neither issuer nor regulator may be got around for.
+    /// Rejects actions that would bypass a lock by the issuer or a regulator.
     fn check_authorities(&self, item: &Item) -> Result<(), Fault> {
         let is_free = hold::bits(item.prior) & hold::AUTHORITIES == 0 || self.is_regulator();
         match item.cell {
@@ -203,13 +203,14 @@ impl Turn<'_, '_> {
         self.require_undo_days(item)
     }
 
-    /// Refuses if the item's last change is older than the chain's undo days.
+    /// Rejects the event if the item's last change is older than the chain's undo period.
     pub(crate) fn require_undo_days(&mut self, item: &Item) -> Result<(), Fault> {
         let last = item.since.0.saturating_add(self.parameters()?.undo_days.into());
         require(self.today.0 <= last, Rule::UndoDays)
     }
 
-    /// Section 6.5: goods under recall come back, are counted and destroyed; they do not go forward.
+    /// Blocks forward movement of restricted or expired goods (section 6.5). They may still be returned, counted and
+    /// destroyed.
     fn check_market(&mut self, item: &Item, column: Column) -> Result<(), Fault> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else { return Ok(()) };
         if !goes_forward(column) {
@@ -246,12 +247,12 @@ impl Turn<'_, '_> {
         let (Some(Prior::Undo { place, .. }), Some(EventSalt(salt)), Some(site)) = (item.prior, salt, ask.site) else {
             return false;
         };
-        // What was dispensed, sampled or exported is undone, not reported stolen, by who did it.
+        // A shipper may report only goods in transit as stolen. A dispense, sample or export must be undone instead.
         let is_meant = ask.column != Column::Stolen || item.state == State::InTransit.into();
         is_meant && custody::place(&custody::holder_salt(&salt, &item.path), self.sender(), site.0) == place
     }
 
-    /// The members that issued a pack's lot and product.
+    /// Returns the issuers of a pack's lot and product.
     pub(crate) fn issuers(&mut self, item: &Item) -> Result<Vec<MemberId>, Fault> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else {
             return Ok(Vec::new());
@@ -262,7 +263,7 @@ impl Turn<'_, '_> {
     }
 }
 
-/// The kind that leads into a state that can be undone.
+/// Returns the event kind that leads to an undoable state.
 const fn kind_that_made(state: State) -> Option<u16> {
     match state {
         State::PartlyDispensed => Some(1001),

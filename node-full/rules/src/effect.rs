@@ -1,4 +1,4 @@
-//! What an event did, in the words of the ledger: all that projections (indexes, timelines, streams) need.
+//! The effects of an event, with everything that projections (indexes, timelines, streams) need.
 
 use crate::body::EventSalt;
 use medproof_core::{
@@ -12,26 +12,26 @@ use medproof_core::{
     validators::ValidatorSet,
 };
 
-/// One leaf's change, with the names that the leaf itself does not hold.
+/// A change to one leaf, with the identifiers that the leaf itself does not store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Effect {
     /// A member was admitted or changed.
     Member {
-        /// Its number.
+        /// The member's ID.
         member: MemberId,
         /// The leaf before; `None` for a new member.
         before: Option<leaf::Member>,
         /// The leaf now.
         after: leaf::Member,
-        /// The information that the leaf's hash stands for, where the event brought it.
+        /// The information behind the leaf's hash, if the event included it.
         info: Option<MemberInfo>,
     },
-    /// A key was registered, revoked or marked.
+    /// A key was registered, revoked or marked as compromised.
     Key {
-        /// Whose key.
+        /// The key's owner.
         member: MemberId,
-        /// Which of its keys.
+        /// The key's number.
         number: KeyNumber,
         /// The leaf now.
         after: leaf::Key,
@@ -50,14 +50,14 @@ pub enum Effect {
         before: Option<leaf::Product>,
         /// The leaf now.
         after: leaf::Product,
-        /// The information that the leaf's hash stands for, where the event brought it.
+        /// The information behind the leaf's hash, if the event included it.
         info: Option<ProductInfo>,
     },
     /// Another code of a product.
     ProductAlias {
         /// The other code.
         alias: ProductCode,
-        /// The code under which the product stands.
+        /// The product's canonical code.
         canonical: ProductCode,
     },
     /// A lot was released or changed.
@@ -75,14 +75,14 @@ pub enum Effect {
     PackAlias {
         /// The other identity.
         alias: PackId,
-        /// The identity under which the pack stands.
+        /// The pack's canonical identity.
         canonical: PackId,
     },
-    /// A unit was made, or an event was appended to its chain.
+    /// A unit was created, or an event was appended to its chain.
     Unit(UnitEffect),
-    /// The times out of range of a pack or unit.
+    /// The out-of-range periods of a pack or unit changed.
     Exposure {
-        /// Which.
+        /// The pack or unit.
         item: ItemName,
         /// The leaf now.
         after: Exposure,
@@ -106,26 +106,26 @@ pub enum ItemName {
     Unit(Parent),
 }
 
-/// Who holds an item from this event on, and the salt that opens the commitment.
+/// An item's new holder and the salt that opens the holder commitment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a holder is these two things")]
 pub struct Held {
     /// The holder.
     pub member: MemberId,
-    /// The event's salt, with which the holder acts next.
+    /// The event's salt, which the holder needs for its next action.
     pub salt: EventSalt,
 }
 
-/// What happened to a pack.
+/// A change to a pack.
 ///
-/// Joining and leaving follow from the places before and after. A pack inside a unit is held by the holder of the
-/// topmost unit above it; one whose parent is dissolved, by whom that unit's last effect names.
+/// Joining and leaving can be derived from the places before and after. A pack inside a unit is held by the holder of
+/// the outermost unit. If its parent is dissolved, it is held by the holder in that unit's last effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "built by the rules only")]
 pub struct PackEffect {
     /// Its canonical identity.
     pub pack: PackId,
-    /// Where its leaf lies.
+    /// The path of its leaf.
     pub path: Path,
     /// Its lot.
     pub lot: identity::Lot,
@@ -133,30 +133,30 @@ pub struct PackEffect {
     pub before: Option<leaf::Pack>,
     /// The leaf now.
     pub after: leaf::Pack,
-    /// Who holds it now, where the event says so anew.
+    /// The new holder, if the event set one.
     pub held: Option<Held>,
-    /// The salt that opens the place in an undo that this event made.
+    /// The salt that opens the place commitment, if this event can be undone.
     pub undo: Option<EventSalt>,
-    /// What was appended to its custody chain; two steps where it left one unit for another.
+    /// The steps appended to its custody chain. There are two if it moved from one unit to another.
     pub steps: Vec<Step>,
 }
 
-/// What happened to a unit.
+/// A change to a unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "built by the rules only")]
 pub struct UnitEffect {
     /// The unit.
     pub unit: Parent,
-    /// Where its leaf lies.
+    /// The path of its leaf.
     pub path: Path,
     /// The leaf before; `None` for a new generation.
     pub before: Option<leaf::Unit>,
     /// The leaf now.
     pub after: leaf::Unit,
-    /// Who holds it (or, of a dissolved one, what it held) now, where the event says so anew.
+    /// The new holder of the unit or, if it is dissolved, of its contents, if the event set one.
     pub held: Option<Held>,
-    /// The salt that opens the place in an undo that this event made.
+    /// The salt that opens the place commitment, if this event can be undone.
     pub undo: Option<EventSalt>,
-    /// What was appended to its custody chain.
+    /// The steps appended to its custody chain.
     pub steps: Vec<Step>,
 }

@@ -1,4 +1,4 @@
-//! The envelope: what is checked of every event before its body is read (`docs/EVENTS.md` section 2).
+//! Envelope checks, which run on every event before its body is decoded (`docs/EVENTS.md` section 2).
 
 use crate::{
     body::{Body, Capacity, approval_of},
@@ -13,13 +13,13 @@ use medproof_core::{
     state::Path,
 };
 
-/// How far ahead an event may reach, and how far back a member marks its own key.
+/// The longest validity of an event, and the furthest a member may backdate a compromise of its own key.
 pub(crate) const WEEK_MS: u64 = 7 * 86_400_000;
 const WEEK_DAYS: u32 = 7;
 
-/// An event whose signature was checked against a key, so that it need not be checked again.
+/// An event whose signature has been verified against a key, so it need not be verified again.
 ///
-/// A key's number stands for the same key forever; the rules still compare it with the leaf.
+/// A key number always refers to the same key, but the rules still compare the key with the leaf.
 #[derive(Clone, Copy, Debug)]
 pub struct Signed<'e> {
     event: &'e Event,
@@ -32,7 +32,7 @@ impl<'e> Signed<'e> {
         event.is_signed_by(&key).then_some(Self { event, key })
     }
 
-    /// The event.
+    /// Returns the event.
     pub const fn event(&self) -> &'e Event {
         self.event
     }
@@ -42,7 +42,7 @@ impl<'e> Signed<'e> {
     }
 }
 
-/// Checks the envelope, takes the event's number and reads the body.
+/// Checks the envelope, marks the event number as used and decodes the body.
 pub(crate) fn open(turn: &mut Turn<'_, '_>, event: &Event, signed: Option<PublicKey>) -> Result<Body, Fault> {
     let head = turn.head;
     require(head.chain_id == *turn.chain_id, Rule::EventChain)?;
@@ -59,7 +59,8 @@ pub(crate) fn open(turn: &mut Turn<'_, '_>, event: &Event, signed: Option<Public
     require(kind.rules_version <= turn.rules_version()?, Rule::EventKind)?;
     require(!kind.senders_of(head.role).is_empty(), Rule::EventSender)?;
     let mut body = Body::decode(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
-    // One stolen key of a regulator suspends everybody else: somebody has to bring what the validators approve.
+    // A stolen regulator key could suspend every other member, so suspended members may still submit events that the
+    // validators approved.
     let is_approved = approval_of(&mut body.act).is_some_and(|approval| approval.is_some());
     require(is_approved || member.known_state() == Some(MemberState::Admitted), Rule::EventSuspended)?;
     match body.act.items() {
@@ -68,7 +69,7 @@ pub(crate) fn open(turn: &mut Turn<'_, '_>, event: &Event, signed: Option<Public
     }
 }
 
-/// The sender, admitted or suspended.
+/// Returns the sender's leaf, which must be admitted or suspended.
 fn acting_member(turn: &mut Turn<'_, '_>) -> Result<leaf::Member, Fault> {
     let member = turn.member_at(&turn.paths.member(turn.sender()))?;
     let acting =

@@ -1,4 +1,4 @@
-//! Executing a block: event after event on the state that the one before left.
+//! Block execution: applies events in sequence, each to the state left by the previous one.
 
 use crate::{
     body::{Act, Body},
@@ -23,7 +23,7 @@ use medproof_core::{
 };
 use std::collections::BTreeMap;
 
-/// The state with a block's changes on top.
+/// Applies the events of one block on top of a base state.
 ///
 /// ```
 /// use medproof_core::{hash::Digest, header::UnixMillis, state::Path};
@@ -43,50 +43,49 @@ pub struct Executor<'s> {
     leaves: Overlay<'s>,
 }
 
-/// What an accepted event did.
+/// The result of an accepted event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Applied {
     /// The event's entry in the log.
     pub entry: LogEntry,
-    /// The event's body, read.
+    /// The decoded body.
     pub body: Body,
-    /// What changed, in the order in which it did.
+    /// The changes, in the order they were made.
     pub effects: Vec<Effect>,
 }
 
-/// What a block changes in the state.
+/// The state changes of a block.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Changes {
-    /// New values by path; `None` where a leaf is removed, which no version of the rules does yet.
+    /// New values by path. `None` removes a leaf, which no version of the rules does yet.
     pub leaves: BTreeMap<Path, Option<Vec<u8>>>,
 }
 
 impl<'s> Executor<'s> {
-    /// A block on chain `chain_id` whose header has the time `now`, on `state`.
+    /// Starts a block on `state` for the chain `chain_id`, with header time `now`.
     pub fn new(chain_id: Digest, state: &'s dyn State, now: UnixMillis) -> Self {
         Self { chain_id, now, leaves: Overlay::new(state) }
     }
 
-    /// Applies an event whole, or changes nothing.
+    /// Applies an event atomically.
     pub fn apply(&mut self, event: &Event) -> Result<Applied, Fault> {
         self.apply_with(event, None)
     }
 
-    /// As [`Self::apply`], without checking the signature again.
+    /// Like [`Self::apply`], but skips signature verification.
     pub fn apply_signed(&mut self, signed: &Signed<'_>) -> Result<Applied, Fault> {
         self.apply_with(signed.event(), Some(signed.key()))
     }
 
-    /// Applies events that belong together, or changes nothing: then the place of the one that cannot be applied,
-    /// and why.
+    /// Applies a group of events atomically. On failure, returns the index of the failing event and the error.
     pub fn apply_all(&mut self, events: &[Event]) -> Result<Vec<Applied>, (usize, Fault)> {
         self.apply_all_while(events, || true).map(Option::unwrap_or_default)
     }
 
-    /// As [`Self::apply_all`], for as long as `may_go_on` says so before an event; `None` if it did not, and then nothing
-    /// is changed.
+    /// Like [`Self::apply_all`], but calls `may_go_on` before each event. If that returns false, rolls back and returns
+    /// `None`.
     pub fn apply_all_while(
         &mut self,
         events: &[Event],
@@ -110,17 +109,17 @@ impl<'s> Executor<'s> {
         Ok(Some(applied))
     }
 
-    /// The leaf at `path`, as the events so far have left it.
+    /// Returns the leaf at `path`, including the changes made so far.
     pub fn leaf(&mut self, path: &Path) -> Result<Option<&Leaf>, ReadError> {
         self.leaves.leaf(path)
     }
 
-    /// How many leaves the events so far have read or written: what hashing the block takes goes with it.
+    /// Returns the number of leaves read or written so far, an estimate of the cost of hashing the block.
     pub fn touched(&self) -> usize {
         self.leaves.len()
     }
 
-    /// The block's changes.
+    /// Returns the block's changes.
     pub fn finish(self) -> Changes {
         Changes { leaves: self.leaves.into_changes() }
     }
@@ -135,7 +134,7 @@ impl<'s> Executor<'s> {
         done
     }
 
-    /// Runs one event; what it wrote stays until it is kept or taken back.
+    /// Runs one event. The caller must commit or roll back its writes.
     fn run_one(&mut self, event: &Event, key: Option<PublicKey>) -> Result<Applied, Fault> {
         let entry = event.log_entry();
         let mut turn = Turn::new(&self.chain_id, self.now, event.head(), entry, &mut self.leaves);
@@ -145,7 +144,7 @@ impl<'s> Executor<'s> {
     }
 }
 
-/// The kinds and the rules that stand behind them.
+/// Dispatches the event to the rules for its kind.
 fn run(turn: &mut Turn<'_, '_>, body: &Body) -> Result<(), Fault> {
     match &body.act {
         Act::MemberAdmit(fields) => members::admit(turn, body, fields),
@@ -209,7 +208,7 @@ fn run(turn: &mut Turn<'_, '_>, body: &Body) -> Result<(), Fault> {
         Act::Release(fields) => holds::release(turn, fields),
         Act::Reading(fields) => cold_chain::read(turn, fields),
         Act::RecordCommit(fields) => records::commit(turn, body, fields),
-        // Stored only: the log keeps them, no leaf changes but the sender's counter.
+        // These are only logged. No leaf changes except the sender's counter.
         Act::DocumentStore(_) | Act::AuditAnchor(_) | Act::Suspicion(_) => Ok(()),
     }
 }

@@ -1,19 +1,19 @@
-//! Times out of the storage range, merged so that late, repeated and reordered readings end alike.
+//! Out-of-range periods, merged so that late, repeated and reordered readings give the same result.
 
 use medproof_core::leaf::{Exposure, Interval, MAX_INTERVALS, StorageLimits};
 use std::collections::BTreeSet;
 
 const MS_PER_MINUTE: u64 = 60_000;
 
-/// Both exposures in one; what was accepted is the greater of both.
+/// Merges two exposures, keeping the larger number of accepted minutes.
 pub(crate) fn merge(left: Option<&Exposure>, right: Option<&Exposure>) -> Option<Exposure> {
     let accepted = [left, right].into_iter().flatten().map(Exposure::accepted_minutes).max()?;
     let intervals = [left, right].into_iter().flatten().flat_map(Exposure::intervals).copied().collect();
     from_intervals(accepted, intervals)
 }
 
-/// The exposure of a unit and one more child. What was accepted is the least: a decision about one says nothing of what it
-/// is packed with. The first child brings its own to a unit that has none.
+/// Returns a unit's exposure after adding a child. The smaller number of accepted minutes applies, because a decision
+/// about one item does not cover the others. The first child passes its own to a unit that has none.
 pub(crate) fn joined(unit: Option<&Exposure>, child: Option<&Exposure>, is_first: bool) -> Option<Exposure> {
     let merged = merge(unit, child)?;
     let accepted = |of: Option<&Exposure>| of.map_or(0, Exposure::accepted_minutes);
@@ -21,7 +21,7 @@ pub(crate) fn joined(unit: Option<&Exposure>, child: Option<&Exposure>, is_first
     from_intervals(least, merged.intervals().to_vec())
 }
 
-/// The exposure with `readings` beyond the range merged in; `None` where nothing was ever out of it.
+/// Merges out-of-range `readings` into an exposure. Returns `None` if the item was never out of range.
 pub(crate) fn with_readings(before: Option<&Exposure>, readings: &[Interval]) -> Option<Exposure> {
     if before.is_none() && readings.is_empty() {
         return None;
@@ -31,19 +31,19 @@ pub(crate) fn with_readings(before: Option<&Exposure>, readings: &[Interval]) ->
     from_intervals(before.map_or(0, Exposure::accepted_minutes), intervals)
 }
 
-/// The exposure after quality assurance let go: its total is accepted, and `allowance_minutes` more.
+/// Returns the exposure after a release by quality assurance, which accepts the current total plus `allowance_minutes`.
 pub(crate) fn accept(exposure: &Exposure, allowance_minutes: u16) -> Option<Exposure> {
     let minutes = total_ms(exposure).div_ceil(MS_PER_MINUTE).saturating_add(allowance_minutes.into());
     from_intervals(u32::try_from(minutes).unwrap_or(u32::MAX), exposure.intervals().to_vec())
 }
 
-/// Whether the item was outside for longer than `limits` allow and quality assurance accepted.
+/// Returns true if the exposure exceeds both `limits` and the accepted minutes.
 pub(crate) fn is_over(exposure: &Exposure, limits: &StorageLimits) -> bool {
     let allowed_minutes = u64::from(exposure.accepted_minutes().max(limits.cumulative_minutes.into()));
     total_ms(exposure) > allowed_minutes * MS_PER_MINUTE
 }
 
-/// Limits narrowed to what both allow; `None` where no temperature is left.
+/// Intersects two storage limits. Returns `None` if the temperature ranges do not overlap.
 pub(crate) fn narrow(left: &StorageLimits, right: &StorageLimits) -> Option<StorageLimits> {
     let min_decicelsius = left.min_decicelsius.max(right.min_decicelsius);
     let max_decicelsius = left.max_decicelsius.min(right.max_decicelsius);
@@ -59,7 +59,7 @@ fn total_ms(exposure: &Exposure) -> u64 {
     exposure.intervals().iter().fold(0, |total: u64, of| total.saturating_add(of.end.0.saturating_sub(of.start.0)))
 }
 
-/// Merged intervals, at most as many as a leaf holds.
+/// Builds an exposure from intervals, merging them until they fit in a leaf.
 fn from_intervals(accepted_minutes: u32, mut intervals: Vec<Interval>) -> Option<Exposure> {
     intervals.sort_unstable_by_key(|interval| (interval.start, interval.end));
     let mut merged: Vec<Interval> = Vec::with_capacity(intervals.len());
@@ -72,7 +72,7 @@ fn from_intervals(accepted_minutes: u32, mut intervals: Vec<Interval>) -> Option
     Exposure::new(accepted_minutes, at_most(MAX_INTERVALS, merged)).ok()
 }
 
-/// Joins neighbours over the smallest gaps, the first such, until `count` are left: exposure is never understated.
+/// Merges neighbours across the smallest gaps, earliest first, until `count` are left. This never understates exposure.
 fn at_most(count: usize, intervals: Vec<Interval>) -> Vec<Interval> {
     let surplus = intervals.len().saturating_sub(count);
     if surplus == 0 {

@@ -1,4 +1,4 @@
-//! Holds: who keeps an item back, one bit each, and the state that follows (`docs/EVENTS.md` section 3, holds).
+//! Holds on an item, one bit per party, and the state that results from them (`docs/EVENTS.md` section 3, holds).
 //!
 //! ```text
 //! state = 8 if quarantined or an excursion, else 7 if locked by anyone, else the prior state
@@ -10,10 +10,10 @@ use medproof_core::leaf::{Holds, Prior, State, StateCode};
 pub(crate) const QUARANTINES: u8 = Holds::QUARANTINE | Holds::EXCURSION;
 /// Bits that lock: the holder's, the issuer's, the regulator's.
 pub(crate) const LOCKS: u8 = Holds::HOLDER | Holds::ISSUER | Holds::REGULATOR;
-/// Bits of others than the holder, which it cannot get around.
+/// Locks by the issuer or a regulator, which the holder cannot bypass.
 pub(crate) const AUTHORITIES: u8 = Holds::ISSUER | Holds::REGULATOR;
 
-/// The bits in `prior`; 0 where nobody holds.
+/// Returns the hold bits in `prior`, or 0 if there are none.
 pub(crate) const fn bits(prior: Option<Prior>) -> u8 {
     match prior {
         Some(Prior::Held { holds, .. }) => holds.bits(),
@@ -21,7 +21,7 @@ pub(crate) const fn bits(prior: Option<Prior>) -> u8 {
     }
 }
 
-/// The state under all holds: what `prior` keeps, or `state` where nobody holds.
+/// Returns the state without holds: the one saved in `prior`, or `state` if there are no holds.
 pub(crate) const fn under(state: StateCode, prior: Option<Prior>) -> StateCode {
     match prior {
         Some(Prior::Held { state, .. }) => state,
@@ -29,7 +29,7 @@ pub(crate) const fn under(state: StateCode, prior: Option<Prior>) -> StateCode {
     }
 }
 
-/// State and prior once exactly `bits` hold an item in `state` with `prior`.
+/// Returns the new state and prior after setting the item's holds to exactly `bits`.
 pub(crate) fn with(state: StateCode, prior: Option<Prior>, bits: u8) -> (StateCode, Option<Prior>) {
     let under = under(state, prior);
     let Ok(holds) = Holds::new(bits) else { return (under, None) };

@@ -15,7 +15,7 @@ use medproof_core::{
     state::Path,
 };
 
-/// A unit above an item.
+/// An item's parent unit.
 #[derive(Clone, Debug)]
 pub(crate) struct Above {
     pub(crate) unit: Parent,
@@ -35,16 +35,16 @@ pub(crate) enum ItemLeaf {
     Pack {
         pack: PackId,
         lot: identity::Lot,
-        /// The leaf as it is now, but for what stands in [`Item`].
+        /// The current leaf, except for the fields tracked in [`Item`].
         leaf: Pack,
-        /// The leaf as it was found.
+        /// The leaf before this event.
         before: Pack,
     },
     Unit {
         unit: Parent,
-        /// The leaf as it is now, but for what stands in [`Item`].
+        /// The current leaf, except for the fields tracked in [`Item`].
         leaf: Unit,
-        /// The leaf as it was found; `None` for a generation that this event makes.
+        /// The leaf before this event, or `None` if the event creates the generation.
         before: Option<Unit>,
     },
 }
@@ -68,9 +68,9 @@ pub(crate) struct Item {
     pub(crate) since: Day,
     pub(crate) place: UnitPlace,
     pub(crate) custody: Custody,
-    /// What the state table says.
+    /// The state table's cell for this item and event.
     pub(crate) cell: Cell,
-    /// The dissolved unit that it is still to leave.
+    /// The dissolved unit that the item has yet to leave.
     pub(crate) settling: Option<Above>,
     pub(crate) held: Option<Held>,
     pub(crate) undo: Option<EventSalt>,
@@ -99,7 +99,7 @@ impl Item {
         }
     }
 
-    /// A unit as it was found, or one that the event makes.
+    /// Creates an item for an existing or newly created unit.
     pub(crate) fn of_unit(unit: Parent, path: Path, leaf: Unit, before: Option<Unit>) -> Self {
         Self {
             path,
@@ -117,7 +117,7 @@ impl Item {
         }
     }
 
-    /// Pack or unit, for refusals.
+    /// Returns whether this is a pack or a unit, for use in refusals.
     pub(crate) const fn level(&self) -> Level {
         match self.leaf {
             ItemLeaf::Pack { .. } => Level::Pack,
@@ -125,7 +125,7 @@ impl Item {
         }
     }
 
-    /// What is left in a pack; 0 for a unit.
+    /// Returns the quantity left in a pack, or 0 for a unit.
     pub(crate) const fn quantity(&self) -> u16 {
         match &self.leaf {
             ItemLeaf::Pack { leaf, .. } => leaf.quantity_left,
@@ -139,17 +139,17 @@ impl Item {
         }
     }
 
-    /// The state, as these rules know it.
+    /// Returns the state. Fails if these rules do not know it.
     pub(crate) fn known_state(&self) -> Result<State, Fault> {
         self.state.known().ok_or(Fault::Read(ReadError::State(self.state)))
     }
 
-    /// Refuses because of the state.
+    /// Returns a refusal because of `state`.
     pub(crate) fn refuse_state<T>(&self, state: State) -> Result<T, Fault> {
         refuse(Rule::State(state, self.level()))
     }
 
-    /// Goes over to `state`.
+    /// Changes the state and, if it differs, the day it began.
     pub(crate) fn become_state(&mut self, state: impl Into<StateCode>, today: Day) {
         let state = state.into();
         if self.state != state {
@@ -157,14 +157,14 @@ impl Item {
         }
     }
 
-    /// Exactly `bits` hold the item from now on.
+    /// Sets the item's holds to exactly `bits`.
     pub(crate) fn set_holds(&mut self, bits: u8, today: Day) {
         let (state, prior) = hold::with(self.state, self.prior, bits);
         self.prior = prior;
         self.become_state(state, today);
     }
 
-    /// Takes over the holds of the unit that it leaves.
+    /// Inherits the holds of the unit that the item is leaving.
     pub(crate) fn inherit_holds(&mut self, unit_prior: Option<Prior>, today: Day) {
         let bits = hold::bits(unit_prior);
         let takes_holds = [State::Active, State::PartlyDispensed, State::Locked, State::Quarantined];
@@ -173,14 +173,14 @@ impl Item {
         }
     }
 
-    /// Whoever takes an item over ends its undo.
+    /// Discards the pending undo, as happens when the item changes hands.
     pub(crate) const fn end_undo(&mut self) {
         if matches!(self.prior, Some(Prior::Undo { .. })) {
             self.prior = None;
         }
     }
 
-    /// What the unit's leaf would hold now.
+    /// Builds the unit's updated leaf.
     pub(crate) fn unit_leaf(&self, unit: &Unit) -> Unit {
         Unit {
             state: self.state,
@@ -193,7 +193,7 @@ impl Item {
         }
     }
 
-    /// What the pack's leaf would hold now.
+    /// Builds the pack's updated leaf.
     pub(crate) fn pack_leaf(&self, pack: &Pack) -> Pack {
         let place = match self.place {
             UnitPlace::Holder(holder) | UnitPlace::Dissolved(holder) => Place::Holder(holder),

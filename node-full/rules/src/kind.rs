@@ -1,4 +1,4 @@
-//! The kinds of events: numbers, names, and who may send them (`docs/EVENTS.md` sections 3 and 11).
+//! The event kinds: numbers, names and permitted senders (`docs/EVENTS.md` sections 3 and 11).
 
 use crate::body::Capacity;
 use medproof_core::event::{EventKind, MemberRole};
@@ -11,35 +11,36 @@ pub struct Kind {
     pub number: EventKind,
     /// Its name, for messages and pages.
     pub name: &'static str,
-    /// What each role, from 1 regulator to 5 pharmacy, may send it as: letters as on the page, empty for never.
+    /// The permitted capacities per role, from 1 regulator to 5 pharmacy, as letters from `docs/EVENTS.md`. Empty means
+    /// never.
     pub senders: [&'static str; 5],
-    /// In which capacities items are named, where the kind has items.
+    /// The capacities allowed for its items, if the kind has items.
     pub capacities: &'static [Capacity],
     /// Whether its items are packs only.
     pub is_packs_only: bool,
-    /// The version of the rules with which it came.
+    /// The rules version that introduced it.
     pub rules_version: u32,
 }
 
 impl Kind {
-    /// As what `role` may send this kind: the letters of the page, empty for never.
+    /// Returns the letters of the capacities in which `role` may send this kind. Empty means never.
     pub fn senders_of(&self, role: MemberRole) -> &'static str {
         let place = usize::from(role.0).checked_sub(1);
         place.and_then(|place| self.senders.get(place)).copied().unwrap_or("")
     }
 
-    /// The same kind, which came with this version of the rules.
+    /// Sets the rules version that introduced the kind.
     const fn since(self, rules_version: u32) -> Self {
         Self { rules_version, ..self }
     }
 
-    /// Whether `role` may act on items in `capacity`.
+    /// Returns true if `role` may act on items in `capacity`.
     pub fn allows(&self, role: MemberRole, capacity: Capacity) -> bool {
         self.senders_of(role).contains(capacity.letter())
     }
 }
 
-/// The kind with this number, if the rules know it.
+/// Looks up a kind by number.
 pub fn find(number: EventKind) -> Option<&'static Kind> {
     let place = KINDS.binary_search_by_key(&number, |kind| kind.number).ok()?;
     KINDS.get(place)

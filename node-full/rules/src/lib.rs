@@ -1,13 +1,13 @@
-//! What an event may do to the ledger: a pure function of the state before it, its bytes and the header's time.
+//! The ledger's state transition rules: a pure function of the previous state, the event and the header's time.
 //!
-//! `docs/EVENTS.md` is the page of which this crate is the code: an event is checked in a fixed order, takes effect
-//! whole or is refused whole, and every refusal has a stable code. The crate reads no clock, file or network.
+//! This crate implements `docs/EVENTS.md`. An event is checked in a fixed order and is applied or refused atomically.
+//! Every refusal has a stable code. The crate does not access the clock, files or network.
 //!
-//! * [`body`] builds, writes and reads what events say.
-//! * [`Executor`] applies events one after another on top of a [`State`] and gives the block's [`Changes`].
-//! * [`effect`] tells projections what happened, with the names that leaves do not hold.
-//! * [`table`] holds the state tables, [`kind`] the kinds and who may send them, [`nmvs`] what refusals mean
-//!   to the European system.
+//! * [`body`] builds, encodes and decodes event bodies.
+//! * [`Executor`] applies events in sequence on top of a [`State`] and returns the block's [`Changes`].
+//! * [`effect`] describes the changes for projections, including identifiers that leaves do not store.
+//! * [`table`] has the state tables, [`kind`] the kinds and their permitted senders, and [`nmvs`] the
+//!   mapping of refusals to the European verification system.
 
 #![forbid(unsafe_code)]
 #![warn(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs)]
@@ -37,5 +37,5 @@ pub use kinds::packs::was_taken_back;
 pub use overlay::{ReadError, State};
 pub use refusal::{CODES, Fault, Level, Refusal, Rule};
 
-/// The newest version of the rules that this program knows; a new chain begins with it.
+/// The newest rules version that this program implements. New chains start with it.
 pub const RULES_VERSION: u32 = 3;

@@ -1,27 +1,27 @@
-//! What refusals mean to the European system: EMVS alerts and NMVS return codes (`docs/EVENTS.md` section 9).
+//! Mapping of refusals to EMVS alerts and NMVS return codes (`docs/EVENTS.md` section 9).
 //!
-//! Alerts are "potential suspect falsification", never "falsified". On the ledger stands nothing of a refused event.
+//! An alert means "potential suspect falsification", never "falsified". Refused events leave no trace on the ledger.
 
 use crate::{Level, Rule, body::number};
 use medproof_core::{event::EventKind, leaf::State};
 
-/// What a refusal means there.
+/// The EMVS alert and NMVS return code for a group of refusals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Row {
-    /// The rules that refuse.
+    /// The rules that this mapping applies to.
     pub rules: &'static [Rule],
-    /// Of which kinds of event; empty for all.
+    /// The event kinds that it applies to. Empty means all.
     pub kinds: &'static [EventKind],
     /// The alert, if it raises one.
     pub alert: Option<&'static str>,
-    /// The alert where the node's own last event is what stands in the way.
+    /// The alert to use if the conflict is with the node's own last event.
     pub own_alert: Option<&'static str>,
     /// The return code, if there is one.
     pub return_code: Option<&'static str>,
 }
 
-/// The row that fits a refusal of an event of `kind`, if any does.
+/// Returns the mapping for a refused event of `kind`, if there is one.
 pub fn find(rule: Rule, kind: EventKind) -> Option<&'static Row> {
     let fits = |row: &&Row| row.rules.contains(&rule) && (row.kinds.is_empty() || row.kinds.contains(&kind));
     ROWS.iter().find(fits)
@@ -74,7 +74,7 @@ const FORWARD: &[EventKind] =
     &[number::SHIP, number::WARD_ISSUE, number::DISPENSE, number::DISPENSE_PARTLY, number::EXPORT];
 const ALREADY_SET: &str = "NMVS_NC_PCK_19";
 
-/// The table, in the order of the page; the first row that fits counts.
+/// The mappings, in the order of `docs/EVENTS.md`. The first match applies.
 pub const ROWS: [Row; 17] = [
     row(&[Rule::ProductAbsent], ALL, "A1"),
     row(&[Rule::LotAbsent], LOTS, "A2").returns("NMVS_FE_LOT_03"),

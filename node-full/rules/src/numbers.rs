@@ -1,11 +1,11 @@
-//! Event numbers: each counts once within a window of 256, whatever the order of arrival.
+//! Replay protection for event numbers. Each can be used once, in any order within a window of 256.
 
 use crate::refusal::{Fault, Rule, refuse};
 use medproof_core::leaf::Counter;
 
 const WINDOW: u64 = 256;
 
-/// The counter after `number` was used.
+/// Marks `number` as used and returns the updated counter.
 pub(crate) fn take(counter: Option<Counter>, number: u64) -> Result<Counter, Fault> {
     let Counter { highest, used } = counter.unwrap_or(Counter { highest: 0, used: [0; 32] });
     if number > highest + WINDOW {
@@ -24,7 +24,7 @@ pub(crate) fn take(counter: Option<Counter>, number: u64) -> Result<Counter, Fau
     Ok(Counter { highest, used: set(used, place) })
 }
 
-/// Bit `place` counts from the least significant bit of the last byte.
+/// Tests a bit, counting from the least significant bit of the last byte.
 fn is_set(used: &[u8; 32], place: u64) -> bool {
     let byte = used.iter().rev().nth((place / 8) as usize);
     byte.is_some_and(|byte| byte >> (place % 8) & 1 == 1)
@@ -37,7 +37,7 @@ fn set(mut used: [u8; 32], place: u64) -> [u8; 32] {
     used
 }
 
-/// The bitmap when the highest number rises by `by`.
+/// Shifts the bitmap for an increase of the highest number by `by`.
 fn shifted(used: [u8; 32], by: u64) -> [u8; 32] {
     (0..WINDOW.saturating_sub(by))
         .filter(|place| is_set(&used, *place))
@@ -56,7 +56,7 @@ mod tests {
         }
     }
 
-    /// What the window says, told with a set.
+    /// Computes the expected result with a simple set-based model.
     fn twin(used: &BTreeSet<u64>, number: u64) -> Option<Rule> {
         let highest = used.last().copied().unwrap_or(0);
         if number > highest + 256 {

@@ -1,4 +1,4 @@
-//! The state with a block's changes on top: each leaf is read and decoded once per block.
+//! A write overlay on the state. Each leaf is read and decoded at most once per block.
 
 use medproof_core::{
     leaf::{Leaf, LeafError, StateCode},
@@ -11,19 +11,19 @@ use std::{
 
 /// The leaf values before a block.
 pub trait State {
-    /// The value at `path`, or `None` where there is no leaf.
+    /// Returns the value at `path`, or `None` if there is no leaf.
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError>;
 }
 
-/// The state could not be read: the store failed, or holds what these rules cannot read.
+/// An error in reading the state: the store failed or contains data that these rules cannot decode.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum ReadError {
     /// The store failed.
     Store(Box<dyn core::error::Error + Send + Sync>),
-    /// The value is no leaf.
+    /// The value is not a valid leaf.
     Leaf(Path, LeafError),
-    /// The leaf is of another type than its path says, or names one that is not there.
+    /// The leaf has the wrong type for its path, or refers to a leaf that does not exist.
     Tree(Path),
     /// A state that only newer rules know.
     State(StateCode),
@@ -51,11 +51,11 @@ impl core::error::Error for ReadError {
     }
 }
 
-/// The leaves as the events of a block have left them.
+/// The leaves, including the changes made by the block so far.
 pub(crate) struct Overlay<'s> {
     state: &'s dyn State,
     slots: HashMap<Path, Slot>,
-    /// What the event at work has overwritten.
+    /// The undo log of the current event.
     overwritten: Vec<(Path, Option<Slot>)>,
 }
 
@@ -70,7 +70,7 @@ impl<'s> Overlay<'s> {
         Self { state, slots: HashMap::new(), overwritten: Vec::new() }
     }
 
-    /// The leaf at `path`.
+    /// Returns the leaf at `path`.
     pub(crate) fn leaf(&mut self, path: &Path) -> Result<Option<&Leaf>, ReadError> {
         let slot = match self.slots.entry(*path) {
             Entry::Occupied(slot) => slot.into_mut(),
@@ -85,17 +85,17 @@ impl<'s> Overlay<'s> {
         self.overwritten.push((path, before));
     }
 
-    /// How many leaves the block has read or written.
+    /// Returns the number of leaves the block has read or written.
     pub(crate) fn len(&self) -> usize {
         self.slots.len()
     }
 
-    /// Keeps what the event at work wrote.
+    /// Commits the current event's writes.
     pub(crate) fn keep(&mut self) {
         self.overwritten.clear();
     }
 
-    /// Takes back what the event at work wrote.
+    /// Rolls back the current event's writes.
     pub(crate) fn take_back(&mut self) {
         for (path, before) in mem::take(&mut self.overwritten).into_iter().rev() {
             match before {
@@ -105,7 +105,7 @@ impl<'s> Overlay<'s> {
         }
     }
 
-    /// The values that changed.
+    /// Returns the changed values.
     pub(crate) fn into_changes(self) -> BTreeMap<Path, Option<Vec<u8>>> {
         let changed = self.slots.into_iter().filter(|(_, slot)| slot.is_changed);
         changed.map(|(path, slot)| (path, slot.leaf.map(|leaf| leaf.to_value()))).collect()

@@ -1,35 +1,35 @@
-//! Why an event is refused: every code of `docs/EVENTS.md`, in one table.
+//! Reasons for refusing an event: all codes of `docs/EVENTS.md` in one table.
 
 use crate::overlay::ReadError;
 use medproof_core::{leaf::State, verdict::codes};
 
-/// A rule that an event breaks, and where.
+/// The rule that an event violates, and the offending item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a rule and a place")]
 pub struct Refusal {
     /// The rule.
     pub rule: Rule,
-    /// The place of the item that caused it: units first, then packs, in body order.
+    /// The index of the offending item in body order: units first, then packs.
     pub item: Option<u32>,
 }
 
-/// Why an event could not be applied.
+/// An error in applying an event.
 #[derive(Debug)]
 #[expect(clippy::exhaustive_enums, reason = "either the rules or the store say no")]
 pub enum Fault {
-    /// The rules refuse it. On every node alike.
+    /// The rules refused the event. Every node reaches the same result.
     Refused(Refusal),
-    /// The state could not be read. On this node only, and no word about the event.
+    /// The state could not be read. This is a local failure and says nothing about the event.
     Read(ReadError),
 }
 
 impl Refusal {
-    /// A refusal that no single item caused.
+    /// Creates a refusal that is not tied to an item.
     pub const fn new(rule: Rule) -> Self {
         Self { rule, item: None }
     }
 
-    /// The rule's stable code.
+    /// Returns the rule's stable code.
     pub const fn code(&self) -> &'static str {
         self.rule.code()
     }
@@ -47,7 +47,7 @@ impl core::fmt::Display for Refusal {
 impl core::error::Error for Refusal {}
 
 impl Fault {
-    /// The same fault, caused by the item at `index`.
+    /// Attributes a refusal to the item at `index`.
     #[must_use]
     pub(crate) fn at(self, index: usize) -> Self {
         match self {
@@ -74,19 +74,19 @@ impl core::fmt::Display for Fault {
 
 impl core::error::Error for Fault {}
 
-/// Refuses because of `rule`.
+/// Returns a refusal for `rule`.
 pub(crate) const fn refuse<T>(rule: Rule) -> Result<T, Fault> {
     Err(Fault::Refused(Refusal::new(rule)))
 }
 
-/// Refuses because of `rule` unless `is_met`.
+/// Returns a refusal for `rule` unless `is_met`.
 pub(crate) const fn require(is_met: bool, rule: Rule) -> Result<(), Fault> {
     if is_met { Ok(()) } else { refuse(rule) }
 }
 
-/// Whose state refuses.
+/// The kind of object whose state caused a refusal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "what has a state")]
+#[expect(clippy::exhaustive_enums, reason = "only these have a state")]
 pub enum Level {
     /// A pack.
     Pack,
@@ -98,7 +98,7 @@ pub enum Level {
     Product,
 }
 
-/// The code for a state in which this cannot be done.
+/// Returns the refusal code for a state that forbids the action.
 const fn state_code(state: State, level: Level) -> &'static str {
     macro_rules! of {
         ($level:literal) => {
@@ -128,23 +128,24 @@ const fn state_code(state: State, level: Level) -> &'static str {
 
 macro_rules! rules {
     ($($name:ident = $code:literal,)* ; $($state:literal,)*) => {
-        /// The rules, each with a stable code: one line of the table below.
+        /// A rule that an event can violate. Each has a stable code.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[non_exhaustive]
         pub enum Rule {
             $(#[doc = concat!("`", $code, "`")] $name,)*
-            /// Nothing of the kind is done to what is in this state.
+            /// The action is not allowed in this state.
             State(State, Level),
-            /// The pack's codes name two packs. Nodes see to this and the next two before they send an event.
+            /// The pack's codes identify two different packs. Nodes check this rule and the next two before sending an
+            /// event.
             CodesDiffer,
-            /// The lot on the pack is not the ledger's.
+            /// The lot on the pack differs from the ledger.
             LotMismatch,
-            /// The expiry on the pack is not the ledger's.
+            /// The expiry date on the pack differs from the ledger.
             ExpiryMismatch,
         }
 
         impl Rule {
-            /// The stable code.
+            /// Returns the stable code.
             pub const fn code(self) -> &'static str {
                 match self {
                     $(Self::$name => $code,)*
@@ -155,7 +156,7 @@ macro_rules! rules {
                 }
             }
 
-            /// The rule with this code.
+            /// Looks up a rule by its code.
             pub fn find(code: &str) -> Option<Self> {
                 let levels = [Level::Pack, Level::Unit, Level::Lot, Level::Product];
                 let states = State::ALL.into_iter().flat_map(|state| levels.map(|level| Self::State(state, level)));
@@ -164,7 +165,7 @@ macro_rules! rules {
             }
         }
 
-        /// Every code with which the rules refuse, as `docs/EVENTS.md` section 14 lists them.
+        /// All refusal codes, as listed in `docs/EVENTS.md` section 14.
         pub const CODES: &[&str] = &[$($code,)* $($state,)*];
     };
 }

@@ -1,4 +1,4 @@
-//! How an event changes an item: settling, a new holder, its custody chain, and the leaf written at the end.
+//! Updates to an item: leaving a dissolved unit, changing its holder, extending its custody chain and writing its leaf.
 
 use crate::{
     body::Site,
@@ -17,7 +17,7 @@ use medproof_core::{
 use std::mem;
 
 impl Turn<'_, '_> {
-    /// The holder's first touch of an item whose unit was dissolved: it leaves, and takes along what the unit had.
+    /// Detaches an item from its dissolved unit on the holder's first action. The item inherits the unit's exposure.
     pub(crate) fn settle(&mut self, item: &mut Item) -> Result<(), Fault> {
         let Some(above) = item.settling.take() else { return Ok(()) };
         self.inherit_exposure(item, above.unit)?;
@@ -27,7 +27,7 @@ impl Turn<'_, '_> {
         Ok(())
     }
 
-    /// Takes over the exposure of the unit that it leaves.
+    /// Merges the exposure of the unit that the item is leaving into its own.
     pub(crate) fn inherit_exposure(&mut self, item: &Item, unit: Parent) -> Result<(), Fault> {
         let of_unit = self.exposure_at(&self.paths.exposure(unit))?;
         if of_unit.is_none() {
@@ -42,7 +42,7 @@ impl Turn<'_, '_> {
         Ok(())
     }
 
-    /// The item's exposure, with that of the unit which it is still to leave.
+    /// Returns the item's exposure, merged with that of the dissolved unit it has yet to leave.
     pub(crate) fn exposure_with_inherited(&mut self, item: &Item) -> Result<Option<Exposure>, Fault> {
         let own = self.exposure_at(&self.exposure_path(&item.leaf))?;
         let Some(above) = &item.settling else { return Ok(own) };
@@ -50,31 +50,31 @@ impl Turn<'_, '_> {
         Ok(exposure::merge(own.as_ref(), of_unit.as_ref()))
     }
 
-    /// `member` holds the item from now on.
+    /// Makes `member` the item's holder.
     pub(crate) fn give(&self, item: &mut Item, member: MemberId) {
         item.place = UnitPlace::Holder(self.holder(&item.path, member));
         item.held = Some(self.held_by(member));
     }
 
-    /// The unit is dissolved; what is inside is the sender's.
+    /// Marks the unit as dissolved, with the sender as the holder of its contents.
     pub(crate) fn give_contents(&self, item: &mut Item) {
         item.place = UnitPlace::Dissolved(self.holder(&item.path, self.sender()));
         item.held = Some(self.held_by(self.sender()));
     }
 
-    /// The item goes into a unit.
+    /// Places the item inside `unit`.
     pub(crate) const fn put_inside(&self, item: &mut Item, unit: Parent) {
         item.place = UnitPlace::Inside(unit);
         item.held = None;
     }
 
-    /// What is now can be undone at `site` later.
+    /// Saves the item's current state, so that the event can be undone at `site`.
     pub(crate) fn keep_for_undo(&self, item: &mut Item, site: Site) {
         let (state, quantity) = (item.state, item.quantity());
         self.keep_for_undo_as(item, state, quantity, site);
     }
 
-    /// As [`Self::keep_for_undo`], with what to go back to.
+    /// Like [`Self::keep_for_undo`], but with an explicit state and quantity to restore.
     pub(crate) fn keep_for_undo_as(&self, item: &mut Item, state: StateCode, quantity: u16, site: Site) {
         item.prior = Some(Prior::Undo { state, quantity, place: self.place(&item.path, site) });
         item.undo = Some(self.salt());
@@ -86,20 +86,20 @@ impl Turn<'_, '_> {
         item.steps.push(Step::Own(self.entry));
     }
 
-    /// Appends the event through the unit that the item joins or leaves.
+    /// Appends the event as a step that joins or leaves a unit.
     pub(crate) fn append_through(&self, item: &mut Item, unit_path: &Path, unit: Custody) {
         item.custody = item.custody.after_unit(unit_path, &unit, &self.entry);
         item.steps.push(Step::Unit(*unit_path, unit, self.entry));
     }
 
-    /// Appends the event to the item's chain, unless it settled: once per event.
+    /// Appends the event to the item's chain, unless it has already been appended.
     pub(crate) fn append_once(&self, item: &mut Item) {
         if item.steps.is_empty() {
             self.append(item);
         }
     }
 
-    /// Writes the item, with this event in its chain.
+    /// Appends the event if necessary, writes the item's leaf and records the effect.
     pub(crate) fn close(&mut self, mut item: Item) {
         self.append_once(&mut item);
         let undo = item.undo.filter(|_| matches!(item.prior, Some(Prior::Undo { .. })));

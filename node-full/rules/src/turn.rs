@@ -1,4 +1,4 @@
-//! One event at work: what it may read and write, and what it did so far.
+//! The execution context of one event: its access to the state and the effects it has produced.
 
 use crate::{
     body::{EventSalt, Site},
@@ -21,7 +21,7 @@ use medproof_core::{
 /// The regulators' role.
 pub(crate) const REGULATOR: MemberRole = MemberRole(1);
 
-/// An event at work.
+/// The context in which one event is executed.
 pub(crate) struct Turn<'t, 's> {
     pub(crate) chain_id: &'t Digest,
     pub(crate) paths: Paths<'t>,
@@ -32,14 +32,14 @@ pub(crate) struct Turn<'t, 's> {
     pub(crate) today: Day,
     pub(crate) leaves: &'t mut Overlay<'s>,
     pub(crate) effects: Vec<Effect>,
-    /// The path of the product asked for last: items come sorted by product.
+    /// The cached path of the last product looked up. Items are sorted by product, so it usually hits.
     last_product: Option<(ProductCode, Path)>,
 }
 
-/// Reads the leaf of one type at a path.
+/// Defines a typed getter for each leaf type.
 macro_rules! typed {
     ($($name:ident -> $variant:ident($type:ty)),*) => {$(
-        /// The leaf at `path`, which is of this type or absent.
+        /// Returns the leaf at `path`, if any. Fails if it has another type.
         pub(crate) fn $name(&mut self, path: &Path) -> Result<Option<$type>, Fault> {
             match self.leaves.leaf(path)? {
                 None => Ok(None),
@@ -79,66 +79,66 @@ impl<'t, 's> Turn<'t, 's> {
         self.leaves.put(path, leaf);
     }
 
-    /// A state that these rules know.
+    /// Decodes a state code. Fails if these rules do not know it.
     pub(crate) fn known(&self, state: StateCode) -> Result<State, Fault> {
         state.known().ok_or_else(|| ReadError::State(state).into())
     }
 
-    /// Who sent the event.
+    /// Returns the member that sent the event.
     pub(crate) const fn sender(&self) -> MemberId {
         self.head.member
     }
 
-    /// Whether the event is sent as a regulator.
+    /// Returns true if the sender acts as a regulator.
     pub(crate) fn is_regulator(&self) -> bool {
         self.head.role == REGULATOR
     }
 
-    /// The commitment to `member` as the holder of the leaf at `path`, salted by this event.
+    /// Computes the holder commitment for `member` at `path`, using this event's salt.
     pub(crate) fn holder(&self, path: &Path, member: MemberId) -> Digest {
         custody::holder(&custody::holder_salt(&self.head.salt, path), member)
     }
 
-    /// The commitment to the sender at `site` in the leaf at `path`, salted by this event.
+    /// Computes the place commitment for the sender at `site` and `path`, using this event's salt.
     pub(crate) fn place(&self, path: &Path, site: Site) -> Digest {
         custody::place(&custody::holder_salt(&self.head.salt, path), self.sender(), site.0)
     }
 
-    /// `member` as a new holder.
+    /// Returns the effect record for `member` as a new holder.
     pub(crate) const fn held_by(&self, member: MemberId) -> Held {
         Held { member, salt: self.salt() }
     }
 
-    /// The event's salt.
+    /// Returns the event's salt.
     pub(crate) const fn salt(&self) -> EventSalt {
         EventSalt(self.head.salt)
     }
 
-    /// The chain's parameters.
+    /// Returns the chain's parameters.
     pub(crate) fn parameters(&mut self) -> Result<Parameters, Fault> {
         let path = self.paths.parameters();
         self.parameters_at(&path)?.ok_or(Fault::Read(ReadError::Tree(path)))
     }
 
-    /// The version of the rules in force.
+    /// Returns the current rules version.
     pub(crate) fn rules_version(&mut self) -> Result<u32, Fault> {
         Ok(self.rules_at(&self.paths.rules())?.unwrap_or(0))
     }
 
-    /// A member that may act.
+    /// Loads a member, which must be admitted.
     pub(crate) fn admitted(&mut self, member: MemberId) -> Result<leaf::Member, Fault> {
         let leaf = self.member_at(&self.paths.member(member))?;
         let admitted = leaf.filter(|leaf| leaf.known_state() == Some(MemberState::Admitted));
         admitted.map_or_else(|| refuse(Rule::MemberAbsent), Ok)
     }
 
-    /// A member's key.
+    /// Loads a member's key, which must exist.
     pub(crate) fn key(&mut self, member: MemberId, number: KeyNumber) -> Result<leaf::Key, Fault> {
         let key = self.key_at(&self.paths.key(member, number))?;
         key.map_or_else(|| refuse(Rule::KeyAbsent), Ok)
     }
 
-    /// The path of a product.
+    /// Returns the path of a product.
     pub(crate) fn product_path(&mut self, code: &ProductCode) -> Path {
         match &self.last_product {
             Some((last, path)) if last == code => *path,
@@ -150,7 +150,7 @@ impl<'t, 's> Turn<'t, 's> {
         }
     }
 
-    /// A registered product under its canonical code.
+    /// Loads a registered product by its canonical code.
     pub(crate) fn product(&mut self, code: &ProductCode) -> Result<leaf::Product, Fault> {
         let path = self.product_path(code);
         match self.leaves.leaf(&path)? {
@@ -161,7 +161,7 @@ impl<'t, 's> Turn<'t, 's> {
         }
     }
 
-    /// Refuses unless nothing lies at the path of a product code.
+    /// Checks that a product code is unused and returns its path.
     pub(crate) fn require_free_product(&mut self, code: &ProductCode) -> Result<Path, Fault> {
         let path = self.product_path(code);
         match self.leaves.leaf(&path)? {
@@ -171,7 +171,7 @@ impl<'t, 's> Turn<'t, 's> {
         }
     }
 
-    /// Refuses unless nothing lies at the path of a pack's identity.
+    /// Checks that a pack's path is unused.
     pub(crate) fn require_free_pack(&mut self, path: &Path) -> Result<(), Fault> {
         match self.leaves.leaf(path)? {
             None => Ok(()),
@@ -180,30 +180,30 @@ impl<'t, 's> Turn<'t, 's> {
         }
     }
 
-    /// The generation in use of an SSCC, if it ever had one.
+    /// Returns the current generation of an SSCC, if it was ever used.
     pub(crate) fn unit_head(&mut self, sscc: Sscc) -> Result<Option<u32>, Fault> {
         self.head_at(&self.paths.unit_head(sscc))
     }
 
-    /// A unit that another leaf names.
+    /// Loads a unit that another leaf refers to.
     pub(crate) fn named_unit(&mut self, unit: Parent) -> Result<(Path, Unit), Fault> {
         let path = self.paths.unit(unit);
         let leaf = self.unit_at(&path)?.ok_or(ReadError::Tree(path))?;
         Ok((path, leaf))
     }
 
-    /// Refuses what only an issuer of the lot or product may do.
+    /// Checks that the sender is one of `issuers`.
     pub(crate) fn require_issuer(&self, issuers: &[MemberId]) -> Result<(), Fault> {
         require(issuers.contains(&self.sender()), Rule::IssuerOther)
     }
 
-    /// Writes an exposure leaf and tells of it.
+    /// Writes an exposure leaf and records the effect.
     pub(crate) fn put_exposure(&mut self, item: ItemName, path: Path, after: Exposure) {
         self.put(path, Leaf::Exposure(after.clone()));
         self.effects.push(Effect::Exposure { item, after });
     }
 
-    /// Where the exposure of an item lies.
+    /// Returns the path of an item's exposure leaf.
     pub(crate) fn exposure_path(&self, item: &ItemLeaf) -> Path {
         match item {
             ItemLeaf::Pack { pack, .. } => self.paths.pack_exposure(pack),
@@ -212,7 +212,7 @@ impl<'t, 's> Turn<'t, 's> {
     }
 }
 
-/// The day of a moment, in UTC.
+/// Returns the UTC day of a timestamp.
 pub(crate) const fn day_of(time: UnixMillis) -> Day {
     let days = time.0 / 86_400_000;
     Day(if days > u32::MAX as u64 { u32::MAX } else { days as u32 })

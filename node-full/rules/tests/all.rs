@@ -1,4 +1,4 @@
-//! The tests of the rules, as one program: linked once, and run side by side.
+//! All tests of the rules in one binary, so that they link once and run in parallel.
 
 #![allow(
     clippy::expect_used,

@@ -1,4 +1,4 @@
-//! Bodies of every kind: what is written is read, in one way only, and nothing else is.
+//! Encoding tests for every kind of body: round trips, canonical form and rejection of invalid input.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -46,7 +46,7 @@ fn of(product: &ProductCode, serial: &str) -> PackId {
     PackId { product: product.clone(), serial: Serial::new(serial).expect("a serial") }
 }
 
-/// Units and packs of three products, added in no order, with two salts.
+/// Builds unsorted units and packs of three products, with two salts.
 fn items(capacity: Capacity) -> Items {
     let salts = matches!(capacity, Capacity::Holder | Capacity::Shipper);
     let (a, b) = (salts.then_some(salt(7)), salts.then_some(salt(3)));
@@ -79,7 +79,7 @@ fn new_key() -> NewKey {
     }
 }
 
-/// At least one body of every kind.
+/// Returns at least one body of every kind.
 fn samples() -> Vec<Body> {
     let member = MemberId(7);
     let standing = |approval| MemberStanding { member, reason: MemberReason::KeyIncident, approval };
@@ -226,7 +226,7 @@ fn what_is_written_is_read() {
         let bytes = body.to_bytes();
         let read = Body::decode(body.kind(), &bytes).unwrap_or_else(|error| panic!("{:?}: {error}", body.kind()));
         assert_eq!(read.to_bytes(), bytes, "{:?}", body.kind());
-        // What was read is in order, and is itself from there on.
+        // A decoded body is already sorted, so it round-trips exactly.
         assert_eq!(Body::decode(body.kind(), &bytes), Ok(read));
         kinds.insert(body.kind());
     }
@@ -296,7 +296,7 @@ fn items_keep_the_bounds_of_the_page() {
     assert!(Body::decode(number::DISPENSE, &body(17).to_bytes()).is_err());
 }
 
-/// The figures of the page, section 1.
+/// Checks the sizes given in `docs/EVENTS.md` section 1.
 #[test]
 fn ten_thousand_packs_fit_an_event() {
     let serial = |n: usize| Serial::new(&format!("{n:020}")).expect("a serial");

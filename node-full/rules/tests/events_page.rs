@@ -1,4 +1,4 @@
-//! `docs/EVENTS.md` and the code say the same: kinds, roles, state tables, codes, alerts.
+//! Checks that the code matches `docs/EVENTS.md`: kinds, roles, state tables, codes and alerts.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -74,7 +74,7 @@ fn compare(section: &str, columns: &dyn Fn(&str) -> Option<Column>, cell: &dyn F
             for state in states(&row[0]) {
                 for (heading, on_page) in table[0].iter().zip(row).skip(1) {
                     let Some(column) = columns(heading) else { continue };
-                    // What the hold rule makes of the state is tried in `state_tables.rs`.
+                    // The states that result from the hold rule are tested separately.
                     let on_page = if on_page.starts_with('H') { "H" } else { on_page };
                     assert_eq!(cell(state, column).notation(), on_page, "{section}: {state:?} × {heading}");
                     count += 1;
@@ -97,7 +97,7 @@ fn the_unit_table_is_the_pages() {
     assert_eq!(UNIT.len(), 7);
 }
 
-/// Tables whose columns are in order: the cells as words.
+/// Compares a table whose columns are in the same order as in the spec, by cell notation.
 fn compare_rows<const N: usize>(section: &str, rows: &[(State, [Cell; N])]) {
     let table = &tables(&under(section))[0];
     let mut seen = 0;
@@ -182,7 +182,7 @@ fn alerts_are_the_pages() {
     assert_eq!(nmvs::find(Rule::EventLate, number::DISPENSE), None);
 }
 
-/// `rules.state.<4…12>-pack` stands for the codes of these states that there are.
+/// Expands a range such as `rules.state.<4…12>-pack` into the codes that exist.
 fn expand(code: &str) -> Vec<String> {
     let Some((before, rest)) = code.split_once('<') else { return vec![code.to_string()] };
     let (range, after) = rest.split_once('>').expect("a range");

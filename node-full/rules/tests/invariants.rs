@@ -32,7 +32,7 @@ const SERIALS: [&str; 6] = ["P0", "P1", "P2", "P3", "P4", "P5"];
 const MEMBERS: [u32; 4] = [MANUFACTURER, WHOLESALER, HOSPITAL, CLINIC];
 const UNITS: u64 = 6;
 
-/// Numbers that follow from a seed (splitmix64).
+/// A seeded random number generator (splitmix64).
 struct Rng(u64);
 
 impl Rng {
@@ -49,7 +49,7 @@ impl Rng {
     }
 }
 
-/// All packs and units with their leaves.
+/// Returns the leaves of all packs and units.
 fn leaves(ledger: &Ledger) -> (BTreeMap<Path, Pack>, BTreeMap<Parent, Unit>) {
     let packs = ledger.values.iter().filter_map(|(path, value)| match Leaf::from_value(value) {
         Ok(Leaf::Pack(leaf)) => Some((*path, leaf)),
@@ -97,7 +97,7 @@ impl IntoUnit for Place {
     }
 }
 
-/// How many units there are from here upward.
+/// Counts `unit` and its enclosing units.
 fn depth(units: &BTreeMap<Parent, Unit>, mut unit: Option<Parent>) -> usize {
     let mut depth = 0;
     while let Some(name) = unit {
@@ -110,7 +110,7 @@ fn depth(units: &BTreeMap<Parent, Unit>, mut unit: Option<Parent>) -> usize {
     depth
 }
 
-/// Dispensed as a whole, or destroyed or stolen after that.
+/// Returns true if the pack was fully dispensed, even if it was destroyed afterwards.
 fn was_emptied(leaf: &Pack) -> bool {
     leaf.state == State::Dispensed.into() || leaf.state == State::Destroyed.into() && leaf.quantity_left == 0
 }
@@ -121,7 +121,7 @@ fn check_holds(state: StateCode, prior: Option<Prior>) {
     assert_eq!(is_held, is_back, "{state:?} {prior:?}");
 }
 
-/// What effects told opens what leaves hold.
+/// Checks that the holders and salts reported in effects open the commitments in the leaves.
 fn check_holders(ledger: &Ledger) {
     for (name, (member, salt)) in &ledger.index.held {
         let (path, commitment) = match name {
@@ -143,7 +143,7 @@ fn check_holders(ledger: &Ledger) {
     }
 }
 
-/// Who holds an item, as the index knows it.
+/// Returns an item's holder according to the index.
 fn holder_of(ledger: &Ledger, item: &ItemName) -> Option<u32> {
     let inside = match item {
         ItemName::Pack(pack) => ledger.index.packs[pack].1.place.into_unit(),
@@ -158,7 +158,7 @@ fn holder_of(ledger: &Ledger, item: &ItemName) -> Option<u32> {
     }
 }
 
-/// A random item with its salt: mostly a pack, sometimes a unit.
+/// Picks a random item with its salt: usually a pack, sometimes a unit.
 fn any_item(ledger: &Ledger, rng: &mut Rng, capacity: Capacity, packs_only: bool) -> (ItemName, Items) {
     let units: Vec<Parent> = ledger.index.units.keys().copied().collect();
     let name = if packs_only || units.is_empty() || rng.below(3) > 0 {
@@ -166,7 +166,7 @@ fn any_item(ledger: &Ledger, rng: &mut Rng, capacity: Capacity, packs_only: bool
     } else {
         ItemName::Unit(rng.one(&units))
     };
-    // Of what can be undone, most of the time.
+    // For a shipper, prefer an item with a pending undo.
     let undoable: Vec<&ItemName> = ledger.index.undo.keys().filter(|name| can_be_undone(ledger, name)).collect();
     let name = match (capacity, undoable.is_empty()) {
         (Capacity::Shipper, false) => rng.one(&undoable).clone(),
@@ -193,9 +193,9 @@ fn can_be_undone(ledger: &Ledger, name: &ItemName) -> bool {
     matches!(prior, Some(Prior::Undo { .. }))
 }
 
-/// A random act and who sends it in which role.
+/// Generates a random action with its sender and role.
 fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
-    // Some oftener than others, so that walks go everywhere.
+    // The choices are weighted so that the walks reach every state.
     let what =
         rng.one(&[0, 1, 2, 3, 2, 3, 4, 5, 6, 6, 6, 7, 7, 7, 8, 8, 8, 9, 10, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
     let capacity = match what {
@@ -326,7 +326,7 @@ fn invariants_hold_on_random_walks_and_replay_gives_the_same_root() {
                 }
             }
         }
-        // All in one block.
+        // Replay all events in one block.
         let mut executor = Executor::new(start.chain_id, &start, start.now);
         for event in &events {
             executor.apply(event).expect("what was accepted is accepted again");
@@ -337,7 +337,7 @@ fn invariants_hold_on_random_walks_and_replay_gives_the_same_root() {
         }
         assert_eq!(root(&replayed), root(&ledger.values), "seed {seed}");
     }
-    // The walks went everywhere.
+    // Check that the walks exercised every kind.
     for kind in
         [700, 701, 702, 900, 901, 902, 903, 904, 1000, 1001, 1002, 1004, 1005, 1006, 1100, 1101, 1102, 1103, 1200]
     {
@@ -346,7 +346,7 @@ fn invariants_hold_on_random_walks_and_replay_gives_the_same_root() {
     assert!(refusals.len() > 20, "{refusals:?}");
 }
 
-/// Every order of `items`.
+/// Returns all permutations of `items`.
 fn orders<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
     if items.is_empty() {
         return vec![Vec::new()];
@@ -372,7 +372,7 @@ fn no_order_of_concurrent_events_dispenses_a_pack_twice() {
         let body = Body::new(Digest::ZERO, act).to_bytes();
         events.push((kind, sign(head, body, &signing_key(&format!("member {member}")))));
     };
-    // Two counters scan at once, a third sends it back to the ward's stock, one slips and one takes the slip back.
+    // Concurrent events: three dispenses at the hospital, one at the clinic, a put-away and a sample.
     for _ in 0..3 {
         let items = ledger.held(&["P0"]);
         add(&mut ledger, HOSPITAL, Act::Dispense(at_site(items)));

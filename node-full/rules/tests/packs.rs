@@ -1,4 +1,4 @@
-//! A pack's life: registered, shipped, received, dispensed, undone, and what is refused on the way.
+//! The pack lifecycle: registration, shipping, receipt, dispensing and undo, with their refusals.
 
 #![allow(clippy::expect_used, reason = "tests")]
 
@@ -28,7 +28,7 @@ fn a_pack_goes_from_the_manufacturer_to_a_patient() {
     assert!(matches!(after.prior, Some(Prior::Undo { quantity: 30, .. })));
     let again = ledger.held(&["S1"]);
     assert_eq!(ledger.refused(HOSPITAL, Act::Dispense(at_site(again.clone()))), "rules.state.dispensed-pack");
-    // A clone scanned elsewhere meets the state, not the holder.
+    // A clone scanned elsewhere is refused for its state, which is checked before the holder.
     assert_eq!(ledger.refused(CLINIC, Act::Dispense(at_site(again))), "rules.state.dispensed-pack");
     let other = ledger.held(&["S2"]);
     assert_eq!(ledger.refused(CLINIC, Act::Dispense(at_site(other))), "rules.holder.other");
@@ -107,7 +107,7 @@ fn packs_that_were_registered_by_mistake_are_registered_anew() {
     ledger.bring(HOSPITAL, &["S1"]);
     ledger.check_chains();
 
-    // Not what moved, nor what is held or recalled, nor what was destroyed in fact.
+    // Take-back does not apply to packs that have moved, are held or recalled, or were really destroyed.
     let items = ledger.held(&["S3"]);
     ledger.ok(MANUFACTURER, Act::PutAway(at_site(items)));
     let act = take_back(&ledger, &["S3"]);
@@ -184,7 +184,7 @@ fn portions_come_out_until_all_is_one_dispense() {
     let act = take(&ledger, 19);
     ledger.ok(HOSPITAL, act);
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 1));
-    // The last portion is undone; the one before it stands.
+    // Only the last portion is undone.
     let items = ledger.done(&["S1"]);
     ledger.ok(HOSPITAL, Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items }));
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 20));

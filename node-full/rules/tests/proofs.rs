@@ -1,4 +1,4 @@
-//! The leaves that the rules write are those that a verifier understands: proofs made from them verify.
+//! Checks that a light client can verify proofs of the leaves that the rules write.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -24,7 +24,7 @@ use medproof_rules::{
     body::{Act, Aggregate, Depth, Dissolve, LotMeasure, ProductMeasure, Severity},
 };
 
-/// The ledger's leaves as a tree.
+/// Builds a state tree from the ledger's leaves.
 fn tree(ledger: &Ledger) -> MemoryTree {
     let mut tree = MemoryTree::new();
     let leaves = ledger.values.iter().map(|(path, value)| (*path, Some(value.clone()))).collect();
@@ -32,7 +32,7 @@ fn tree(ledger: &Ledger) -> MemoryTree {
     tree
 }
 
-/// A certified header over the present state, and the anchor of the same chain.
+/// Builds an anchor and a certified header for the current state.
 fn seal(ledger: &Ledger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
     let mut log = MemoryLog::new();
     for entry in &ledger.log {
@@ -63,7 +63,7 @@ fn seal(ledger: &Ledger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
     (anchor, header, certificate)
 }
 
-/// What a client with nothing but the anchor says to someone who wants to dispense it.
+/// Proves a scan and verifies it with a fresh client for the given purpose.
 fn ask(ledger: &Ledger, scan: &str, purpose: Purpose) -> Verdict {
     let scan = parse(scan, Reading::Tolerant);
     let Scan::Read(reading) = &scan else { panic!("{scan:?}") };
@@ -80,7 +80,7 @@ fn dispensing(ledger: &Ledger, serial: &str) -> Verdict {
     ask(ledger, &format!("]d201{}21{serial}", product(1).code()), Purpose::Dispenser)
 }
 
-/// Packs `D0` to `D4`, nested so many units deep; the units of `D{n}` begin at number `10 n`.
+/// Creates packs `D0` to `D4`, where `D{n}` is nested n units deep. Its unit numbers start at `10 n`.
 fn nested() -> Ledger {
     let serials = ["D0", "D1", "D2", "D3", "D4"];
     let mut ledger = Ledger::stocked(&serials);

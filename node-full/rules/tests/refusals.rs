@@ -1,4 +1,4 @@
-//! Every code with which the rules refuse is reached, one scenario after another.
+//! Scenarios that together trigger every refusal code.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -32,7 +32,7 @@ use medproof_rules::{
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
 
-/// The codes that scenarios have met.
+/// The refusal codes that the scenarios have triggered.
 #[derive(Default)]
 struct Met(BTreeSet<&'static str>);
 
@@ -73,12 +73,12 @@ fn every_code_is_reached() {
     ];
     scenarios.iter().for_each(|scenario| scenario(&mut met));
     let missing: Vec<_> = CODES.iter().filter(|code| !met.0.contains(*code)).collect();
-    // The states of packs, units, lots and products are reached cell by cell in `state_tables.rs`.
+    // The state table tests cover the state codes of packs, units, lots and products.
     let missing: Vec<_> = missing.into_iter().filter(|code| !code.starts_with("rules.state.")).collect();
     assert_eq!(missing, Vec::<&&str>::new());
 }
 
-/// A receipt of pack S1 by the hospital, with a change to its head.
+/// Applies the hospital's receipt of pack S1 after modifying its head.
 fn with_head(ledger: &mut Ledger, change: impl FnOnce(&mut EventHead)) -> Result<Applied, Refusal> {
     let act = receive(ledger.held(&["S1"]));
     let mut head = ledger.head(HOSPITAL, 4, &act);
@@ -192,7 +192,7 @@ fn lots(met: &mut Met) {
         LotMeasure { product: product(1), lot: lot_name("L2"), severity: Severity::Two, depth: Depth::Dispensers };
     ledger.ok(REGULATOR, Act::LotWithdraw(measure.clone()));
     ledger.ok(MANUFACTURER, Act::LotRecall(measure));
-    // In date to 24:00 UTC of the expiry day.
+    // A lot is valid until 24:00 UTC on its expiry day.
     met.meet("rules.lot.absent", ledger.refused(MANUFACTURER, register_packs(1, "L9", &["S1"])));
     ledger.ok(MANUFACTURER, release_lot(1, "L3", today));
     ledger.now.0 = u64::from(today + 1) * DAY_MS - 1;
@@ -246,7 +246,7 @@ fn aliases(met: &mut Met) {
     met.meet("rules.alias.not-canonical", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, by_alias)));
     let unregistered = Items::new(Capacity::Holder).pack(pack(5, "A7"), EventSalt([1; 32]));
     met.meet("rules.alias.not-canonical", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, unregistered)));
-    // Who took the product over issued no lot of before, but may hold one back.
+    // A product's new issuer is not the issuer of earlier lots, but may put them on hold.
     let mut moved = ledger.clone();
     moved.force_product(|leaf| leaf.issuer = MemberId(WHOLESALER));
     met.meet("rules.issuer.other", moved.refused(WHOLESALER, alias("A3", "S3")));
@@ -273,7 +273,7 @@ fn returns(met: &mut Met) {
     met.meet("rules.undo.changed", ledger.refused(HOSPITAL, act));
 }
 
-/// Packs of product 1 go into a unit that this makes.
+/// Aggregates items into a new unit.
 fn fill(ledger: &mut Ledger, member: u32, into: Parent, items: Items) {
     ledger.ok(member, Act::Aggregate(Aggregate { unit: into, unit_salt: None, items }));
 }
@@ -347,7 +347,7 @@ fn contents(met: &mut Met) {
     let act = more(&ledger, "S2");
     ledger.ok(MANUFACTURER, act);
 
-    // Four units above a pack, not five.
+    // Units may nest four deep, but not five.
     for level in 3..=5 {
         let items = ledger.held_unit(unit(level - 1, 1));
         let act = Act::Aggregate(Aggregate { unit: unit(level, 1), unit_salt: None, items });
@@ -358,7 +358,7 @@ fn contents(met: &mut Met) {
         }
     }
 
-    // Limits that leave no temperature.
+    // The temperature ranges do not overlap.
     let warm = StorageLimits { min_decicelsius: 150, max_decicelsius: 250, ..LIMITS };
     ledger.ok(MANUFACTURER, register_product(3, Some(warm)));
     let expiry = ledger.today().0 + 9;
@@ -368,7 +368,7 @@ fn contents(met: &mut Met) {
     let items = ledger.held(&["S3"]).pack(pack(3, "W1"), salt);
     let act = Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items });
     met.meet("rules.unit.limits", ledger.refused(MANUFACTURER, act));
-    // Two packs that together were outside for too long.
+    // The combined exposure of two packs exceeds the limit.
     ledger.now.0 += DAY_MS;
     let hours = |first: u64, count: u64| {
         let start = first * 3_600_000 + ledger::GENESIS_MS;
@@ -415,7 +415,7 @@ fn movement_and_outcome(met: &mut Met) {
     ledger.pass_days(11);
     let act = undo(&ledger, number::SAMPLE, SITE);
     met.meet("rules.undo.days", ledger.refused(HOSPITAL, act));
-    // What left the market is not reported stolen by who took it out.
+    // Only goods in transit can be reported stolen in the shipper capacity.
     let items = ledger.held(&["S2"]);
     ledger.ok(HOSPITAL, Act::PutAway(at_site(items)));
     let export = Export {

@@ -8,7 +8,7 @@ use medproof_rules::{
 };
 use std::num::NonZeroU16;
 
-/// A hospital with the pack S1 of 30 units, under rules version 3.
+/// Creates a hospital with packs S1 and S2 of 30 units each, under rules version 3.
 pub(crate) fn stocked() -> Ledger {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2"]);
     ledger.force_rules(3);

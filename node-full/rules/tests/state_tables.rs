@@ -1,4 +1,4 @@
-//! Every cell of the state tables of `docs/EVENTS.md`, read from the page and tried with an event.
+//! Parses the state tables in `docs/EVENTS.md` and tests every cell with an event.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, clippy::type_complexity, reason = "tests")]
 
@@ -26,20 +26,20 @@ use medproof_rules::{
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
 
-/// The salts of the holder and the place that these tests write into leaves.
+/// Holder and place salts that these tests write into leaves.
 const HOLDER_SALT: EventSalt = EventSalt([2; 32]);
 const PLACE_SALT: EventSalt = EventSalt([1; 32]);
 const CASE: u64 = 1;
 const PALLET: u64 = 2;
 
-/// What a cell promises.
+/// The outcome of an event, as specified by a cell or as observed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Promise {
     Becomes(State),
     Refuses(String),
 }
 
-/// One way to try a cell: what the leaf keeps, whether a regulator acts, and what comes of it.
+/// A test case for a cell: the leaf's prior state, whether a regulator acts, and the expected outcome.
 struct Trial {
     prior: Option<Prior>,
     as_regulator: bool,
@@ -54,7 +54,7 @@ fn undoable(place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> 
     Some(Prior::Undo { state: State::Active.into(), quantity, place })
 }
 
-/// What a leaf in `state` keeps when nothing unusual happened.
+/// Returns the usual `prior` of a leaf in `state`.
 fn natural(state: State, column: Column, place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
     match (state, column) {
         (State::InTransit | State::PartlyDispensed | State::Dispensed | State::Sample | State::Exported, _) => {
@@ -70,7 +70,7 @@ fn natural(state: State, column: Column, place: medproof_core::hash::Digest, qua
     }
 }
 
-/// The trials for a cell of the page.
+/// Builds the test cases for a table cell.
 fn trials(cell: &str, state: State, column: Column, level: &str, place: medproof_core::hash::Digest) -> Vec<Trial> {
     let quantity = if level == "pack" { 30 } else { 0 };
     let prior = natural(state, column, place, quantity);
@@ -118,7 +118,7 @@ fn trials(cell: &str, state: State, column: Column, level: &str, place: medproof
     }
 }
 
-/// What a trial's items are, in the capacity that its kind takes.
+/// The item that a test case acts on, with the column and capacity to use.
 struct Named<'a> {
     serial: Option<&'a str>,
     unit: Parent,
@@ -148,7 +148,7 @@ impl Named<'_> {
     }
 }
 
-/// The event of a column that names these items, and the role in which it is sent.
+/// Builds the column's event for the target and returns it with the sender's role.
 fn event(ledger: &Ledger, named: &Named<'_>, state: State) -> (u8, Act) {
     let items = named.items();
     let reason = PackHoldReason::NotStated;
@@ -214,7 +214,7 @@ fn event(ledger: &Ledger, named: &Named<'_>, state: State) -> (u8, Act) {
     (role, act)
 }
 
-/// Packs and units that a member with all roles has made.
+/// Builds a ledger with packs and a unit created by a member that has every role.
 fn stock() -> Ledger {
     let mut ledger = Ledger::new();
     ledger.now.0 += DAY_MS;
@@ -244,7 +244,7 @@ fn commitments(path: &Path) -> (medproof_core::hash::Digest, medproof_core::hash
     (holder(&holder_salt(&HOLDER_SALT.0, path), member), place(&holder_salt(&PLACE_SALT.0, path), member, SITE.0))
 }
 
-/// Tries all cells of a section and says how many, and which codes were met.
+/// Tests every cell of a section, asserts the cell count, and returns the refusal codes seen.
 fn try_all(
     section: &str,
     cells: usize,
@@ -273,7 +273,7 @@ fn try_all(
     codes
 }
 
-/// The codes of the table that speak of the state of this level.
+/// Returns the `rules.state.*` codes for the given level.
 fn of_level(level: &str) -> BTreeSet<String> {
     let suffix = format!("-{level}");
     CODES
@@ -434,7 +434,7 @@ fn every_cell_for_products_holds() {
     assert_eq!(met, of_level("product"));
 }
 
-/// Section 6.5 for packs in a state in which each kind is allowed.
+/// Tests section 6.5, putting the pack in a state that allows each event kind.
 #[test]
 fn goods_go_forward_only_while_lot_and_product_let_them() {
     let stock = stock();

@@ -1,4 +1,4 @@
-//! Units: packing, moving, unpacking, dissolving; what contents inherit, and how custody goes through.
+//! Tests for units: packing, shipping, unpacking, dissolving, inherited state and custody chains.
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
@@ -33,7 +33,7 @@ fn dissolve(ledger: &Ledger, unit: Parent) -> Act {
     Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemName::Unit(unit)) })
 }
 
-/// A pallet of two cases with two packs each, shipped to the hospital and received.
+/// Builds a pallet of two cases with two packs each, shipped to the hospital and received.
 fn pallet() -> (Ledger, Parent, [Parent; 2]) {
     let mut ledger = Ledger::stocked(&["A1", "A2", "B1", "B2"]);
     let (pallet, cases) = (unit(9, 1), [unit(1, 1), unit(2, 1)]);
@@ -67,7 +67,7 @@ fn a_pallet_is_packed_shipped_and_unpacked() {
     let items = ledger.held(&["A2"]);
     ledger.ok(HOSPITAL, Act::Dispense(at_site(items)));
     ledger.check_chains();
-    // Registered, joined, left, dispensed: the way of the pallet is bound by the leaving.
+    // Registered, packed, unpacked, dispensed. The unpacking step commits to the pallet's history.
     assert_eq!(ledger.pack("A2").events, 4);
     assert_eq!(ledger.pack("A1").events, 2);
 }
@@ -89,7 +89,7 @@ fn packs_of_a_dissolved_case_are_the_holders_and_settle_at_the_first_touch() {
     assert!(matches!(pack_leaf.place, Place::Holder(_)));
     assert_eq!(pack_leaf.state, State::Dispensed.into());
     assert_eq!(ledger.unit(cases[1]), before, "a dissolved generation never changes again");
-    // Settling and joining in one event are two steps, through the old unit and the new.
+    // Settling and repacking in one event adds two steps: one for the old unit and one for the new.
     let items = ledger.held(&["B2"]);
     pack_into(&mut ledger, HOSPITAL, unit(2, 2), items);
     let steps = ledger.index.chains.get(&ItemName::Pack(pack(1, "B2"))).expect("a chain");
@@ -112,7 +112,7 @@ fn a_unit_inside_a_unit_inside_a_unit_is_not_reached() {
     let act = dissolve(&ledger, pallet);
     ledger.ok(HOSPITAL, act);
     assert_eq!(ledger.unit(unit(20, 1)).children, 0, "an empty unit lives on");
-    // The cases now stand under a dissolved pallet: they settle when they are touched as parents.
+    // The cases are now under a dissolved pallet. They settle when an event uses them as parents.
     let act = take_out(&ledger, cases[0], &["A1"]);
     ledger.ok(HOSPITAL, act);
     assert!(matches!(ledger.unit(cases[0]).place, UnitPlace::Holder(_)));
@@ -130,13 +130,13 @@ fn a_unit_under_a_dissolved_one_settles_as_a_parent_too() {
     pack_into(&mut ledger, HOSPITAL, unit(20, 1), items);
     let act = dissolve(&ledger, unit(20, 1));
     ledger.ok(HOSPITAL, act);
-    // The pallet settles when a case in it is dissolved, and stays the case's way out.
+    // Dissolving a case settles its pallet, and the case's chain still runs through the pallet.
     let mut apart = ledger.clone();
     let act = dissolve(&apart, cases[0]);
     apart.ok(HOSPITAL, act);
     assert!(matches!(apart.unit(pallet).place, UnitPlace::Holder(_)));
     apart.check_chains();
-    // It settles when something goes into it as well.
+    // A unit also settles when an item is packed into it.
     let act = dissolve(&ledger, pallet);
     let mut opened = ledger.clone();
     opened.ok(HOSPITAL, act);
@@ -183,7 +183,7 @@ fn what_leaves_a_held_unit_takes_the_holds_along() {
     {
         assert_eq!((state, holds(prior)), (State::Quarantined.into(), Holds::QUARANTINE | Holds::REGULATOR));
     }
-    // A settling pack counts with what it inherits.
+    // A settling pack is checked with the holds that it inherits.
     let act = dissolve(&ledger, cases[0]);
     ledger.ok(HOSPITAL, act);
     let items = ledger.held(&["A2"]);
@@ -258,7 +258,7 @@ fn readings_in_any_order_and_number_give_one_exposure() {
             let (items, before) = (ledger.held_unit(pallet), ledger.unit(pallet).events);
             let temperatures = spans.get(at).copied().into_iter().collect();
             let applied = ledger.ok(HOSPITAL, Act::Reading(Reading { items, temperatures }));
-            // What changes nothing is logged, and appended to no chain.
+            // A reading that changes nothing is logged but not appended to any chain.
             assert_eq!(applied.effects.is_empty(), ledger.unit(pallet).events == before);
         }
         assert_eq!(ledger.unit(pallet).events, 3 + 3);
@@ -291,14 +291,14 @@ fn a_millisecond_beyond_the_limit_quarantines_until_quality_assurance_lets_go() 
     assert_eq!(ledger.unit(pallet).state, State::Active.into());
     let accepted = exposure(&ledger, &ItemName::Unit(pallet)).map(|exposure| exposure.accepted_minutes());
     assert_eq!(accepted, Some(601 + 60));
-    // A late reading within the allowance does not quarantine again; one beyond does.
+    // A later reading within the allowance does not quarantine again, but one that exceeds it does.
     let act = read(&ledger, warm(20, 1));
     ledger.ok(HOSPITAL, act);
     assert_eq!(ledger.unit(pallet).state, State::Active.into());
     let act = read(&ledger, warm(30, 1));
     ledger.ok(HOSPITAL, act);
     assert_eq!(ledger.unit(pallet).state, State::Quarantined.into());
-    // What leaves takes exposure, acceptance and hold along, down to the pack.
+    // Items leaving the unit inherit its exposure, accepted minutes and holds, down to pack level.
     let act = dissolve(&ledger, pallet);
     ledger.ok(HOSPITAL, act);
     let act = dissolve(&ledger, cases[0]);
@@ -313,7 +313,7 @@ fn a_millisecond_beyond_the_limit_quarantines_until_quality_assurance_lets_go() 
     ledger.check_chains();
 }
 
-/// What an item holds after it left a pallet that was quarantined, locked and too warm, one way or another.
+/// Checks the holds and exposure of an item after each way of leaving a quarantined, overheated pallet.
 #[test]
 fn every_way_out_of_a_unit_takes_holds_and_exposure_along() {
     let (mut ledger, pallet, cases) = pallet();
@@ -323,22 +323,22 @@ fn every_way_out_of_a_unit_takes_holds_and_exposure_along() {
     ledger.ok(HOSPITAL, Act::Reading(Reading { items: own, temperatures: vec![warm(0, 11)] }));
     let all = Holds::QUARANTINE | Holds::EXCURSION;
     assert_eq!(holds(ledger.unit(pallet).prior), all, "an excursion keeps what is there");
-    // One case has a hold of its own already, by the issuer of a pack in it, at the pack.
+    // One pack already has its own hold, placed by its issuer.
     let items = ledger.named(Capacity::Issuer, &["A1"]);
     ledger.ok(MANUFACTURER, Act::Lock(Lock { reason: PackHoldReason::RecallExpected, items }));
     let of = |ledger: &Ledger, item| exposure(ledger, &item);
     let warmth = of(&ledger, ItemName::Unit(pallet));
     assert!(warmth.is_some());
-    // Taken out.
+    // Disaggregated.
     let mut out = ledger.clone();
     let unit_salt = out.salt(&ItemName::Unit(pallet));
     let items = Items::new(Capacity::Holder).unit(cases[0], None);
     out.ok(HOSPITAL, Act::Disaggregate(Disaggregate { unit: pallet, unit_salt, items }));
-    // Dissolved inside.
+    // Dissolved inside the pallet.
     let mut dissolved = ledger.clone();
     let act = dissolve(&dissolved, cases[0]);
     dissolved.ok(HOSPITAL, act);
-    // Under a dissolved pallet, then touched as a parent.
+    // Left under a dissolved pallet, then used as a parent.
     let mut settled = ledger;
     let act = dissolve(&settled, pallet);
     settled.ok(HOSPITAL, act);
@@ -370,7 +370,7 @@ fn whoever_takes_an_item_over_ends_its_undo() {
     ledger.ok(HOSPITAL, act);
     let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.done(&["S1"]) });
     ledger.clone().ok(HOSPITAL, undo.clone());
-    // Who gave out a portion does not report the rest as stolen by that place.
+    // The place salt of a partial dispense cannot be used to report the remainder as stolen.
     let by_place = ledger.done(&["S1"]);
     assert_eq!(ledger.refused(HOSPITAL, Act::Stolen(at_site(by_place))), "rules.undo.place");
     let items = ledger.held(&["S1"]);
@@ -385,7 +385,7 @@ fn whoever_takes_an_item_over_ends_its_undo() {
     }
 }
 
-/// In a unit that is active it could go where it may not go by itself.
+/// Otherwise an active unit could carry the item where it may not go on its own.
 #[test]
 fn what_is_held_or_opened_joins_no_unit() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2", "S3"]);
@@ -414,7 +414,7 @@ fn what_is_held_or_opened_joins_no_unit() {
     assert_eq!(ledger.refused(HOSPITAL, act), "rules.state.quarantined-unit");
 }
 
-/// What quality assurance accepted of one pack says nothing of those that it is packed with.
+/// An excursion accepted for one pack must not apply to other packs in the same unit.
 #[test]
 fn an_acceptance_does_not_reach_what_is_packed_beside_it() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2"]);

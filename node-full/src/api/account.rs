@@ -1,34 +1,34 @@
-//! People who log in with a name and a password, or with a badge.
+//! User accounts and login by password or badge.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, de::Error};
 use std::collections::BTreeMap;
 
-/// Whether people can log in at the house's own login service.
+/// The optional login methods that the node offers.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct LoginWays {
-    /// Whether they can.
+    /// Whether login through the member's OpenID provider is available.
     pub openid: bool,
 }
 
-/// Somebody who wants to log in at the house's own login service.
+/// A request to start a login with the member's OpenID provider.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenIdBegin {
-    /// The page to which the service sends them back. The service must know its address.
+    /// The page that the provider redirects to afterwards. Its URL must be registered with the provider.
     pub back: String,
 }
 
-/// Where they go.
+/// The redirect that starts an OpenID login.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct OpenIdBegun {
-    /// The service's address for this login.
+    /// The provider's authorization URL for this login.
     pub address: String,
-    /// The service sends this back. The page compares it: another login's code is not taken.
+    /// A value that the provider sends back. The page compares it in order to reject a code from another login.
     pub state: String,
 }
 
-/// What somebody shows to be let in.
+/// Login credentials.
 #[derive(Clone, Serialize, JsonSchema)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum Login {
@@ -36,19 +36,19 @@ pub enum Login {
     Password {
         /// The account's name.
         name: String,
-        /// Its password.
+        /// The account's password.
         password: String,
     },
-    /// A badge that was scanned.
+    /// A scanned badge.
     Badge {
-        /// The code on it.
+        /// The badge's code.
         badge: String,
     },
-    /// What the house's login service sent back.
+    /// The response from the member's OpenID provider.
     OpenId {
-        /// The code.
+        /// The authorization code.
         code: String,
-        /// The word that belongs to it.
+        /// The `state` value of this login.
         state: String,
     },
 }
@@ -72,97 +72,97 @@ impl<'de> Deserialize<'de> for Login {
     }
 }
 
-/// A session of somebody who was let in.
+/// The session of a logged-in user.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Session {
-    /// The token for all other calls.
+    /// The token for all other requests.
     pub token: String,
-    /// Until when it counts, in ms since 1970.
+    /// The token's expiry time, in Unix ms.
     pub until_ms: u64,
-    /// With this the session is renewed before that, for as long as somebody works.
+    /// The token for renewing the session before it expires, while the user is active.
     pub renewal: String,
     /// The account's name.
     pub name: String,
-    /// Whether the password is the one that the administrator was given: its owner should choose another.
+    /// Whether the account still has the initial password given to the administrator. The user should change it.
     pub is_initial: bool,
 }
 
-/// A session that is to last longer, or to end.
+/// A request to renew or end a session.
 #[derive(Clone, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Renewal {
-    /// What renews it.
+    /// The session's renewal token.
     pub renewal: String,
-    /// Whether it ends now.
+    /// Whether to end the session instead of renewing it.
     #[serde(default)]
     pub end: bool,
 }
 
-/// Another password, chosen by whoever knows the old one.
+/// A request to change a password, which requires the current one.
 #[derive(Clone, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewPassword {
     /// The account's name.
     pub name: String,
-    /// The old password.
+    /// The current password.
     pub password: String,
-    /// The new one: at least ten characters.
+    /// The new password, at least ten characters long.
     pub new: String,
 }
 
 /// The accounts of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Accounts {
-    /// By name.
+    /// The accounts, sorted by name.
     pub accounts: Vec<Account>,
 }
 
-/// Somebody who may log in.
+/// A user account.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 pub struct Account {
     /// The name.
     pub name: String,
-    /// The names of its owner's roles.
+    /// The names of the user's staff roles.
     pub staff: Vec<String>,
-    /// Whether nobody is let in by it.
+    /// Whether the account is closed and cannot log in.
     pub is_closed: bool,
     /// Whether it has a badge.
     pub has_badge: bool,
 }
 
-/// Somebody who is to be let in.
+/// A request to create an account.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewAccount {
-    /// The name for the audit log.
+    /// The user's name, as shown in the audit log.
     pub name: String,
-    /// The names of their roles, such as `nurse`.
+    /// The names of the user's staff roles, such as `nurse`.
     pub staff: Vec<String>,
 }
 
-/// What changes about an account. What is left out stays.
+/// Changes to an account. Omitted fields are left unchanged.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct AccountUpdate {
-    /// What its owner is.
+    /// The user's staff roles.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub staff: Option<Vec<String>>,
-    /// Whether nobody is let in by it.
+    /// Whether the account is closed and cannot log in.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub closed: Option<bool>,
-    /// Whether it gets another password, which the answer has.
+    /// Whether to generate a new password, which is returned in the response.
     pub new_password: bool,
-    /// Whether it gets a badge in place of any older one, whose code the answer has.
+    /// Whether to issue a new badge that replaces any existing one. Its code is returned in the response.
     pub new_badge: bool,
 }
 
-/// An account as it stands after a change, with what was made for its owner. It is told this once.
+/// A created or updated account with any newly generated credentials, which are shown only once.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct MadeAccount {
     /// The account.
     #[serde(flatten)]
     pub account: Account,
-    /// The first password.
+    /// The initial password.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub password: Option<String>,
     /// The code of the badge.

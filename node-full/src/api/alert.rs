@@ -1,71 +1,71 @@
-//! The alert inbox: what somebody has to look at, and what became of it.
+//! The alert inbox: incidents that need review, and their outcomes.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// Something to look at.
+/// An incident that needs review.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Alert {
-    /// Its name: time and chance.
+    /// The alert's ID, made of a timestamp and random bytes.
     pub id: String,
-    /// When, in ms since 1970.
+    /// The time of the alert, in Unix ms.
     pub time_ms: u64,
-    /// From where: `report`, `refusal`, `fork`, `outbox`, `emergency`.
+    /// The source: `report`, `refusal`, `fork`, `outbox` or `emergency`.
     pub cause: String,
-    /// What, as a code of the catalogue.
+    /// The alert's code in the message catalogue.
     pub code: String,
-    /// The member whose it is; nobody's is everybody's.
+    /// The member that the alert concerns. If absent, it concerns all members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub member: Option<u32>,
-    /// What belongs to it.
+    /// Additional details.
     pub details: Value,
-    /// What became of it, once somebody said.
+    /// The latest outcome, once one has been recorded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outcome: Option<Outcome>,
-    /// What was said before that, oldest first.
+    /// Earlier outcomes, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier: Vec<Outcome>,
 }
 
-/// What somebody said became of an alert.
+/// A recorded outcome of an alert.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Outcome {
-    /// What.
+    /// The kind of outcome.
     pub what: What,
-    /// Who said so.
+    /// The user who recorded it.
     pub by: String,
-    /// When, in ms since 1970.
+    /// The time at which it was recorded, in Unix ms.
     pub time_ms: u64,
 }
 
-/// What became of an alert. EMVS: an alert is a potential suspicion until then.
+/// The classification of an alert. As in EMVS, an alert is only a potential suspicion until it is classified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum What {
-    /// A slip: scanned twice, wrong data.
+    /// A handling error, such as a double scan or wrong data.
     Procedural,
-    /// Somebody's system was wrong.
+    /// A system error.
     Technical,
-    /// It was what it looked like; the authority was told.
+    /// The suspicion was confirmed and reported to the authority.
     Confirmed,
-    /// Somebody looks at it.
+    /// The alert is being investigated.
     UnderInvestigation,
 }
 
 /// Alerts, newest first.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Alerts {
-    /// Those of this answer.
+    /// The alerts on this page.
     pub alerts: Vec<Alert>,
-    /// What to ask `before` for older ones; null if there are none.
+    /// The `before` value for the next page of older alerts; null if there are none.
     pub next: Option<String>,
 }
 
-/// What became of an alert, as somebody says it.
+/// A request to record an alert's outcome.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SettledAlert {
-    /// What.
+    /// The kind of outcome.
     pub outcome: What,
 }

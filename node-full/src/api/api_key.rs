@@ -11,7 +11,7 @@ pub struct NewApiKey {
     pub name: String,
     /// The program's staff roles, such as `machine`; not `admin` or `patient`.
     pub staff: Vec<String>,
-    /// The purpose of its calls, such as `TREAT`. Dispensing and patients' records need one.
+    /// The purpose of its requests, such as `TREAT`. Required for dispensing and patient records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purpose: Option<String>,
 }
@@ -23,11 +23,11 @@ pub struct ApiKey {
     pub name: String,
     /// The program's staff roles.
     pub staff: Vec<String>,
-    /// The purpose of its calls.
+    /// The purpose of its requests.
     pub purpose: Option<String>,
-    /// When and by whom the key was created.
+    /// The time and author of the key's creation.
     pub created: KeyEvent,
-    /// When and by whom the key was revoked; null while it is valid.
+    /// The time and author of the key's revocation; null while it is valid.
     pub revoked: Option<KeyEvent>,
 }
 

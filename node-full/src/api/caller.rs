@@ -2,48 +2,48 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Who calls, by the token that was shown.
+/// The authenticated caller, as identified by the token.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "a caller is these things")]
+#[expect(clippy::exhaustive_structs, reason = "a caller has exactly these fields")]
 pub struct Caller {
-    /// The person or program, as the issuer names it.
+    /// The name that the token issuer gave the person or program.
     pub subject: String,
-    /// The member that it acts for.
+    /// The member that the caller acts for.
     pub member: medproof_core::identity::MemberId,
-    /// What it is there.
+    /// The caller's staff roles at that member.
     pub staff: Vec<Staff>,
-    /// Why it calls.
+    /// The purpose of use.
     pub purpose: Option<Purpose>,
 }
 
-/// What a person or program is in its organisation; stands in the token.
+/// The role of a person or program in its organisation, as stated in the token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Staff {
-    /// Gives medicines on a ward.
+    /// Administers medicines on a ward.
     Nurse,
-    /// Dispenses.
+    /// Dispenses medicines.
     Pharmacist,
-    /// Receives, stores, sends.
+    /// Receives, stores and ships goods.
     GoodsIn,
-    /// Answers for quality: releases, recalls.
+    /// Quality assurance: releases and recalls.
     Qa,
-    /// Keeps patients' records.
+    /// Maintains patient records.
     Records,
-    /// Reads logs and figures.
+    /// Reads logs and statistics.
     Auditor,
     /// Runs the node.
     Admin,
-    /// Works for the authority.
+    /// Works for the regulatory authority.
     Regulator,
-    /// A patient, for the patient's own records.
+    /// A patient, with access to their own records.
     Patient,
     /// A program: warehouse system, pharmacy system, scanner.
     Machine,
 }
 
-/// Why a person's data or a pack is touched: purpose of use, HL7 v3.
+/// The HL7 v3 purpose of use for accessing personal data or a pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "UPPERCASE")]
 #[value(rename_all = "UPPER")]
@@ -60,7 +60,7 @@ pub enum Purpose {
 }
 
 impl Caller {
-    /// The name of the one patient whose data the caller may see, where the token was made for a patient.
+    /// Returns the only patient whose data the caller may see, if this is a patient's token.
     pub fn own_patient(&self) -> Option<&str> {
         self.staff.contains(&Staff::Patient).then_some(&self.subject)
     }
@@ -81,7 +81,7 @@ impl Staff {
         Self::Machine,
     ];
 
-    /// Its name in tokens.
+    /// Returns the name used in tokens.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Nurse => "nurse",
@@ -97,7 +97,7 @@ impl Staff {
         }
     }
 
-    /// The purpose of a token for which none was named.
+    /// Returns the default purpose for tokens with this role.
     pub const fn usual_purpose(self) -> Purpose {
         match self {
             Self::Nurse | Self::Pharmacist => Purpose::Treat,
@@ -111,7 +111,7 @@ impl Purpose {
     /// All purposes.
     pub const ALL: [Self; 4] = [Self::Treat, Self::Etreat, Self::Hoperat, Self::Patrqt];
 
-    /// Its code in tokens.
+    /// Returns the code used in tokens.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Treat => "TREAT",

@@ -5,22 +5,22 @@ use medproof_core::leaf::Parameters;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The anchor, for people who compare fingerprints.
+/// A summary of the anchor, for comparing fingerprints.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct AnchorView {
     /// The chain's id, hexadecimal.
     pub chain_id: String,
-    /// What the chain is called.
+    /// The chain's name.
     pub name: String,
     /// The anchor's fingerprint.
     pub fingerprint: String,
     /// The height of its header.
     pub height: u64,
-    /// Until when a new client can begin with it, in ms since 1970.
+    /// The time until which a new client can start from this anchor, in Unix ms.
     pub until_ms: u64,
-    /// Whether it is a demonstration.
+    /// Whether this is a demo chain.
     pub demo: bool,
-    /// The key of the log's checkpoints, as verifiers of notes write it.
+    /// The key that signs the log's checkpoints, in the verifier key format of signed notes.
     pub checkpoint_key: String,
     /// The node's clock, in ms since 1970.
     pub now_ms: u64,
@@ -31,32 +31,32 @@ pub struct AnchorView {
 pub struct HeaderView {
     /// Its height.
     pub height: u64,
-    /// When it was made, in ms since 1970.
+    /// The block time, in Unix ms.
     pub time_ms: u64,
     /// Its hash, hexadecimal.
     pub hash: String,
     /// The chain's id, hexadecimal.
     pub chain_id: String,
-    /// How many events the log has.
+    /// Number of events in the log.
     pub log_size: Option<u64>,
 }
 
-/// What a client needs to reach the newest header.
+/// A summary of the update that brings a client to the newest header.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct UpdateView {
     /// The newest header.
     #[serde(flatten)]
     pub header: HeaderView,
-    /// How often other validators took over on the way.
+    /// Number of validator set changes in the update.
     pub hand_overs: usize,
-    /// Whether it shows that nothing was taken out of the log.
+    /// Whether the update proves that nothing was removed from the log.
     pub history_shown: bool,
 }
 
-/// Who signs.
+/// The current validator set.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct SigningSet {
-    /// The newest block.
+    /// The height of the newest block.
     pub height: u64,
     /// The validators that sign the next one.
     pub validators: Vec<ValidatorView>,
@@ -68,30 +68,30 @@ pub struct SigningSet {
 pub struct ValidatorView {
     /// Its key, hexadecimal.
     pub key: String,
-    /// How much its vote weighs.
+    /// Its voting power.
     pub power: u32,
 }
 
-/// Other validators.
+/// A request to replace the validator set.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewValidators {
-    /// All that are to sign from then on.
+    /// The complete new set.
     pub validators: Vec<ValidatorView>,
 }
 
 /// The chain's parameters.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ParametersView {
-    /// After how many ms without events there is a block all the same.
+    /// The idle time after which an empty block is produced, in ms.
     pub heartbeat_ms: u32,
-    /// For how many days something can be undone.
+    /// Number of days during which an action can be undone.
     pub undo_days: u8,
-    /// How long clients rely on a header, in ms.
+    /// The period for which clients trust a header, in ms.
     pub trusting_period_ms: u64,
 }
 
-/// What is in force.
+/// The current chain parameters and rules version.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct InForce {
     /// The parameters.
@@ -101,41 +101,41 @@ pub struct InForce {
     pub rules_version: u32,
 }
 
-/// Other parameters; those that are not named stay.
+/// A request to change the chain parameters. Omitted ones are left unchanged.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewParameters {
-    /// After how many ms without events there is a block all the same.
+    /// The idle time after which an empty block is produced, in ms.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub heartbeat_ms: Option<u32>,
-    /// For how many days something can be undone.
+    /// Number of days during which an action can be undone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub undo_days: Option<u8>,
-    /// How long clients rely on a header, in ms.
+    /// The period for which clients trust a header, in ms.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trusting_period_ms: Option<u64>,
-    /// Newer rules; by themselves.
+    /// A newer rules version. It cannot be combined with other changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rules_version: Option<u32>,
 }
 
-/// The program runs.
+/// The liveness response: the process is running.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Live {
-    /// `live`.
+    /// Always `live`.
     pub status: String,
 }
 
-/// The node serves, and its newest header is not old.
+/// The readiness response: the node is serving and its newest header is recent.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Ready {
-    /// `ready`.
+    /// Always `ready`.
     pub status: String,
-    /// The newest block.
+    /// The height of the newest block.
     pub height: u64,
-    /// How old it is, in ms.
+    /// The age of the newest block, in ms.
     pub age_ms: u64,
-    /// The nodes of the chain.
+    /// The health of the chain's nodes.
     pub network: NetworkHealth,
 }
 

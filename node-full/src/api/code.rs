@@ -1,7 +1,8 @@
 //! The error codes of the node, each with its stable text and its category.
 //!
-//! Decisions compare codes; their texts are for programs, and keys of the message catalogue. A new code is one line of the
-//! table below. What the rules, lists, documents, scans, proofs and the store say has its code where it is decided.
+//! Logic compares codes, not strings. The strings are for API clients and are the keys of the message catalogue. To add
+//! a code, add a line to the table below. The rules, lists, documents, scans, proofs and the store define their own
+//! codes.
 
 use medproof_core::{client::TrustError, encoding::DecodeError, log::LogError, scan::ScanError};
 use medproof_epcis::{fault, mapping};
@@ -50,31 +51,31 @@ pub enum ErrorKind {
 
 macro_rules! codes {
     ($($name:ident = $text:literal => $kind:ident,)*) => {
-        /// Why something was refused, or failed.
+        /// The reason that a request was rejected or failed.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[non_exhaustive]
         pub enum Code {
             $(#[doc = concat!("`", $text, "`")] $name,)*
             /// The ledger's rules refuse an event.
             Rule(Rule),
-            /// A list of medicines, lots or packs.
+            /// An error in a list of medicines, lots or packs.
             List(ListCode),
-            /// An EPCIS document.
+            /// An error in an EPCIS document.
             Epcis(&'static str),
-            /// An EPCIS document that is too large.
+            /// An EPCIS document exceeds a size limit.
             EpcisLimit(&'static str),
-            /// A scan.
+            /// An error in a scanned code.
             Scan(ScanError),
-            /// Other bytes that somebody sent, such as a proof.
+            /// An error in other untrusted input, such as a proof.
             Trust(&'static str),
-            /// The store.
+            /// A store error.
             Store(&'static str),
-            /// A server that holds a part of the store.
+            /// A remote server that holds part of the store is unavailable.
             Away(&'static str),
         }
 
         impl Code {
-            /// The stable text.
+            /// Returns the stable code string.
             pub const fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$name => $text,)*
@@ -99,7 +100,7 @@ macro_rules! codes {
                 }
             }
 
-            /// The code with this text, which another node or version may have written: the node's own, a rule's or a list's.
+            /// Looks up a node, rule or list code by its string, which may come from another node or version.
             pub fn find(text: &str) -> Option<Self> {
                 let own = [$(Self::$name,)*].into_iter().find(|code| code.as_str() == text);
                 own.or_else(|| Rule::find(text).map(Self::Rule)).or_else(|| ListCode::find(text).map(Self::List))

@@ -12,7 +12,7 @@ pub struct NewDispensing {
     pub code: String,
     /// The id of the FHIR `Patient`.
     pub patient: String,
-    /// Number of units, such as tablets. Without it, all that is left in the pack.
+    /// Number of units, such as tablets. Defaults to all that is left in the pack.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<NonZeroU16>,
 }
@@ -25,7 +25,7 @@ pub struct UndoDispensing {
     pub code: String,
     /// The id of the dispensing.
     pub dispensing: String,
-    /// Number of units that the patient returns. Without it, the dispensing was a mistake and all of it goes back.
+    /// Number of units that the patient returns. If omitted, the whole dispensing is reversed as a mistake.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<NonZeroU16>,
 }
@@ -38,14 +38,14 @@ pub struct Dispensing {
     pub id: String,
     /// The id of its event, hexadecimal.
     pub event: String,
-    /// `pending` while no quorum answers. The node keeps the event and sends it until one does.
+    /// `pending` while no quorum is available. The node stores the event and retries until one is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ledger: Option<String>,
     /// Time of the dispensing, Unix ms.
     pub time_ms: u64,
     /// Units dispensed.
     pub amount: u16,
-    /// Units that came back since.
+    /// Units returned since.
     pub returned: u16,
     /// The person or program that dispensed, if that was at this node.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -1,4 +1,4 @@
-//! What went wrong, as a code with values; the sentences are in the message catalogue.
+//! The node's error type: a code with values. The texts are in the message catalogue.
 
 use crate::api::code::Code;
 use medproof_rules::Refusal;
@@ -11,7 +11,7 @@ use std::{
     sync::Arc,
 };
 
-/// A failure that a person is told about: a code of the message catalogue and what it names.
+/// A user-facing error: a message catalogue code and its placeholder values.
 #[derive(Clone, Debug)]
 pub struct Fault {
     code: Code,
@@ -19,16 +19,16 @@ pub struct Fault {
     source: Option<Arc<dyn Error + Send + Sync>>,
 }
 
-/// The answer of whatever may fail in the node.
+/// The result type of node operations.
 pub type Result<T = ()> = std::result::Result<T, Fault>;
 
 impl Fault {
-    /// A failure without values.
+    /// Creates an error without values.
     pub fn new(code: impl Into<Code>) -> Self {
         Self { code: code.into(), values: Vec::new(), source: None }
     }
 
-    /// The same failure, naming one thing more: the value of the placeholder `name`.
+    /// Adds a value for the placeholder `name`.
     #[must_use]
     pub fn with(mut self, name: &'static str, value: impl fmt::Display) -> Self {
         self.values.push((name, value.to_string()));
@@ -49,7 +49,7 @@ impl Fault {
         self.with("cause", &cause).with_source(cause)
     }
 
-    /// A file that could not be read or written.
+    /// Creates the error for a file that could not be read or written.
     pub fn file(path: &Path, cause: &io::Error) -> Self {
         // `io::Error` is not `Clone`.
         let copy = cause
@@ -58,7 +58,7 @@ impl Fault {
         Self::new(Code::NodeFile).with("path", path.display()).caused_by(copy)
     }
 
-    /// A file whose contents are not what they should be.
+    /// Creates the error for a file with invalid contents.
     pub fn contents(path: &Path, cause: impl fmt::Display) -> Self {
         Self::new(Code::NodeFileContents).with("path", path.display()).with("cause", cause)
     }
@@ -68,17 +68,17 @@ impl Fault {
         Self::new(Code::NodeFileContents).with("path", path.display()).caused_by(cause)
     }
 
-    /// Its code.
+    /// Returns the code.
     pub const fn code(&self) -> Code {
         self.code
     }
 
-    /// Whether the ledger's rules refuse, and not this node.
+    /// Returns true if the error is a refusal by the ledger's rules, not by this node.
     pub const fn is_of_rules(&self) -> bool {
         matches!(self.code, Code::Rule(_))
     }
 
-    /// Values for the placeholders of the code's sentences.
+    /// Returns the placeholder values for the message.
     pub fn values(&self) -> &[(&'static str, String)] {
         &self.values
     }

@@ -1,4 +1,4 @@
-//! Lots, packs and units, as somebody makes them.
+//! Requests that create lots, packs and units.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -12,7 +12,7 @@ pub struct NewLot {
     pub product: String,
     /// The lot's number.
     pub lot: String,
-    /// The last day of use, `YYYY-MM-DD`.
+    /// The expiry date, `YYYY-MM-DD`.
     pub expiry: String,
 }
 
@@ -24,7 +24,7 @@ pub struct NewPacks {
     pub product: String,
     /// The lot, which has been released.
     pub lot: String,
-    /// How many units are in a pack, where they can be given out one by one.
+    /// Number of units per pack, if they can be dispensed individually.
     #[serde(default = "one")]
     #[schemars(with = "u16")]
     pub quantity: NonZeroU16,
@@ -32,11 +32,11 @@ pub struct NewPacks {
     pub serials: Vec<String>,
 }
 
-/// Other codes on packs.
+/// A request to register additional codes for packs.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewPackAliases {
-    /// One for each pack.
+    /// One alias per pack.
     pub aliases: Vec<NewPackAlias>,
 }
 
@@ -44,19 +44,19 @@ pub struct NewPackAliases {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewPackAlias {
-    /// The other code.
+    /// The additional code.
     pub alias: String,
     /// The code under which the pack is registered.
     pub pack: String,
 }
 
-/// What goes into a case or onto a pallet, or out of it.
+/// The items to pack into, or unpack from, a case or pallet.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UnitContents {
     /// The unit's SSCC.
     pub sscc: String,
-    /// Scans of what goes in or out; when unpacking, all of it if there are none.
+    /// Scans of the items. When unpacking, an empty list means all of them.
     #[serde(default)]
     pub items: Vec<String>,
 }

@@ -1,30 +1,30 @@
-//! How the node is, for those who run it.
+//! Node health information for operators.
 
 use super::network::NetworkHealth;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The program, its newest block, its disk and its last backup.
+/// The node's version, newest block, disk usage and last backup.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct NodeHealth {
     /// The program's version.
     pub version: String,
-    /// The newest block.
+    /// The height of the newest block.
     pub height: u64,
-    /// When it was made, in ms since 1970.
+    /// The time of the newest block, in Unix ms.
     pub time_ms: u64,
-    /// Whether the next one is late: then changes wait for the validators.
+    /// Whether the next block is overdue. If so, changes are waiting for the validators.
     pub late: bool,
-    /// Events that wait for a block.
+    /// Number of events waiting for a block.
     pub waiting: usize,
-    /// How large the ledger's file is.
+    /// Size of the ledger file, in bytes.
     pub ledger_bytes: u64,
-    /// How much of its disk is free.
+    /// Free space on the ledger's disk, in bytes.
     pub free_bytes: u64,
-    /// When the last backup was finished, in ms since 1970.
+    /// The time at which the last backup finished, in Unix ms.
     pub backup_ms: Option<u64>,
-    /// Full days since then; without a backup, since the ledger began.
+    /// Full days since the last backup, or since the ledger began if there is none.
     pub days_without_backup: u64,
-    /// The nodes of the chain.
+    /// The health of the chain's nodes.
     pub network: NetworkHealth,
 }

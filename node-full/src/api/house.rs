@@ -1,76 +1,76 @@
-//! What a member keeps of its own house, which the ledger does not know: wards, reorder levels, what came in and went out when.
+//! A member's own inventory data, which is not on the ledger: wards, reorder levels and monthly totals.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A place in the house to which packs are issued.
+/// A location in the hospital to which packs are issued.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 pub struct Ward {
-    /// The place as events name it: a GLN as a number, or one that the member gave it.
+    /// The site number used in events: a GLN, or a number assigned by the member.
     pub site: u64,
-    /// What people call it.
+    /// The ward's display name.
     pub name: String,
 }
 
 /// The wards of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Wards {
-    /// By name.
+    /// The wards, sorted by name.
     pub wards: Vec<Ward>,
 }
 
-/// A ward that is named, named anew, or taken off the list.
+/// A request to add, rename or remove a ward.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewWard {
-    /// Which one; without it the ward of this name, or else a new one.
+    /// The ward's site number. If omitted, the ward with this name is used, or a new one is created.
     pub site: Option<u64>,
-    /// Its name; without it the ward is taken off the list.
+    /// The ward's name. If omitted, the ward is removed.
     pub name: Option<String>,
 }
 
-/// When a medicine has to be ordered again.
+/// The stock level at which a medicine must be reordered.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 pub struct ReorderLevel {
     /// The product's code.
     pub product: String,
-    /// With fewer packs than this it is time.
+    /// The number of packs below which to reorder.
     pub level: u64,
-    /// So many are here that can be given out.
+    /// Number of packs in stock that can be dispensed.
     pub packs: u64,
 }
 
 /// The reorder levels of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ReorderLevels {
-    /// By product.
+    /// The levels, sorted by product.
     pub levels: Vec<ReorderLevel>,
 }
 
-/// Another reorder level.
+/// A request to set or remove a reorder level.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewReorderLevel {
     /// The product's code.
     pub product: String,
-    /// The level; without it there is none any more.
+    /// The new level. If omitted, the level is removed.
     pub level: Option<u64>,
 }
 
-/// What was received and given out in one month.
+/// The packs received and dispensed in one month.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 pub struct Month {
     /// The month, `YYYY-MM`.
     pub month: String,
-    /// Whole packs given out, without those that were taken back.
+    /// Whole packs dispensed, excluding those returned.
     pub packs: u64,
-    /// Packs received, also from places of the same member.
+    /// Packs received, including from the member's other sites.
     pub received: u64,
 }
 
-/// What the caller's member received and gave out.
+/// The monthly totals of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Given {
-    /// Months in which anything was, oldest first.
+    /// The months with any activity, oldest first.
     pub months: Vec<Month>,
 }

@@ -1,101 +1,101 @@
-//! Lists of medicines, lots and packs: what registering one would do, and what it did.
+//! Importing lists of medicines, lots and packs: previews and results.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// What becomes of a product, lot or pack.
+/// The outcome of importing a product, lot or pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fate {
     /// It will be registered.
     New,
-    /// It is registered, as the list says it.
+    /// It is already registered with the same data.
     Known,
-    /// It cannot be registered; a fault of the list says why.
+    /// It cannot be registered; an error in `refused` gives the reason.
     Refused,
 }
 
-/// How many of each fate there are.
+/// The number of items with each outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 pub struct Count {
     /// To be registered.
     pub new: usize,
-    /// Registered.
+    /// Already registered.
     pub known: usize,
     /// Refused.
     pub refused: usize,
 }
 
-/// What registering a list would do.
+/// A preview of importing a list.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ListPreview {
-    /// How many products are new, known and refused.
+    /// Product counts by outcome.
     pub products: Count,
-    /// How many lots.
+    /// Lot counts by outcome.
     pub lots: Count,
-    /// How many packs.
+    /// Pack counts by outcome.
     pub packs: Count,
-    /// What becomes of each product and lot.
+    /// The outcome for each product and lot.
     pub fates: Fates,
-    /// What becomes of the first rows.
+    /// The outcomes for the first rows.
     pub rows: Vec<ListRow>,
-    /// How many rows cannot be registered.
+    /// The number of rows that cannot be registered.
     pub refused_rows: usize,
-    /// Why not, as problem documents with the row and column.
+    /// The errors, as problem documents with the row and column.
     pub refused: Vec<Value>,
-    /// What to look at, in the same form.
+    /// Warnings, in the same format.
     pub notes: Vec<Value>,
-    /// The list in parts, each a body of `/v1/import`; if they were asked for.
+    /// The list split into request bodies for `/v1/import`, if requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub parts: Option<Value>,
 }
 
-/// What becomes of each product and lot of a list, in its order.
+/// The outcome for each product and lot of a list, in list order.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Fates {
-    /// Of the products.
+    /// Product outcomes.
     pub products: Vec<Fate>,
-    /// Of the lots.
+    /// Lot outcomes.
     pub lots: Vec<Fate>,
 }
 
-/// What becomes of one row.
+/// One row of a list and its outcome.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ListRow {
     /// The row's number.
     pub row: u32,
-    /// What becomes of it.
+    /// The row's outcome.
     pub fate: Fate,
     /// The product's code.
     pub product: String,
     /// The product's name in Chinese.
     pub name_zh: Option<String>,
-    /// In English.
+    /// The product's name in English.
     pub name_en: Option<String>,
-    /// The lot, where the row is about one.
+    /// The lot number, if the row has one.
     pub lot: Option<String>,
-    /// The last day of use, `YYYY-MM-DD`.
+    /// The expiry date, `YYYY-MM-DD`.
     pub expiry: Option<String>,
-    /// The serial, where the row is about a pack.
+    /// The serial number, if the row describes a pack.
     pub serial: Option<String>,
 }
 
-/// What registering a list did.
+/// The result of importing a list.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ListRegistered {
-    /// What was expected.
+    /// The preview computed before the import.
     #[serde(flatten)]
     pub preview: ListPreview,
-    /// How many were registered.
+    /// The number of items registered.
     pub done: Registered,
-    /// The newest block with them.
+    /// The height of the last block of the import.
     pub height: u64,
     /// Rows that the ledger refused, as problem documents.
     pub failed: Vec<Value>,
 }
 
-/// How many were registered.
+/// The number of items that an import registered.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Registered {
     /// Products.

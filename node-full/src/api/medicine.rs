@@ -14,7 +14,7 @@ use medproof_core::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// A medicine as somebody registers or changes it.
+/// A request to register or update a medicine.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewMedicine {
@@ -24,78 +24,78 @@ pub struct NewMedicine {
     pub name_zh: String,
     /// The name in English.
     pub name_en: String,
-    /// Who holds the approval.
+    /// The marketing authorisation holder.
     pub holder: String,
     /// The form, such as `capsule`.
     pub form: String,
     /// The strength, such as `500 mg`.
     pub strength: String,
-    /// How much is in a pack.
+    /// The quantity in one pack.
     pub pack_size: String,
-    /// The approval's number.
+    /// The approval number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub approval_number: Option<String>,
     /// The ATC code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub atc: Option<String>,
-    /// Whether all serials are random, so that nobody can guess one.
+    /// Whether all serial numbers are random and cannot be guessed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub random_serials: Option<bool>,
-    /// How it is stored; `null` for none.
+    /// The storage limits; `null` for none.
     #[serde(default, deserialize_with = "stated", skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<Limits>")]
     pub limits: Option<Option<Limits>>,
-    /// To whom a product goes over that is changed.
+    /// The new issuer, when an update transfers the product.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub issuer: Option<u32>,
 }
 
-/// At which temperatures a medicine is stored.
+/// The storage temperature limits of a medicine.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Limits {
-    /// The lowest, in tenths of a degree Celsius.
+    /// The minimum temperature, in tenths of a degree Celsius.
     pub min_decicelsius: i16,
-    /// The highest.
+    /// The maximum temperature, in tenths of a degree Celsius.
     pub max_decicelsius: i16,
-    /// For how many minutes in all it may be outside.
+    /// The total time allowed outside the range, in minutes.
     pub cumulative_minutes: u16,
 }
 
-/// Another code of a product.
+/// An alternative code for a product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewProductAlias {
-    /// The other code.
+    /// The alternative code.
     pub alias: String,
     /// The product's code.
     pub product: String,
 }
 
-/// What the box of a medicine should say.
+/// The details that should be printed on a medicine's box.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct MedicineInfo {
     /// The name in Chinese.
     pub name_zh: String,
     /// The name in English.
     pub name_en: String,
-    /// Who holds the approval.
+    /// The marketing authorisation holder.
     pub holder: String,
     /// The form.
     pub form: String,
     /// The strength.
     pub strength: String,
-    /// How much is in a pack.
+    /// The quantity in one pack.
     pub pack_size: String,
-    /// The approval's number.
+    /// The approval number.
     pub approval_number: String,
     /// The ATC code.
     pub atc: String,
-    /// How it is stored, if that is stated.
+    /// The storage limits, if any.
     pub limits: Option<Limits>,
 }
 
-/// A product that is registered.
+/// A registered product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Product {
     /// Its code, as `scheme:code`.
@@ -104,13 +104,13 @@ pub struct Product {
     pub aliases: Vec<String>,
     /// The name of its state.
     pub state: String,
-    /// The member that answers for it.
+    /// The member responsible for it.
     pub issuer: u32,
     /// Whether all its serials are random.
     pub random_serials: bool,
-    /// What its box should say.
+    /// The details that should be printed on its box.
     pub info: Option<MedicineInfo>,
-    /// The same as a message, of which the ledger holds the hash: a client shows names only after comparing.
+    /// `info` as an encoded message. The ledger holds its hash, which clients check before they show the names.
     pub info_message: Option<String>,
 }
 
@@ -129,35 +129,35 @@ pub struct Medicine {
 pub struct MedicineLot {
     /// Its number.
     pub lot: String,
-    /// The last day of use, `YYYY-MM-DD`.
+    /// The expiry date, `YYYY-MM-DD`.
     pub expiry: String,
     /// The name of its state.
     pub state: String,
 }
 
-/// Medicines that were found.
+/// The results of a medicine search.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Medicines {
-    /// Those of this answer.
+    /// The medicines on this page.
     pub medicines: Vec<Medicine>,
-    /// How many there are in all.
+    /// The total number of matches.
     pub total: usize,
-    /// Whether none is written as it was asked for, and these are written nearly so.
+    /// Whether these are approximate matches, because nothing matched exactly.
     #[serde(default)]
     pub similar: bool,
 }
 
-/// A medicine that was registered.
+/// The result of registering a medicine.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct RegisteredMedicine {
-    /// Where that stands.
+    /// The event's position on the ledger.
     #[serde(flatten)]
     pub recorded: Recorded,
-    /// What was registered.
+    /// The registered details.
     pub info: MedicineInfo,
 }
 
-/// What a product is called.
+/// A product's names.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Names {
     /// In Chinese.
@@ -167,7 +167,7 @@ pub struct Names {
 }
 
 impl NewMedicine {
-    /// What the ledger keeps of it; what is not said is as it `stands`.
+    /// Converts to the ledger's type, taking omitted fields from `stands`.
     pub(crate) fn into_info(self, stands: Option<ProductInfo>) -> ProductInfo {
         let (approval_number, atc, limits) =
             stands.map(|info| (info.approval_number, info.atc, info.limits)).unwrap_or_default();
@@ -186,7 +186,7 @@ impl NewMedicine {
 }
 
 impl Product {
-    /// What the ledger says of `product`.
+    /// Builds the API view of `product` from its ledger data.
     pub(crate) fn new(
         product: &ProductCode,
         leaf: &leaf::Product,
@@ -248,7 +248,7 @@ impl From<Limits> for StorageLimits {
     }
 }
 
-/// A field that is there, even if it is `null`.
+/// Deserializes a present field as `Some`, even if it is `null`.
 fn stated<'de, T: Deserialize<'de>, D: Deserializer<'de>>(from: D) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(from).map(Some)
 }

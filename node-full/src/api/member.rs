@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewMember {
-    /// Its number, never used before.
+    /// The member number, which must be unused.
     pub member: u32,
-    /// What it may do.
+    /// Its roles.
     pub roles: Vec<Role>,
     /// The name in Chinese.
     pub name_zh: String,
@@ -25,15 +25,15 @@ pub struct NewMember {
     pub domains: Vec<String>,
     /// Its first key, hexadecimal.
     pub key: String,
-    /// That key's signature over its registration, hexadecimal.
+    /// The key's signature over its registration, hexadecimal.
     pub signature: String,
 }
 
-/// What changes about a member.
+/// A change to a member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(tag = "change", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum MemberUpdate {
-    /// What it is called; all of it anew.
+    /// Replaces all of the member's details.
     Info {
         /// The name in Chinese.
         name_zh: String,
@@ -46,73 +46,73 @@ pub enum MemberUpdate {
         #[serde(default)]
         domains: Vec<String>,
     },
-    /// Its roles.
+    /// Replaces the member's roles.
     Roles {
-        /// Those that it has from now on.
+        /// The new roles.
         roles: Vec<Role>,
     },
-    /// It does nothing for now.
+    /// Suspends the member.
     Suspend {
-        /// Why: 1 own wish, 2 licence ended, 3 key incident, 4 order of an authority.
+        /// The reason: 1 own request, 2 licence ended, 3 key incident, 4 order of an authority.
         #[serde(default)]
         reason: u8,
     },
-    /// It acts again.
+    /// Lifts a suspension.
     Resume {
-        /// Why.
+        /// The reason code.
         #[serde(default)]
         reason: u8,
     },
-    /// It does nothing any more.
+    /// Excludes the member permanently.
     Exclude {
-        /// Why.
+        /// The reason code.
         #[serde(default)]
         reason: u8,
     },
 }
 
-/// What changes about a member's keys.
+/// A change to a member's keys.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(tag = "change", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum KeyUpdate {
-    /// The node makes the next key, keeps it, and revokes the one that it signs with.
+    /// The node generates and stores a new key, and revokes its current signing key.
     Rotate,
-    /// A key that somebody else keeps.
+    /// Registers a key held outside this node.
     Register {
         /// The key, hexadecimal.
         key: String,
-        /// That key's signature over its registration, hexadecimal.
+        /// The key's signature over its registration, hexadecimal.
         signature: String,
-        /// From when it counts, in ms since 1970.
+        /// The start of its validity, in ms since 1970.
         #[serde(default)]
         valid_from_ms: u64,
     },
-    /// It counts no more.
+    /// Revokes a key.
     Revoke {
         /// The key's number.
         number: u16,
     },
-    /// Others may have signed with it since then.
+    /// Marks a key as compromised.
     Compromised {
         /// The key's number.
         number: u16,
-        /// Since when, in ms since 1970.
+        /// The time of the compromise, in ms since 1970.
         since_ms: u64,
     },
 }
 
-/// Who the token says that its bearer is.
+/// The caller's identity, according to the token.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Me {
     /// The person's or program's name.
     pub subject: String,
-    /// The member for which it acts.
+    /// The member the caller acts for.
     pub member: u32,
-    /// What the member is.
+    /// The member's roles.
     pub member_roles: Vec<Role>,
-    /// What the bearer may do.
+    /// The caller's staff roles.
     pub roles: Vec<String>,
-    /// Why it may see patients' data.
+    /// The caller's purpose for accessing patient data.
     pub purpose: Option<String>,
     /// Whether this node signs for the member.
     pub signs: bool,
@@ -121,7 +121,7 @@ pub struct Me {
 /// The members, by number.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Members {
-    /// All of them.
+    /// All members.
     pub members: Vec<Member>,
 }
 
@@ -134,7 +134,7 @@ pub struct Member {
     pub state: String,
     /// Its keys.
     pub keys: Vec<MemberKey>,
-    /// What it is.
+    /// Its roles.
     pub roles: Vec<Role>,
     /// The name in Chinese.
     pub name_zh: String,
@@ -153,10 +153,10 @@ pub struct MemberKey {
     pub number: u16,
     /// The key, hexadecimal.
     pub public: String,
-    /// From when it counts, in ms since 1970.
+    /// The start of its validity, in ms since 1970.
     pub valid_from_ms: u64,
-    /// Until when, if it counts no more.
+    /// The revocation time, if revoked.
     pub revoked_at_ms: Option<u64>,
-    /// Since when others may have signed with it.
+    /// The time from which it is considered compromised.
     pub compromised_since_ms: Option<u64>,
 }

@@ -17,20 +17,20 @@ pub enum Language {
     Chinese,
 }
 
-/// What a person is told about one code.
+/// The user-facing text for one code.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[non_exhaustive]
 pub struct Message {
-    /// What happened, in one line.
+    /// A one-line summary.
     pub title: String,
-    /// What that means.
+    /// An explanation.
     pub detail: String,
-    /// What to do.
+    /// The suggested next step.
     pub next: String,
 }
 
 impl Language {
-    /// The best language for an `Accept-Language` header, RFC 9110 section 12.5.4.
+    /// Picks the best language for an `Accept-Language` header (RFC 9110 section 12.5.4).
     pub fn of_header(header: &str) -> Self {
         let mut best = (Self::default(), 0);
         for range in header.split(',') {
@@ -43,12 +43,12 @@ impl Language {
         best.0
     }
 
-    /// The language of a locale such as `zh_CN.UTF-8`, as `LANG` has it.
+    /// Returns the language of a `LANG`-style locale such as `zh_CN.UTF-8`.
     pub fn of_locale(locale: &str) -> Self {
         Self::of_tag(locale.split(['_', '.', '@']).next().unwrap_or_default()).unwrap_or_default()
     }
 
-    /// Its tag, RFC 5646.
+    /// Returns the RFC 5646 language tag.
     pub const fn tag(self) -> &'static str {
         match self {
             Self::English => "en",
@@ -65,7 +65,7 @@ impl Language {
     }
 }
 
-/// The message of a code.
+/// Looks up the message for a code.
 pub fn find(code: &str, language: Language) -> Option<&'static Message> {
     let catalogue = match language {
         Language::English => &ENGLISH,
@@ -74,9 +74,9 @@ pub fn find(code: &str, language: Language) -> Option<&'static Message> {
     catalogue.get(code)
 }
 
-/// The message of a code, with `values` in the places of its placeholders.
+/// Renders the message for a code, filling its placeholders from `values`.
 ///
-/// A detail of which a placeholder has no value is left out; a code without a message has itself as its title.
+/// A text with an unfilled placeholder is left empty. An unknown code is used as its own title.
 pub fn tell(code: &str, values: &BTreeMap<String, String>, language: Language) -> Message {
     let Some(message) = find(code, language) else {
         return Message { title: code.into(), detail: String::new(), next: String::new() };
@@ -91,7 +91,7 @@ pub fn tell(code: &str, values: &BTreeMap<String, String>, language: Language) -
     Message { title: fill(&message.title), detail: fill(&message.detail), next: fill(&message.next) }
 }
 
-/// A weight `q=0.8` in thousandths.
+/// Parses a weight such as `q=0.8` into thousandths.
 fn thousandths(weight: &str) -> u32 {
     let value = weight.trim_start_matches("q=").parse::<f32>().unwrap_or(0.0);
     (value.clamp(0.0, 1.0) * 1_000.0) as u32
@@ -102,7 +102,7 @@ static ENGLISH: LazyLock<HashMap<String, Message>> =
 static CHINESE: LazyLock<HashMap<String, Message>> =
     LazyLock::new(|| read(include_str!("../../../core/messages/zh-Hans.json")));
 
-/// The catalogues are part of the program, and a test reads them; an unreadable one would leave codes.
+/// Parses an embedded catalogue. A test checks both; if one were invalid, users would see bare codes.
 fn read(json: &str) -> HashMap<String, Message> {
     serde_json::from_str(json).unwrap_or_default()
 }

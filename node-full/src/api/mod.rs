@@ -1,6 +1,6 @@
-//! What the node is asked and answers, and what it says when it refuses or fails, to programs and to people.
+//! The API's request and response types, errors and user-facing messages.
 //!
-//! The types of requests and answers are those of the handlers, of the commands and of the description at `/openapi.json`.
+//! The HTTP handlers, the CLI and the OpenAPI description at `/openapi.json` all share these types.
 
 pub mod account;
 pub mod alert;

@@ -1,4 +1,4 @@
-//! How requests and answers name things: products, lots, units, days.
+//! Parsing and formatting of the API's identifiers: products, lots, units and dates.
 
 pub(crate) use super::{
     identifiers::{product_text, state_name},
@@ -8,7 +8,8 @@ pub(crate) use super::{
 use super::{identifiers, invalid, problem::Problem};
 use medproof_core::identity::{Day, Lot, ProductCode, Scheme, Sscc};
 
-/// A product code: a GTIN of 12 to 14 digits, or `scheme:code` with scheme `1` GTIN, `2` PZN, `3` China, `4` national.
+/// Parses a product code: a GTIN of 12 to 14 digits, or `scheme:code` with scheme `1` GTIN, `2` PZN, `3` China, `4`
+/// national.
 pub fn product(text: &str) -> Result<ProductCode, Problem> {
     identifiers::parse_product(text).ok_or_else(|| invalid_product(text))
 }
@@ -26,17 +27,17 @@ fn invalid_product(text: &str) -> Problem {
     }
 }
 
-/// A lot number.
+/// Parses a lot number.
 pub fn lot(text: &str) -> Result<Lot, Problem> {
     Lot::new(text).map_err(|error| invalid::opaque_text("lot", text, error))
 }
 
-/// An SSCC of 18 digits.
+/// Parses an 18-digit SSCC.
 pub(crate) fn sscc(text: &str) -> Result<Sscc, Problem> {
     Sscc::new(text).map_err(|_| invalid::numeric_code("sscc", text, "SSCC", "18", |sscc| Sscc::new(sscc).is_ok()))
 }
 
-/// A day as `YYYY-MM-DD`.
+/// Parses a `YYYY-MM-DD` date.
 pub fn day(text: &str) -> Result<Day, Problem> {
     let mut parts = text.splitn(3, '-').map(|part| part.parse::<u32>().ok());
     let mut part = || parts.next().flatten();

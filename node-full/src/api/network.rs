@@ -1,57 +1,57 @@
-//! The nodes of a chain as one of them sees them, and what is wrong with them.
+//! The health of a chain's nodes, as seen from one of them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// This node and the others. Heights, clocks and versions are what each node reports; nothing proves them.
+/// The health of this node and its peers. Heights, clocks and versions are self-reported and not proved.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 pub struct NetworkHealth {
-    /// Whether validators with more than two thirds of the voting power vote.
+    /// Whether validators with more than two thirds of the voting power are voting.
     pub quorum: bool,
-    /// This node, its peers, and validators whose node it does not know.
+    /// This node, its peers, and any validators whose node is unknown.
     pub nodes: Vec<PeerHealth>,
-    /// What is wrong, the worst first.
+    /// Detected problems, most severe first.
     pub findings: Vec<Finding>,
 }
 
-/// One node.
+/// The health of one node.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct PeerHealth {
-    /// The start of its name among peers, or of its validator key.
+    /// A prefix of its peer id or validator key.
     pub id: String,
     /// Its member's name in the caller's language; without a member, the `id`.
     pub name: String,
     /// Its member's number.
     pub member: Option<u32>,
-    /// Whether it is the node that answers.
+    /// Whether this is the responding node.
     pub own: bool,
     /// Its voting power; 0 for a follower.
     pub power: u32,
     /// Whether it counts towards the quorum now.
     pub votes: bool,
-    /// How it is.
+    /// Its condition.
     pub condition: Condition,
-    /// The same in the caller's language.
+    /// The condition in the caller's language.
     pub condition_text: String,
-    /// Its newest block.
+    /// The height of its latest block.
     pub height: Option<u64>,
-    /// How many blocks it lacks.
+    /// The number of blocks it is behind.
     pub lag: Option<u64>,
-    /// How far its clock is ahead of the validators' median, in ms; negative if it is behind.
+    /// Its clock offset from the validators' median, in ms; negative if it is behind.
     pub clock_ms: Option<i64>,
-    /// Its program's version.
+    /// Its software version.
     pub version: Option<String>,
-    /// The newest version of the rules that its program knows.
+    /// The newest rules version that its software supports.
     pub rules_version: Option<u32>,
 }
 
-/// How a node is.
+/// A node's condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Condition {
-    /// A validator that is well.
+    /// A healthy validator.
     Votes,
-    /// A follower that is well.
+    /// A healthy follower.
     Follows,
     /// It lacks blocks that others have had for some seconds.
     Behind,
@@ -59,7 +59,7 @@ pub enum Condition {
     ClockFast,
     /// Its clock is behind.
     ClockSlow,
-    /// A restored validator that is not yet past its old votes.
+    /// A restored validator that has not yet passed the height of its earlier votes.
     Restored,
     /// A validator whose key may not sign.
     NotSigning,
@@ -67,32 +67,32 @@ pub enum Condition {
     Silent,
     /// There is no connection.
     Unreachable,
-    /// It is connected, and has never reported: older programs do not.
+    /// It is connected but has never reported; older versions do not report.
     Unreported,
 }
 
-/// Something that is wrong, in the caller's language.
+/// A detected problem, in the caller's language.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Finding {
     /// The stable code.
     pub code: String,
-    /// Whom it concerns.
+    /// The name of the affected node.
     pub name: String,
-    /// What is wrong.
+    /// A description of the problem.
     pub detail: String,
-    /// What to do.
+    /// The suggested next step.
     pub next: String,
 }
 
 impl NetworkHealth {
-    /// Whether the clock of the node that answers is off.
+    /// Returns true if the responding node's clock is fast or slow.
     pub fn is_own_clock_off(&self) -> bool {
         self.nodes.iter().any(|node| node.own && matches!(node.condition, Condition::ClockFast | Condition::ClockSlow))
     }
 }
 
 impl Condition {
-    /// Its key in the message catalogue.
+    /// Returns its key in the message catalogue.
     pub const fn code(self) -> &'static str {
         match self {
             Self::Votes => "node.peer.votes",
@@ -108,7 +108,7 @@ impl Condition {
         }
     }
 
-    /// Whether nobody has to do anything.
+    /// Returns true if no action is needed.
     pub const fn is_well(self) -> bool {
         matches!(self, Self::Votes | Self::Follows)
     }

@@ -1,4 +1,4 @@
-//! What is done to packs and units.
+//! Actions on packs and units.
 
 use schemars::JsonSchema;
 use serde::{
@@ -8,24 +8,24 @@ use serde::{
 use serde_json::{Map, Value};
 use std::{fmt, num::NonZeroU16};
 
-/// A scan of a pack or unit, or a scan with how much is taken from the pack.
+/// A scanned pack or unit, optionally with an amount to take from the pack.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum PackItem {
     /// A scan.
     Code(String),
-    /// A scan, and how many units are taken from the pack.
+    /// A scan with the number of units taken from the pack.
     Portion {
         /// The scan.
         code: String,
-        /// How many.
+        /// The number of units.
         #[serde(default)]
         amount: Option<NonZeroU16>,
     },
 }
 
 impl PackItem {
-    /// The scan alone.
+    /// Returns the scanned code.
     pub(crate) fn into_code(self) -> String {
         match self {
             Self::Code(code) | Self::Portion { code, .. } => code,
@@ -33,7 +33,7 @@ impl PackItem {
     }
 }
 
-/// Written by hand, because the derived one of an untagged enum does not say which field is wrong.
+/// Implemented manually because the derive for an untagged enum does not report which field is invalid.
 impl<'de> Deserialize<'de> for PackItem {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
@@ -63,7 +63,7 @@ impl<'de> Deserialize<'de> for PackItem {
     }
 }
 
-/// What became of a call about packs and units.
+/// The result of an action on packs and units.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct PacksDone {
     /// The event's id, hexadecimal.
@@ -71,32 +71,32 @@ pub struct PacksDone {
     /// The height of its block, once the ledger has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub height: Option<u64>,
-    /// Its place in the log.
+    /// Its index in the log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub index: Option<u64>,
-    /// When, in ms since 1970.
+    /// The event time, in ms since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_ms: Option<u64>,
-    /// `pending` while the ledger does not have it: no quorum answers.
+    /// `pending` if the event is not on the ledger yet because no quorum is reachable.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ledger: Option<String>,
     /// The event's kind.
     pub kind: u16,
-    /// One answer for each item, in their order.
+    /// One result per item, in request order.
     pub items: Vec<ItemDone>,
 }
 
-/// What became of one item.
+/// The result for one item.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ItemDone {
-    /// 200 or 202 if it was done.
+    /// 200 or 202 on success.
     pub status: u16,
-    /// Otherwise the members of a problem document: `type`, `title`, `detail`, `next` and what programs act on.
+    /// On failure, the fields of a problem document: `type`, `title`, `detail`, `next` and any machine-readable values.
     #[serde(flatten)]
     pub problem: Map<String, Value>,
 }
 
-/// A pack or a unit, by name.
+/// The identifier of a pack or unit.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 pub struct ItemName {
     /// A pack's product.
@@ -110,10 +110,10 @@ pub struct ItemName {
     pub sscc: Option<String>,
 }
 
-/// What waits for the ledger.
+/// The events waiting to reach the ledger.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Outbox {
-    /// Each event that waits.
+    /// The pending events.
     pub waiting: Vec<WaitingEvent>,
 }
 
@@ -124,48 +124,49 @@ pub struct WaitingEvent {
     pub event: String,
     /// Its kind.
     pub kind: u16,
-    /// Whose it is.
+    /// The acting member.
     pub member: u32,
-    /// What it is about.
+    /// The affected packs and units.
     pub items: Vec<ItemName>,
-    /// Since when, in ms since 1970.
+    /// The time it was queued, in ms since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
 }
 
-/// Verdicts for programs that cannot verify themselves.
+/// Verdicts for clients that cannot verify proofs themselves.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Verdicts {
     /// One for each scan.
     pub verdicts: Vec<GivenVerdict>,
-    /// For a unit with its packs: whether they are what the ledger says is in it.
+    /// For a unit scanned with its packs: whether they match the contents recorded on the ledger.
     pub contents: Value,
-    /// The block under which they stand.
+    /// The height of the block that the verdicts are based on.
     pub height: u64,
 }
 
-/// A verdict, with what this node knows besides.
+/// A verdict with additional information from this node.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct GivenVerdict {
-    /// The verdict, with the fields that the verifier's libraries give it.
+    /// The verdict, with the same fields as in the verifier libraries.
     #[serde(flatten)]
     pub verdict: Map<String, Value>,
-    /// How the scan was read, or null.
+    /// The parsed scan, or null.
     pub reading: Value,
-    /// The kind of event by which this node gave the item out or set it aside, and which the ledger does not know yet.
+    /// The kind of the pending event by which this node dispensed the item or set it aside, if the ledger does not have
+    /// it yet.
     pub waiting: Option<u16>,
-    /// The kind of event by which the pack left the stock, if the caller's member may take that back now.
+    /// The kind of the event that removed the pack from stock, if the caller's member can still undo it.
     pub undoable: Option<u16>,
 }
 
-/// Packs of which a part was given out.
+/// Partly dispensed packs.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct OpenedPacks {
-    /// The last one that something was taken from comes first.
+    /// The packs, most recently used first.
     pub opened: Vec<OpenedPack>,
 }
 
-/// A pack of which a part was given out.
+/// A partly dispensed pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct OpenedPack {
     /// Its product's code.
@@ -174,8 +175,8 @@ pub struct OpenedPack {
     pub serial: String,
     /// Its lot.
     pub lot: Option<String>,
-    /// How many units are left in it.
+    /// The number of units left.
     pub left: u16,
-    /// The day on which something was taken from it last.
+    /// The date on which units were last taken from it.
     pub since: String,
 }

@@ -1,22 +1,22 @@
-//! A patient's way to the own data.
+//! Patients' access to their own data.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A code that lets a patient in, once.
+/// A one-time access code for a patient.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Invitation {
-    /// What the patient shows.
+    /// The code that the patient presents.
     pub code: String,
-    /// Until when it counts, in ms since 1970.
+    /// The expiry time, in ms since 1970.
     pub until_ms: u64,
 }
 
-/// What a patient shows.
+/// A request to redeem an invitation.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShownInvitation {
-    /// The code from the counter.
+    /// The code issued at the counter.
     pub code: String,
 }
 
@@ -25,8 +25,8 @@ pub struct ShownInvitation {
 pub struct PatientToken {
     /// The token.
     pub token: String,
-    /// Until when it counts, in ms since 1970.
+    /// The expiry time, in ms since 1970.
     pub until_ms: u64,
-    /// Whose records it opens.
+    /// The patient whose records it grants access to.
     pub patient: String,
 }

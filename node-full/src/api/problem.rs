@@ -1,7 +1,7 @@
-//! What went wrong, as programs and people read it: RFC 9457 problem details.
+//! Error responses as RFC 9457 problem details.
 //!
-//! `type` is the stable code. The sentences come from the message catalogue, in the caller's language, when
-//! the answer leaves the node. Under `/epcis` the type is that of EPCIS 2.0 and the code stands beside it.
+//! `type` is the stable code. The texts are taken from the message catalogue, in the caller's language, when the
+//! response is sent. Under `/epcis`, `type` is the EPCIS 2.0 exception and the code is in `code`.
 
 use crate::api::{
     code::{Code, ErrorKind},
@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeMap, fmt::Display};
 
-/// A refused or failed call.
+/// A refused or failed request.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Problem {
     code: Said,
@@ -28,23 +28,23 @@ pub struct Problem {
     retry_after_s: Option<u64>,
 }
 
-/// A code as it was answered.
+/// The code of a problem, which this version may not know.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(from = "String", into = "String")]
 enum Said {
     Known(Code),
-    /// Of an answer that is kept, by a version of the program that has other codes; with its status.
+    /// A code from a response cached by another version of the program, with its status.
     Kept(Box<str>, StatusCode),
 }
 
 impl Problem {
-    /// A problem with this code and no values.
+    /// Creates a problem with this code and no values.
     pub fn new(code: impl Into<Code>) -> Self {
         let code = Said::Known(code.into());
         Self { code, values: BTreeMap::new(), extra: Map::new(), retry_after_s: None }
     }
 
-    /// A problem that was answered before with `status`, as its JSON was kept.
+    /// Restores a problem from the JSON and `status` of a cached response.
     pub(crate) fn remembered(json: &str, status: StatusCode) -> Option<Self> {
         let mut problem: Self = serde_json::from_str(json).ok()?;
         if let Said::Kept(_, kept) = &mut problem.code {
@@ -53,7 +53,7 @@ impl Problem {
         Some(problem)
     }
 
-    /// The same problem, with the value of a placeholder.
+    /// Sets the value of a message placeholder.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl Display) -> Self {
         self.values.insert(name.into(), value.to_string());
@@ -66,14 +66,14 @@ impl Problem {
         self.with(CAUSE_PHRASE, cause)
     }
 
-    /// The same problem, with a member that programs read.
+    /// Adds a machine-readable field.
     #[must_use]
     pub fn extra(mut self, name: &str, value: impl Into<Value>) -> Self {
         self.extra.insert(name.into(), value.into());
         self
     }
 
-    /// The same problem, with what a refusal of an event of `kind` means to the European system.
+    /// Adds the European system's (EMVS) alert and return codes for a refused event of `kind`.
     #[must_use]
     pub fn of_kind(self, kind: EventKind) -> Self {
         let Some(row) = self.meaning(kind) else { return self };
@@ -81,26 +81,26 @@ impl Problem {
         row.return_code.into_iter().fold(marked, |problem, code| problem.extra("nmvs_code", code))
     }
 
-    /// The same problem of an event of `kind`, where the caller's own last event is what stands in the way.
+    /// Adds the EMVS alert for an event of `kind` that conflicts with the caller's own last event.
     #[must_use]
     pub fn by_own_event(self, kind: EventKind) -> Self {
         let alert = self.meaning(kind).and_then(|row| row.own_alert);
         alert.into_iter().fold(self, |problem, alert| problem.extra("emvs_alert", alert))
     }
 
-    /// The same problem, to be tried again after so many seconds.
+    /// Tells the client to retry after `seconds`.
     #[must_use]
     pub const fn retry_after_s(mut self, seconds: u64) -> Self {
         self.retry_after_s = Some(seconds);
         self
     }
 
-    /// What the European system calls a refusal by the rules.
+    /// Looks up the European system's codes for a rule refusal.
     fn meaning(&self, kind: EventKind) -> Option<&'static nmvs::Row> {
         if let Said::Known(Code::Rule(rule)) = self.code { nmvs::find(rule, kind) } else { None }
     }
 
-    /// The stable text of its code, for programs and logs.
+    /// Returns the stable code, for programs and logs.
     pub fn code(&self) -> &str {
         match &self.code {
             Said::Known(code) => code.as_str(),
@@ -108,22 +108,22 @@ impl Problem {
         }
     }
 
-    /// Its code, if this version of the program has it.
+    /// Returns the code if this version of the program knows it.
     pub const fn known(&self) -> Option<Code> {
         if let Said::Known(code) = self.code { Some(code) } else { None }
     }
 
-    /// Which item of the event caused it, in body order.
+    /// Returns the index of the item that caused the problem, in event body order.
     pub fn item(&self) -> Option<usize> {
         self.extra.get("item")?.as_u64().and_then(|item| usize::try_from(item).ok())
     }
 
-    /// A member that programs read.
+    /// Returns a machine-readable string field.
     pub fn member(&self, name: &str) -> Option<&str> {
         self.extra.get(name)?.as_str()
     }
 
-    /// The status that belongs to the code.
+    /// Returns the HTTP status for the code.
     pub const fn status(&self) -> StatusCode {
         match self.code {
             Said::Known(code) => http_status(code.kind()),
@@ -131,7 +131,7 @@ impl Problem {
         }
     }
 
-    /// The problem as JSON, without a status: one item's answer among many.
+    /// Renders the problem as JSON without a status, for one item of a batch.
     pub fn to_item(&self, language: Language) -> Value {
         let mut told = messages::tell(self.code(), &self.values, language);
         if let Some(cause) = self.values.get(CAUSE_PHRASE) {
@@ -148,12 +148,12 @@ impl Problem {
         Value::Object(members)
     }
 
-    /// The problem as FHIR has it: one entry's answer among many.
+    /// Renders the problem as a FHIR `OperationOutcome`, for one entry of a batch.
     pub fn to_outcome(&self, language: Language) -> Value {
         outcome(self.status(), &self.to_item(language))
     }
 
-    /// The exception of EPCIS 2.0 that fits.
+    /// Returns the matching EPCIS 2.0 exception.
     fn epcis_exception(&self) -> &'static str {
         match self.status().as_u16() {
             _ if self.known() == Some(Code::RequestParameter) => "QueryParameterException",
@@ -173,7 +173,7 @@ impl Problem {
         }
     }
 
-    /// The answer to a call of `path`, whose id is `request`.
+    /// Builds the response to a request for `path`. `request` is the request id.
     pub fn to_response(&self, path: &str, request: &str, language: Language) -> Response {
         let status = self.status();
         let mut body = self.to_item(language);
@@ -230,10 +230,10 @@ impl From<Fault> for Problem {
     }
 }
 
-/// Values that programs act on: which item caused it, how many bits to ask with.
+/// Values that clients need as numbers: the offending item, and the prefix length to request.
 const NUMBERS: [&str; 2] = ["bits", "item"];
 
-/// A problem as a handler gives it back; the sentences are added where the caller's language is known.
+/// Lets handlers return a problem. The texts are added later, where the caller's language is known.
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
         let mut response = self.status().into_response();
@@ -265,7 +265,7 @@ const fn http_status(kind: ErrorKind) -> StatusCode {
     }
 }
 
-/// A problem as FHIR R4 has it: an `OperationOutcome`.
+/// Converts a problem to a FHIR R4 `OperationOutcome`.
 fn outcome(status: StatusCode, problem: &Value) -> Value {
     let text = |name: &str| problem.get(name).and_then(Value::as_str).unwrap_or_default();
     let kind = match status.as_u16() {

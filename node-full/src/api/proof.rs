@@ -1,10 +1,10 @@
-//! Proofs and timelines, as people and programs look at them. Nobody verifies from JSON.
+//! Proofs and timelines as JSON, for display only. JSON is never used for verification.
 
 use super::medicine::{MedicineInfo, Names};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Scans about which one proof is asked for.
+/// A request for one proof covering several scans.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ProofRequest {
@@ -14,108 +14,108 @@ pub struct ProofRequest {
     pub have: Option<u64>,
 }
 
-/// What is in a proof.
+/// A summary of a proof.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ProofView {
-    /// The block under which it stands.
+    /// The height of the block that it is proved against.
     pub height: u64,
-    /// When that was made, in ms since 1970.
+    /// The block time, in ms since 1970.
     pub time_ms: u64,
-    /// How many packs, lots, products and others it is about.
+    /// The number of packs, lots, products and other keys that it covers.
     pub keys: usize,
-    /// How often other validators took over since the height that the client has.
+    /// The number of validator set changes since the client's height.
     pub hand_overs: usize,
     /// Its length.
     pub len_bytes: usize,
-    /// The proof as text, for the end of a link.
+    /// The proof encoded as a URL fragment.
     pub fragment: String,
 }
 
-/// What is in a bucket.
+/// A summary of a bucket.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct BucketView {
-    /// The block under which it stands.
+    /// The height of the block that it is proved against.
     pub height: u64,
-    /// How long the prefix is.
+    /// The prefix length in bits.
     pub bits: u8,
-    /// How many packs it has.
+    /// The number of packs in it.
     pub leaves: usize,
 }
 
-/// What is in a bundle.
+/// A summary of a bundle.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct BundleView {
     /// Its length.
     pub len_bytes: usize,
     /// The product.
     pub product: Option<MedicineInfo>,
-    /// Who answers for the product.
+    /// The member responsible for the product.
     pub issuer: Option<Names>,
-    /// What happened, for each pack and unit.
+    /// The history of each pack and unit.
     pub chains: Vec<Vec<LogEntryView>>,
 }
 
-/// What the log says in the open of an event: not who, that is for members.
+/// The public part of a log entry. Only members can see who acted.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct LogEntryView {
-    /// The event's kind, as `docs/EVENTS.md` numbers it.
+    /// The event's kind, as numbered in `docs/EVENTS.md`.
     pub kind: u16,
     /// The kind's name.
     pub name: String,
     /// Its day, `YYYY-MM-DD`.
     pub day: String,
-    /// As what the member acted.
+    /// The role in which the member acted.
     pub role: u8,
 }
 
-/// An event as it is agreed on, for those who watch.
+/// A committed event, as sent to stream subscribers.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct StreamedEvent {
-    /// What the log says.
+    /// The log entry.
     #[serde(flatten)]
     pub entry: LogEntryView,
-    /// Whose event it is.
+    /// The acting member.
     pub member: u32,
     /// Its block.
     pub height: u64,
-    /// Its place in the log.
+    /// Its index in the log.
     pub index: u64,
 }
 
-/// What happened to a pack or unit.
+/// The history of a pack or unit.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Timeline {
     /// The newest block.
     pub height: u64,
-    /// Where the pack or unit stands in the state, hexadecimal.
+    /// The path of the pack or unit in the state tree, hexadecimal.
     pub path: String,
     /// The steps, oldest first.
     pub steps: Vec<TimelineStep>,
 }
 
-/// One thing that happened, with what a client needs to compute the running hash again.
+/// One event in a timeline, with the data a client needs to recompute the running hash.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct TimelineStep {
-    /// What the log says.
+    /// The log entry.
     #[serde(flatten)]
     pub entry_view: LogEntryView,
-    /// Its place in the log.
+    /// Its index in the log.
     pub index: u64,
     /// Its block.
     pub height: Option<u64>,
     /// The entry's bytes, hexadecimal.
     pub entry: String,
-    /// The unit in which the pack was.
+    /// The unit that contained the pack.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unit: Option<TimelineUnit>,
 }
 
-/// What had happened to a unit by then.
+/// A unit's history at the time of a step.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct TimelineUnit {
-    /// Where the unit stands in the state, hexadecimal.
+    /// The unit's path in the state tree, hexadecimal.
     pub path: String,
-    /// How many events.
+    /// The number of events.
     pub events: u32,
     /// Their running hash, hexadecimal.
     pub hash: String,

@@ -1,4 +1,4 @@
-//! Measures against lots and products.
+//! Recalls and other restrictions on lots and products.
 
 use super::{medicine::Names, stock::StockRow};
 use clap::ValueEnum;
@@ -6,32 +6,32 @@ use medproof_rules::body::Depth;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A measure against a lot or a product.
+/// A request to impose or lift a restriction on a lot or product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewMeasure {
-    /// What is done.
+    /// The action to take.
     pub measure: Measure,
     /// The product's code.
     pub product: String,
     /// The lot; without it, the whole product.
     pub lot: Option<String>,
-    /// 1 is the worst, 0 is not stated.
+    /// The severity: 1 is the highest, 0 means unspecified.
     #[serde(default)]
     pub severity: u8,
-    /// Down to 1 wholesalers, 2 dispensers, 3 patients.
+    /// The recall depth: 1 wholesalers, 2 dispensers, 3 patients.
     #[serde(default = "patients")]
     pub depth: u8,
-    /// Why, as `docs/EVENTS.md` numbers it.
+    /// The reason, as numbered in `docs/EVENTS.md`.
     #[serde(default)]
     pub reason: u8,
-    /// Why it is recalled, which anybody may read; numbers of the kinds 406 and 508.
-    // A node of an earlier version does not know the field.
+    /// The public cause of the recall, as numbered for event kinds 406 and 508.
+    // Omitted when unset, because older nodes do not know the field.
     #[serde(default, skip_serializing_if = "is_not_stated")]
     pub cause: u8,
 }
 
-/// What is done about a lot or a product.
+/// An action that restricts or releases a lot or product.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 pub enum Measure {
@@ -39,30 +39,30 @@ pub enum Measure {
     Recall,
     /// Withdraw it.
     Withdraw,
-    /// Hold a lot back, by its issuer.
+    /// Quarantine a lot (issuer).
     Quarantine,
-    /// Let a lot go that was held back.
+    /// Release a lot from quarantine.
     ReleaseQuarantine,
-    /// Lock a lot, by the authority.
+    /// Lock a lot (regulator).
     Lock,
     /// Unlock a lot.
     Unlock,
-    /// Lift a recall or a withdrawal, by the authority.
+    /// Lift a recall or withdrawal (regulator).
     Lift,
 }
 
-/// A measure that was taken.
+/// The result of imposing or lifting a restriction.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct TakenMeasure {
-    /// Where it stands.
+    /// The event's position on the ledger.
     #[serde(flatten)]
     pub recorded: super::recorded::Recorded,
-    /// Whether the ledger has the cause that was stated: a chain with older rules has no place for it.
+    /// Whether the given cause was recorded. Chains with older rules cannot store it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause_recorded: Option<bool>,
 }
 
-/// What is recalled, withdrawn or held.
+/// The products and lots that are recalled, withdrawn or held.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Measures {
     /// Whole products.
@@ -71,40 +71,40 @@ pub struct Measures {
     pub lots: Vec<MeasuredLot>,
 }
 
-/// A product with a measure against it.
+/// A restricted product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct MeasuredProduct {
     /// Its code.
     pub product: String,
-    /// What it is called.
+    /// Its names.
     pub names: Names,
     /// The name of its state.
     pub state: String,
 }
 
-/// A lot with a measure against it.
+/// A restricted lot.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct MeasuredLot {
     /// The product's code.
     pub product: String,
-    /// What the product is called.
+    /// The product's names.
     pub names: Names,
     /// The lot's number.
     pub lot: String,
-    /// The last day of use, `YYYY-MM-DD`.
+    /// The expiry date, `YYYY-MM-DD`.
     pub expiry: String,
     /// The name of its state.
     pub state: String,
 }
 
-/// Whom a measure reaches.
+/// The members and packs affected by a restriction.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Impact {
     /// The product's code.
     pub product: String,
-    /// Whether all members' packs are counted, or the caller's alone.
+    /// Whether the counts cover all members or only the caller's.
     pub sees_all: bool,
-    /// Who has how many packs.
+    /// Pack counts by member.
     pub stock: Vec<StockRow>,
 }
 

@@ -1,17 +1,17 @@
-//! Where on the ledger something that was done stands.
+//! The position of a recorded event on the ledger.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What was done, as the ledger has it.
+/// An event that was recorded on the ledger.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Recorded {
     /// The event's id, hexadecimal.
     pub event: String,
     /// The height of its block.
     pub height: u64,
-    /// Its place in the log.
+    /// Its index in the log.
     pub index: u64,
-    /// When, in ms since 1970.
+    /// The event time, in ms since 1970.
     pub time_ms: u64,
 }

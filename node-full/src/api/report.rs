@@ -1,15 +1,16 @@
-//! What people without a token hand in.
+//! Reports that the public can submit without a token.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A suspicion. No names, no free text: nobody is asked for a patient's data, and what is no code is not kept.
+/// A report of a suspicious pack. It has no names or free text: patient data is never requested, and only codes are
+/// stored.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Report {
-    /// The scan as it was read; of one that cannot be read, that it was, and its SHA-256.
+    /// The scanned code. An unparsable scan is replaced by a marker and its SHA-256.
     pub code: String,
-    /// What looked wrong.
+    /// The warning signs observed.
     #[serde(default)]
     pub signs: Vec<Sign>,
     /// The verdict that was shown.
@@ -18,16 +19,16 @@ pub struct Report {
     /// Its reasons.
     #[serde(default)]
     pub reasons: Vec<String>,
-    /// The proof that it rests on, as `mp1=` text.
+    /// The proof behind the verdict, as `mp1=` text.
     #[serde(default)]
     pub proof: Option<String>,
 }
 
-/// What looked wrong.
+/// A warning sign that prompted a report.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Sign {
-    /// The register says that the pack was given to somebody else.
+    /// The ledger shows the pack as dispensed to another person.
     NotGivenToMe,
     /// The seal was broken.
     SealBroken,
@@ -35,7 +36,7 @@ pub enum Sign {
     PackLooksWrong,
     /// The medicine looks wrong.
     MedicineLooksWrong,
-    /// It had an effect that nobody expected.
+    /// The medicine had an unexpected effect.
     UnexpectedEffect,
     /// It was bought online.
     BoughtOnline,
@@ -43,12 +44,12 @@ pub enum Sign {
     Other,
 }
 
-/// What was handed in.
+/// The receipt for a submitted report.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct HandedIn {
-    /// The name of its alert.
+    /// The id of the resulting alert.
     pub id: String,
-    /// The height of two headers that cannot both be true.
+    /// The height of the two conflicting headers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub height: Option<u64>,
 }

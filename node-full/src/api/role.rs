@@ -4,7 +4,7 @@ use clap::ValueEnum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What an organisation is on the ledger.
+/// An organisation's role on the ledger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema, ValueEnum)]
 #[serde(rename_all = "lowercase")]
 #[repr(u8)]
@@ -22,20 +22,20 @@ pub enum Role {
 }
 
 impl Role {
-    /// All of them, in the order of their numbers.
+    /// All roles, in numeric order.
     pub const ALL: [Self; 5] = [Self::Regulator, Self::Manufacturer, Self::Wholesaler, Self::Hospital, Self::Pharmacy];
 
-    /// The bit that stands for the role in a member's leaf.
+    /// Returns the role's bit in a member's leaf.
     pub const fn bit(self) -> u16 {
         1 << (self as u8 - 1)
     }
 
-    /// The roles as one set of bits.
+    /// Encodes roles as a bit set.
     pub fn bits(roles: &[Self]) -> u16 {
         roles.iter().fold(0, |bits, role| bits | role.bit())
     }
 
-    /// The known roles in a set of bits.
+    /// Returns the known roles in a bit set.
     pub fn of_bits(bits: u16) -> Vec<Self> {
         Self::ALL.into_iter().filter(|role| bits & role.bit() != 0).collect()
     }

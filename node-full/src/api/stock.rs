@@ -1,10 +1,10 @@
-//! Who has how many packs, and other figures.
+//! Stock counts and other statistics.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Packs of one lot that one member has.
+/// One member's packs of one lot.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct StockRow {
     /// The product's code.
@@ -13,17 +13,17 @@ pub struct StockRow {
     pub lot: String,
     /// The member's number.
     pub member: u32,
-    /// How it has them: `held`, `in-transit`, `dispensed` or `out`.
+    /// The packs' status: `held`, `in-transit`, `dispensed` or `out`.
     pub standing: String,
-    /// How many.
+    /// The number of packs.
     pub packs: u64,
-    /// The lot's last day of use, `YYYY-MM-DD`, in the member's own stock.
+    /// The lot's expiry date, `YYYY-MM-DD`. Only set for the member's own stock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expiry: Option<String>,
-    /// The name of the lot's state, in the member's own stock.
+    /// The name of the lot's state. Only set for the member's own stock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
-    /// The ward that has them, where the call asked for wards.
+    /// The ward that holds them, if a breakdown by ward was requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ward: Option<u64>,
 }
@@ -31,27 +31,27 @@ pub struct StockRow {
 /// The packs of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct OwnStock {
-    /// By product and lot.
+    /// Pack counts by product and lot.
     pub stock: Vec<StockRow>,
 }
 
-/// Figures of the chain, and of the caller's member.
+/// Statistics for the chain and for the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Figures {
     /// The newest block.
     pub height: u64,
-    /// When it was made, in ms since 1970.
+    /// The time of the newest block, in ms since 1970.
     pub time_ms: u64,
-    /// Events since the beginning.
+    /// The number of events since genesis.
     pub events: u64,
-    /// Events that wait for a block.
+    /// The number of events waiting for a block.
     pub waiting: usize,
     /// Registered products.
     pub products: usize,
     /// Members.
     pub members: usize,
-    /// All packs, by how a member has them.
+    /// Counts of all packs, by status.
     pub packs: BTreeMap<String, u64>,
-    /// Those of the caller's member.
+    /// Counts of the packs of the caller's member, by status.
     pub own_packs: BTreeMap<String, u64>,
 }

@@ -1,7 +1,7 @@
 //! Keeps control and bidirectional characters out of names, and off terminals.
 //!
-//! The node refuses them in new input. The ledger's rules accept some of them, and old chains must still replay, so
-//! whatever shows a name also replaces them.
+//! The node rejects them in new input. The ledger's rules accept some of them and old chains must still replay, so they
+//! are also replaced on display.
 
 use super::{
     code::Code,
@@ -71,7 +71,7 @@ pub(crate) fn unsafe_in_product(info: &ProductInfo) -> Option<(&'static str, cha
 
 /// Checks every key and string of a JSON document. Malformed JSON is left to the caller's parser.
 ///
-/// Strings are free text, unless they stand in or below one of the [`NAME_KEYS`].
+/// Strings count as free text unless they are nested under one of the [`NAME_KEYS`].
 pub(crate) fn check_json(json: &str) -> Result {
     find_in_json(json.trim_start(), false, MAX_DEPTH)
         .map_or(Ok(()), |(path, c)| Err(refusal(path.trim_start_matches('.'), c)))

@@ -6,24 +6,25 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-/// A step of a trade that the caller's member takes.
+/// A trade step taken by the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewStep {
-    /// Which step.
+    /// The kind of step.
     pub step: Step,
     /// The other member's number.
     pub counterparty: u32,
     /// The id of the step that this one follows.
     pub follows: Option<String>,
-    /// Its own id, 64 random hexadecimal digits, where goods were sent under it already; without it the node makes one.
+    /// The step's id (64 random hexadecimal digits), if goods were already shipped under it. By default the node
+    /// generates one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trade: Option<String>,
     /// The document: lines, volumes, whatever the two parties agreed on.
     pub document: Value,
 }
 
-/// The steps, in the order in which they follow one another.
+/// The kinds of trade step, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 pub enum Step {
@@ -33,45 +34,45 @@ pub enum Step {
     Confirmation,
     /// The seller sells.
     Sale,
-    /// The seller says what is on the way.
+    /// The seller announces a shipment.
     DespatchAdvice,
-    /// The buyer says what arrived.
+    /// The buyer reports what arrived.
     Delivery,
-    /// The buyer says what does not agree.
+    /// The buyer reports a discrepancy.
     Discrepancy,
 }
 
-/// A step that was taken.
+/// A recorded trade step.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct TakenStep {
-    /// Where it stands.
+    /// The event's position on the ledger.
     #[serde(flatten)]
     pub recorded: Recorded,
-    /// Its id, by which the next step follows it.
+    /// Its id, which the next step refers to.
     pub trade: String,
     /// The commitment to its document.
     pub document: Option<String>,
 }
 
-/// Steps of trades, newest first.
+/// A page of trade steps, newest first.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Trades {
-    /// Those of this answer.
+    /// The steps on this page.
     pub steps: Vec<TradeStep>,
-    /// What to ask `before` for older ones; null if there are none.
+    /// The `before` value for the next page; null on the last page.
     pub next: Option<u64>,
 }
 
 /// A step of a trade.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct TradeStep {
-    /// Its place in the log.
+    /// Its index in the log.
     pub index: u64,
-    /// Which step.
+    /// The kind of step.
     pub step: Option<String>,
     /// Its day, `YYYY-MM-DD`.
     pub day: String,
-    /// Who took it.
+    /// The acting member.
     pub member: u32,
     /// The other party.
     pub counterparty: u32,
@@ -86,29 +87,29 @@ pub struct TradeStep {
 /// A document of a trade.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct KeptDocument {
-    /// What the ledger holds of it.
+    /// The commitment stored on the ledger.
     pub commitment: String,
     /// The document, if this node has it.
     pub document: Option<Value>,
 }
 
-/// A delivery against what was sent.
+/// A comparison of a delivery with its despatch advice.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Delivery {
     /// The id of the despatch advice.
     pub advice: Option<String>,
-    /// Who sent it.
+    /// The sending members.
     pub from: Vec<u32>,
-    /// How many packs were sent.
+    /// The number of packs sent.
     pub advised: usize,
-    /// How many of them are among the scans.
+    /// The number of sent packs that were scanned.
     pub arrived: usize,
-    /// How many of those say what the ledger has.
+    /// The number of scanned packs that match the ledger.
     pub agreed: usize,
-    /// Packs that were sent, and are not among the scans.
+    /// Packs that were sent but not scanned.
     pub missing: Vec<Map<String, Value>>,
-    /// Scans of what was not sent, each with the reason.
+    /// Scanned items that were not sent, each with the reason.
     pub over: Vec<Value>,
-    /// Packs whose print differs from the ledger, each with the reason.
+    /// Packs whose printed data differs from the ledger, each with the reason.
     pub misaligned: Vec<Value>,
 }

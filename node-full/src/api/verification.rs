@@ -1,40 +1,40 @@
-//! Answers to verification requests, as GS1's Lightweight Messaging Standard 1.1 writes them.
+//! Verification responses in the format of the GS1 Lightweight Messaging Standard 1.1.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// That the service answers.
+/// The response to a connectivity check.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Connectivity {
-    /// Who answers.
+    /// The responder's GLN.
     #[serde(rename = "responderGLN")]
     pub responder_gln: String,
 }
 
-/// Whether a pack is registered with what is printed on it.
+/// The result of checking a pack's printed data against the ledger.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Verification {
-    /// When it was looked up, to the millisecond.
+    /// The time of the lookup, with millisecond precision.
     pub verification_timestamp: String,
-    /// Who answers.
+    /// The responder's GLN.
     #[serde(rename = "responderGLN")]
     pub responder_gln: String,
-    /// The request's own number.
+    /// The request's correlation id.
     #[serde(rename = "corrUUID")]
     pub corr_uuid: String,
-    /// The answer.
+    /// The result.
     pub data: Verified,
 }
 
-/// The answer itself.
+/// The payload of a verification response.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Verified {
-    /// Whether product code, serial number, batch and expiry belong together. It does not say that the pack may be sold.
+    /// Whether product code, serial number, batch and expiry date match. This does not mean that the pack may be sold.
     pub verified: bool,
-    /// What does not belong together.
+    /// The kind of mismatch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verification_failure_reason: Option<String>,
     /// `Recalled`, `Suspect` or `Expired`.

@@ -15,7 +15,7 @@ use medproof_node::{
 };
 use serde_json::{Value, json};
 
-/// People who log in at the console.
+/// Manage console accounts.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Account {
     /// Create an account, and print its first password.
@@ -28,12 +28,12 @@ pub(crate) enum Account {
     },
     /// List the accounts.
     List,
-    /// Make a new password for somebody, and print it.
+    /// Generate and print a new password for an account.
     Password {
         /// The account's name.
         name: String,
     },
-    /// Remove an account's link to a person at the login service.
+    /// Unlink an account from its identity at the login service.
     Unlink {
         /// The account's name.
         name: String,

@@ -1,4 +1,4 @@
-//! `medproof anchor`: the fingerprints to publish, and the anchor to ship.
+//! `medproof anchor`: shows the fingerprints to publish and exports the anchor to ship.
 
 use super::{
     Context,
@@ -18,7 +18,7 @@ use medproof_node::{
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
-/// Show the anchors that count now, with their fingerprints and their ends.
+/// Show the current anchors with their fingerprints and expiry dates.
 #[derive(Debug, Args)]
 pub(crate) struct Anchors {
     /// Save the newest anchor in this file, to ship it with an app or a page.

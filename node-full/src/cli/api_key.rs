@@ -28,7 +28,7 @@ pub(crate) enum ApiKey {
         /// The program's staff role; may be given more than once.
         #[arg(long = "staff", default_value = "machine")]
         staff: Vec<Staff>,
-        /// The purpose of the bearer's calls.
+        /// The purpose of use for requests made with this key.
         #[arg(long)]
         purpose: Option<Purpose>,
     },

@@ -1,4 +1,4 @@
-//! `medproof approval`: requests for the validators' approval, read, signed and sent.
+//! `medproof approval`: shows, signs and sends requests for the validators' approval.
 
 use super::{
     Context,
@@ -35,7 +35,7 @@ use std::path::{Path, PathBuf};
 /// Show, sign and send requests that need the validators' approval.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Approval {
-    /// Show what a request asks for, and who has signed it.
+    /// Show a request's contents and who has signed it.
     Show {
         /// The request.
         file: PathBuf,
@@ -47,9 +47,9 @@ pub(crate) enum Approval {
         #[command(flatten)]
         confirmation: Confirmation,
     },
-    /// Send an approved request; run this on the node of the member that asked.
+    /// Send an approved request; run this on the requesting member's node.
     Send {
-        /// The request; signatures in separate copies add up.
+        /// The request; signatures from several copies are merged.
         #[arg(required = true)]
         files: Vec<PathBuf>,
         #[command(flatten)]
@@ -57,10 +57,10 @@ pub(crate) enum Approval {
     },
 }
 
-/// Whether a change is made at once or asked for.
+/// The option to request approval instead of making a change directly.
 #[derive(Debug, Args)]
 pub(crate) struct ForApproval {
-    /// Change nothing: write a request for the validators' approval into this file.
+    /// Write a request for the validators' approval to this file instead of making the change.
     #[arg(long = "for-approval", value_name = "FILE")]
     file: Option<PathBuf>,
 }
@@ -97,7 +97,7 @@ impl Approval {
                 whole.approved(&proposal)?;
                 let change = describe(context, &proposal).join("\n");
                 confirmation.require_for(output, "ask.approval-send", || change.clone())?;
-                // What is done in the authority's office is sent by its staff.
+                // A regulator's action must be sent by the regulator's staff.
                 let is_office = whole.role() == Role::Regulator;
                 let node = if is_office { NodeClient::of_the_authority(context) } else { NodeClient::new(context) };
                 Ok(output.recorded(
@@ -116,7 +116,7 @@ impl ForApproval {
         self.file.is_none()
     }
 
-    /// Makes a change at `path`, or writes down the request for it.
+    /// Posts a change to `path`, or saves an approval request for it.
     pub(super) fn post(
         &self,
         node: &NodeClient,
@@ -131,7 +131,7 @@ impl ForApproval {
     }
 }
 
-/// Writes a request that the node made into `file`.
+/// Saves an approval request from the node to `file`.
 pub(super) fn written(file: &Path, request: Value) -> Result<Answer> {
     if file.exists() {
         return Err(Fault::new(Code::CliExists).with("path", file.display()).into());
@@ -173,12 +173,12 @@ fn signers(context: &Context, labels: &Labels<'_>, request: &Request, proposal: 
     table(&context.output, "columns.signers", rows)
 }
 
-/// Refuses where the node in `folder` would not vote with its `key`: taken in, such a validator is counted and never signs,
-/// and a chain of two or three stands still for good.
+/// Fails if the node in `folder` would not vote with `key`. Once admitted, such a validator would count towards the
+/// total but never sign, halting a chain of two or three validators permanently.
 fn require_vote(folder: &Folder, key: &str) -> fault::Result {
     match RunFile::find(folder)? {
         None => doctor::signing(folder),
-        // It has locked the record of what it signed, and decided at its start whether it votes.
+        // The running node has locked its signing record and decided at startup whether to vote.
         Some(run) if run.votes_with.as_deref() == Some(key) => Ok(()),
         Some(_) => Err(Fault::new(Code::ApprovalSilent).with("key", key)),
     }

@@ -1,8 +1,8 @@
-//! A command that got no final answer can be typed again, and counts once.
+//! Makes it safe to rerun a command that got no final response: it takes effect only once.
 //!
-//! Its idempotency keys follow from a random seed. The seed lies in the data folder's `unfinished/` from before the first call
-//! until the last is answered. It is dropped after an hour, and when a new command has changed something: "lock, unlock, lock"
-//! has to end locked.
+//! Idempotency keys are derived from a random seed, stored in the data folder's `unfinished/` from before the first
+//! request until the last response. The seed is discarded after an hour, or when a new command changes something, so
+//! that "lock, unlock, lock" ends up locked.
 
 use super::output::Told;
 use medproof_core::{hash::sha256, header::UnixMillis};
@@ -30,7 +30,7 @@ pub(super) struct Attempt {
 struct Begun {
     seed: [u8; 32],
     time: UnixMillis,
-    /// Locked while the command runs. None if the same command runs already, or the folder is not writable.
+    /// Locked while the command runs. None if the same command is already running or the folder is not writable.
     file: Option<File>,
     is_resumed: bool,
     calls: u64,
@@ -39,12 +39,13 @@ struct Begun {
 }
 
 impl Attempt {
-    /// `command` is all that the command line says to do.
+    /// Creates an attempt. `command` must fully describe the command line.
     pub(super) fn new(data: &Path, command: &str) -> Self {
         Self { path: data.join("unfinished").join(to_hex(&sha256(command.as_bytes()).0)), begun: Mutex::default() }
     }
 
-    /// The idempotency key of the next call. A file that was edited between two runs gives another `body`, and so another key.
+    /// Returns the idempotency key for the next request. It depends on `body`, so editing a file between runs changes
+    /// the key.
     pub(super) fn key(&self, body: &[u8]) -> Result<String> {
         self.with(|begun| {
             (begun.calls, begun.is_unanswered) = (begun.calls + 1, true);
@@ -52,17 +53,17 @@ impl Attempt {
         })
     }
 
-    /// Notes that the node has finally done, or refused, the last call.
+    /// Records that the node definitively accepted or refused the last request.
     pub(super) fn answered(&self, is_done: bool) -> Result {
         self.with(|begun| (begun.is_unanswered, begun.has_changed) = (false, begun.has_changed || is_done))
     }
 
-    /// Random bytes that are the same in each run.
+    /// Returns random bytes that stay the same across reruns.
     pub(super) fn chance(&self) -> Result<[u8; 32]> {
         self.with(|begun| sha256(&begun.seed).0)
     }
 
-    /// Keeps or drops the seed. Returns what the person should know about that.
+    /// Retains or discards the seed, and returns a notice for the user if there is one.
     pub(super) fn end(&self) -> Option<Told> {
         let begun =
             self.begun.lock().unwrap_or_else(PoisonError::into_inner).take().filter(|begun| begun.file.is_some())?;
@@ -133,7 +134,7 @@ const KEPT_MS: u64 = 3_600_000;
 mod tests {
     use super::*;
 
-    /// Runs a command of one call, and returns its key.
+    /// Runs a single-request command and returns its key.
     fn run(data: &Path, command: &str, is_answered: bool) -> String {
         let attempt = Attempt::new(data, command);
         let key = attempt.key(b"A1").unwrap();

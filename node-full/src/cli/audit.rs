@@ -14,7 +14,7 @@ use medproof_node::{
 use serde_json::json;
 use std::path::PathBuf;
 
-/// The audit log.
+/// Export and verify the audit log.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Audit {
     /// Save the running node's log.
@@ -22,11 +22,11 @@ pub(crate) enum Audit {
         /// The file to write.
         #[arg(short, long, value_name = "FILE")]
         out: PathBuf,
-        /// From this entry on.
+        /// The first entry to export.
         #[arg(long, default_value_t = 0)]
         from: u64,
     },
-    /// Check that nothing in a saved log was changed, left out or put in another order.
+    /// Check that no entry of a saved log was changed, removed or reordered.
     Verify {
         /// The saved log.
         file: PathBuf,
@@ -47,7 +47,7 @@ fn export(context: &Context, out: PathBuf, from: u64) -> Result<Answer> {
     let page = |from: u64| node.get_bytes("/v1/audit", &[("from", &from.to_string())], "text/plain");
     let (mut log, mut next) = (page(from)?, from);
     let mut entries = lines_behind_first(&log).len();
-    // The node gives a long log page by page; the last one is empty.
+    // The node returns the log in pages; the last page is empty.
     while entries > 0 {
         next += entries as u64;
         let more = page(next)?;
@@ -59,7 +59,7 @@ fn export(context: &Context, out: PathBuf, from: u64) -> Result<Answer> {
     Ok(Answer::told(Told::new("cli.audit.export").with("path", out.display()), json!({ "path": out })))
 }
 
-/// The lines of a page but its heading, each with its end.
+/// Returns the lines of a page after the header, including line endings.
 fn lines_behind_first(page: &[u8]) -> Vec<&[u8]> {
     page.split_inclusive(|byte| *byte == b'\n').skip(1).collect()
 }

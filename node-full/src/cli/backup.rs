@@ -1,4 +1,5 @@
-//! `medproof backup`, `restore`, `migrate` and `fsck`: the ledger's file. A running node makes its backup itself.
+//! `medproof backup`, `restore`, `migrate` and `fsck`: maintenance of the ledger file. A running node performs its own
+//! backup.
 
 use super::{
     Context,
@@ -27,11 +28,11 @@ use std::{
 /// Copy the ledger into a new folder; the node may be running.
 #[derive(Debug, Args)]
 pub(crate) struct Backup {
-    /// The new folder, or s3://BUCKET/NAME. It gets no keys: keep those apart.
+    /// The new folder, or s3://BUCKET/NAME. Keys are not included; back them up separately.
     to: PathBuf,
 }
 
-/// Put a backup's ledger into the data folder, which has the keys and no ledger.
+/// Restore a backup into a data folder that has the keys but no ledger.
 #[derive(Debug, Args)]
 pub(crate) struct Restore {
     /// The folder of the backup, or s3://BUCKET/NAME.
@@ -85,7 +86,8 @@ impl Restore {
     }
 }
 
-/// Copies the ledger. All failures of a running node have one code, on which scripts rely; the cause says the rest.
+/// Copies the ledger to a folder. Scripts rely on a single error code for all failures of a running node; `cause` has
+/// the details.
 fn into_folder(context: &Context, to: PathBuf) -> Result<Value> {
     let is_running = RunFile::find(&context.folder)?.is_some();
     let result = control::perform(&context.folder, &Request::Backup(to.clone())).map_err(|failure| match failure {
@@ -108,13 +110,13 @@ pub(super) fn with_path(fault: Fault, path: &Path) -> Fault {
     if matches!(fault.code(), Code::Store(_)) && !has_path { fault.with("path", path.display()) } else { fault }
 }
 
-/// The bucket that `place` names, with the server and key of `[objects]`; `None` for a folder.
+/// Returns the bucket named by `place`, using the server and key from `[objects]`, or `None` for a folder.
 fn bucket(data: &Folder, place: &Path) -> Result<Option<Objects>> {
     let Some(url) = place.to_str().filter(|place| place.contains("://")) else { return Ok(None) };
     Ok(Some(Objects::new(&config::Objects { url: url.into(), ..Config::load(data)?.objects.unwrap_or_default() })?))
 }
 
-/// Brings the ledger to this program's version; the old one stays beside it.
+/// Migrates the ledger to this program's version and retains the old file as a backup.
 pub(crate) fn migrate(context: &Context) -> Result<Answer> {
     let data = &context.folder;
     RunFile::absent(data)?;
@@ -134,7 +136,7 @@ pub(crate) fn migrate(context: &Context) -> Result<Answer> {
     Ok(Answer::told(told.with("path", done.backup.display()), view))
 }
 
-/// Computes every hash of the ledger again.
+/// Recomputes and checks every hash in the ledger.
 pub(crate) fn fsck(context: &Context) -> Result<Answer> {
     let data = &context.folder;
     RunFile::absent(data)?;
@@ -155,7 +157,7 @@ pub(crate) fn fsck(context: &Context) -> Result<Answer> {
     Ok(Answer { lines, exit: u8::from(!report.is_clean()), ..Answer::told(told, view) })
 }
 
-/// A manifest as JSON.
+/// Converts a manifest to JSON.
 pub(super) fn view(manifest: &Manifest) -> Value {
     json!({
         "height": manifest.newest.map(|mark| mark.height.0),

@@ -1,4 +1,4 @@
-//! `medproof capture`: EPCIS documents go to the running node; what became of each event comes back.
+//! `medproof capture`: sends EPCIS documents to the running node and reports the result of each event.
 
 use super::{
     Context,
@@ -18,23 +18,22 @@ use std::{
 
 /// Send EPCIS documents to the running node, and show the result for each event.
 ///
-/// Without `--proceed` the node keeps a document whole or not at all. If it cannot read one event, or the rules refuse
-/// one, it keeps none. It does keep an event about items that the ledger does not have. That event changes no state,
-/// and is shown as "stored only".
+/// Without `--proceed`, a document is stored entirely or not at all: one unreadable or refused event rejects it. An
+/// event about items that are not on the ledger is still stored. It changes no state and is shown as "stored only".
 #[derive(Debug, Args)]
 pub(crate) struct Capture {
     /// The documents: EPCIS in JSON or XML.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Keep the valid events of a document, even if others are wrong.
+    /// Store the valid events of a document even if others are invalid.
     #[arg(long)]
     proceed: bool,
-    /// The member that sends them; otherwise the node's own.
+    /// The sending member; defaults to the node's own.
     #[arg(long)]
     member: Option<u32>,
 }
 
-/// What became of one document.
+/// The result of capturing one document.
 struct Outcome {
     view: Value,
     lines: Vec<String>,
@@ -68,7 +67,7 @@ impl Capture {
     }
 }
 
-/// The job at `place`, once it has ended.
+/// Polls the job at `place` until it finishes.
 fn wait(node: &NodeClient, place: &str) -> Result<Value> {
     let mut pause = FIRST_PAUSE;
     loop {
@@ -102,7 +101,7 @@ fn refused(file: &Path, problem: Value, output: &Output) -> Outcome {
     Outcome { lines, stored: 0, count: 0, is_whole: false, view }
 }
 
-/// One fault: where, what, and what should stand there.
+/// Formats one error with its location, description and expected value.
 fn fault_line(file: &Path, error: &Value, output: &Output) -> String {
     let text = |name: &str| error.get(name).and_then(Value::as_str).unwrap_or_default();
     let what = output.title(&Told::new(text("code")));
@@ -114,7 +113,7 @@ fn fault_line(file: &Path, error: &Value, output: &Output) -> String {
     format!("{line}. {}", output.detail(&beside))
 }
 
-/// One event that is kept: the kinds that the ledger has of it, or why it is stored only.
+/// Formats one stored event with its ledger event kinds, or the reason why it is only stored.
 fn event_line(file: &Path, event: &Value, output: &Output) -> String {
     let accepted = event.get("accepted").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let kinds: Vec<String> = accepted.iter().filter_map(|deed| deed.get("kind")?.as_u64()).map(kind_text).collect();
@@ -129,7 +128,8 @@ fn pointer(value: &Value) -> &str {
     value.get("pointer").and_then(Value::as_str).unwrap_or_default()
 }
 
-/// Where the event stands in which a fault is: `/epcisBody/eventList/3` of `/epcisBody/eventList/3/action`.
+/// Returns the pointer to the event that contains an error: `/epcisBody/eventList/3` for
+/// `/epcisBody/eventList/3/action`.
 fn pointer_of_event(error: &Value) -> Option<&str> {
     let pointer = pointer(error);
     let start = pointer.find("/eventList/").map_or(0, |at| at + "/eventList".len());
@@ -163,11 +163,11 @@ fn summary(outcomes: Vec<Outcome>) -> Answer {
     Answer { view, lines, told: Some(told), exit: u8::from(!is_whole) }
 }
 
-/// How long the first look at a job waits for the next, and how long later ones at most.
+/// The initial interval for polling a job; it doubles up to the maximum.
 const FIRST_PAUSE: Duration = Duration::from_millis(20);
 const LONGEST_PAUSE: Duration = Duration::from_millis(500);
 
-/// So many events are told to people; JSON has all of them.
+/// Maximum number of lines in text output; JSON output is not truncated.
 const MOST_LINES: usize = 200;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! `medproof query`, `prove` and `verify`: verdicts are made here by core, from bytes.
+//! `medproof query`, `prove` and `verify`. Verdicts are computed locally from proof bytes by the core crate.
 
 use super::{
     Context,
@@ -29,17 +29,17 @@ use medproof_node::{
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// Ask the running node about a scan, and check its proof here.
+/// Query the running node about a scan, and verify its proof locally.
 #[derive(Debug, Args)]
 pub(crate) struct Query {
     /// The code, as a scanner reads it or as printed on the pack.
     scan: String,
-    /// Who the answer is for.
+    /// Who the verdict is for.
     #[arg(long, value_enum, default_value_t = For::Dispenser)]
     purpose: For,
 }
 
-/// Save the proof about a scan or an EPCIS event.
+/// Save the proof for a scan or an EPCIS event.
 #[derive(Debug, Args)]
 pub(crate) struct Prove {
     /// The code, as a scanner reads it or as printed on the pack; with `--event` the event's identifier.
@@ -47,7 +47,7 @@ pub(crate) struct Prove {
     /// Prove that a captured EPCIS event is on the ledger; the file also holds the event.
     #[arg(long)]
     event: bool,
-    /// The member that captured it; otherwise the node's own.
+    /// The member that captured it; defaults to the node's own.
     #[arg(long, requires = "event")]
     member: Option<u32>,
     /// The file to write.
@@ -58,7 +58,7 @@ pub(crate) struct Prove {
 /// Check a saved proof, offline.
 #[derive(Debug, Args)]
 pub(crate) struct Verify {
-    /// The anchor, whose fingerprint you have compared.
+    /// The anchor file; check its fingerprint first.
     #[arg(long, value_name = "FILE")]
     anchor: PathBuf,
     /// The code, as a scanner reads it or as printed on the pack.
@@ -67,13 +67,13 @@ pub(crate) struct Verify {
     /// The proof: bytes, or the text of its QR code.
     #[arg(long, value_name = "FILE")]
     proof: PathBuf,
-    /// The proof is about an EPCIS event.
+    /// The proof is for an EPCIS event.
     #[arg(long, conflicts_with_all = ["scan", "purpose", "carried"])]
     event: bool,
-    /// The proof is about a patient's record, of which this file shows fields.
+    /// The proof is for a patient record; this file holds the disclosed fields.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["scan", "event", "purpose", "carried"])]
     record: Option<PathBuf>,
-    /// Who the answer is for.
+    /// Who the verdict is for.
     #[arg(long, value_enum, default_value_t = For::Dispenser)]
     purpose: For,
     /// Accept an older proof, for use offline.
@@ -81,16 +81,16 @@ pub(crate) struct Verify {
     carried: bool,
 }
 
-/// For whom an answer is.
+/// The audience of a verdict.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(super) enum For {
-    /// Somebody who was given the pack.
+    /// A person who has been given the pack.
     Holder,
-    /// Somebody who is about to buy it.
+    /// A person about to buy the pack.
     Buyer,
-    /// Somebody who is about to give it out.
+    /// A person about to dispense the pack.
     Dispenser,
-    /// Somebody who is taking a delivery in.
+    /// A person receiving a delivery.
     Receiver,
 }
 
@@ -98,7 +98,7 @@ impl Query {
     pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
         let node = NodeClient::new(context)?;
         let anchor = anchors::stored(&context.folder)?;
-        // Before the proof: what leaves the outbox in between is in the proof.
+        // Check the outbox first: an event that leaves it in the meantime is then covered by the proof.
         let waiting = waiting(&node, &self.scan)?;
         let (codes, have) = (scan_codes(&self.scan), anchor.header().height().0);
         let about_all = match codes.as_slice() {
@@ -108,8 +108,8 @@ impl Query {
         let (mut client, policy, now) =
             (client(&anchor.to_bytes())?, policy(self.purpose, "online"), Clock::wall().now().0);
         let mut settled = client.settle(&self.scan, &about_all, now, &policy).map_err(refused)?;
-        // What was called for exactly as the ledger has it, or is nowhere, is answered as a code with one reading:
-        // programs rely on that answer.
+        // If the scan matches the ledger exactly or is not found at all, respond as for an unambiguous code. Scripts
+        // rely on that output.
         if let Some(code) = settled.code.as_ref().filter(|code| **code != self.scan && codes.first() == Some(code)) {
             settled.verdict =
                 client.verify(code, &proof(&node, &anchor, ("code", code))?, now, &policy).map_err(refused)?;
@@ -117,7 +117,7 @@ impl Query {
         let code = settled.code.as_deref().unwrap_or(&self.scan);
         if let Some(waiting) = waiting {
             settled.verdict.reasons.insert(0, waiting.as_str());
-            // A pack that was given out is as it should be for its holder.
+            // For its holder, a dispensed pack is in the expected state.
             if !matches!((self.purpose, waiting), (For::Holder, Code::NodeOutboxWaiting)) {
                 settled.verdict.overall = "do-not-use";
             }
@@ -187,33 +187,33 @@ impl For {
     }
 }
 
-/// What this node did with the item that the ledger does not have yet, so that no proof shows it.
+/// Returns the code for an event on this item that is still in the outbox, and so not covered by any proof.
 fn waiting(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     let verdicts = match node.post("/v1/packs/verify", &[], &[scan]) {
-        // The node belongs to no member, and so has given nothing out.
+        // The node belongs to no member, so it has dispensed nothing.
         Err(Failure::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
         answer => typed::<Verdicts>(&answer?)?.verdicts,
     };
     Ok(verdicts.first().and_then(|verdict| verdict.waiting).map(|kind| outbox::refusal(EventKind(kind)).code()))
 }
 
-/// The code under which the catalogue names a kind of event.
+/// Returns the message code for an event kind.
 fn kind_code(kind: &str) -> String {
     let code = format!("event-kind.{kind}");
     if messages::find(&code, Language::English).is_some() { code } else { "event-kind.other".into() }
 }
 
-/// The proof about a `code` or a `record` for a client that has only the anchor.
+/// Fetches the proof of a `code` or `record` for a client that has only the anchor.
 pub(super) fn proof(node: &NodeClient, anchor: &Anchor, about: (&str, &str)) -> Result<Vec<u8>> {
     node.get_bytes("/v1/proofs", &[about, ("have", &anchor.header().height().0.to_string())], PROOF)
 }
 
-/// What shows that the captured event of an identifier is anchored.
+/// Fetches the proof that a captured event is anchored.
 fn anchoring(node: &NodeClient, id: &str) -> Result<Vec<u8>> {
     node.get_bytes(&format!("/epcis/events/{}/proof", path_segment(id)), &[], "application/json")
 }
 
-/// Whether an EPCIS event is anchored, by a file that shows it.
+/// Verifies from a proof file that an EPCIS event is anchored.
 fn anchored(context: &Context, anchor: &[u8], file: &Path) -> Result<Answer> {
     let anchor = Anchor::from_bytes(anchor)
         .map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))?;
@@ -226,19 +226,19 @@ fn anchored(context: &Context, anchor: &[u8], file: &Path) -> Result<Answer> {
     Ok(Answer::told(told, view))
 }
 
-/// The bytes of a proof in a file, which may hold them as text.
+/// Reads a proof from a file in binary or text form.
 fn read_proof(path: &Path) -> Result<Vec<u8>> {
     let bytes = folder::read(path)?;
     let text = std::str::from_utf8(&bytes).ok().and_then(|text| message_from_text(text.trim_end_matches(['\r', '\n'])));
     Ok(text.unwrap_or(bytes))
 }
 
-/// The verdict for a purpose, from a node or carried.
+/// Verifies a proof and formats the verdict.
 fn judge(output: &Output, anchor: &[u8], scan: &str, proof: &[u8], (purpose, mode): (For, &str)) -> Result<Answer> {
     Ok(answer(output, &verdict(anchor, scan, proof, (purpose, mode))?, purpose))
 }
 
-/// What core says for a purpose, from a node or carried.
+/// Computes the verdict for a purpose, in online or carried mode.
 pub(super) fn verdict(anchor: &[u8], scan: &str, proof: &[u8], (purpose, mode): (For, &str)) -> Result<Verdict> {
     Ok(client(anchor)?.verify(scan, proof, Clock::wall().now().0, &policy(purpose, mode)).map_err(refused)?)
 }
@@ -261,7 +261,7 @@ fn policy(purpose: For, mode: &str) -> Policy {
     }
 }
 
-/// The reading that counts, as it is printed on a pack.
+/// Formats the chosen reading as it is printed on a pack.
 fn read_as(reading: &Reading) -> String {
     let product =
         reading.products.first().map(|product| product.split_once(':').map_or(product.as_str(), |(_, code)| code));

@@ -1,6 +1,6 @@
-//! The socket in the data folder by which other commands speak with the running node.
+//! The control socket in the data folder, through which commands talk to the running node.
 //!
-//! Whoever may enter the folder may use it: there is no other right to check, and nothing of it is in the network.
+//! Access to the folder is the only permission needed; the socket is not reachable over the network.
 //!
 //! ```text
 //! command ──► {"backup":"/new/folder"}
@@ -35,45 +35,45 @@ use std::{
 };
 use tokio::{net::UnixListener, task::JoinHandle};
 
-/// What is asked of the running node.
+/// A request to the running node.
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Request {
-    /// A copy of the ledger in this new folder.
+    /// Back up the ledger to this new folder.
     Backup(PathBuf),
-    /// The same, which counts as no backup yet: it still has to be sent somewhere.
+    /// Copy the ledger without recording a backup, because the copy still has to be uploaded.
     Copy(PathBuf),
-    /// That copy has arrived.
+    /// Record that the copy was uploaded.
     Sent,
-    /// A snapshot in object storage.
+    /// Write a snapshot to object storage.
     Snapshot,
-    /// All rows in PostgreSQL anew.
+    /// Rebuild all rows in PostgreSQL.
     Rebuild,
 }
 
-/// What the node says meanwhile and in the end.
+/// A progress update or final result from the node.
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 enum Reply {
     Rows(u64),
     Manifest(Value),
-    /// Why the backup failed, from a node that still runs an older program.
+    /// The cause of a failed backup, as sent by older nodes.
     Cause(String),
-    /// A failure with its code, to be told in the command's language.
+    /// An error code and its values, which the command renders in its own language.
     Fault(String, Vec<(String, String)>),
 }
 
-/// The socket while the node listens at it; aborts when dropped.
+/// The socket's listener. Dropping it stops the listener.
 pub(crate) struct Control {
     path: PathBuf,
     task: JoinHandle<()>,
 }
 
 impl Control {
-    /// Listens in the node's folder. Without the socket the node runs all the same, and its log says so.
+    /// Listens in the node's folder. On failure, logs a warning and lets the node run without the socket.
     pub(crate) fn listen(node: Arc<Node>) -> Option<Self> {
         let path = path(node.folder());
-        // One that a killed node left behind; the ledger's lock says that none runs.
+        // Remove a stale socket left by a killed node. The ledger lock guarantees that no other node is running.
         let _ = fs::remove_file(&path);
         let listener = UnixListener::bind(&path);
         let listener = listener.inspect_err(|cause| tracing::warn!(%cause, "no backup while the node runs")).ok()?;
@@ -93,12 +93,12 @@ impl Control {
 impl Drop for Control {
     fn drop(&mut self) {
         self.task.abort();
-        // That it is gone already is as good.
+        // The file may already be gone.
         let _ = fs::remove_file(&self.path);
     }
 }
 
-/// Lets the running node do what is asked, or does it here if none runs.
+/// Sends a request to the running node, or executes it locally if none is running.
 pub(crate) fn perform(folder: &Folder, request: &Request) -> Result<Value> {
     let bar = progress::counter();
     let mut progress = |count| bar.set_position(count);
@@ -107,7 +107,7 @@ pub(crate) fn perform(folder: &Folder, request: &Request) -> Result<Value> {
         (None, Request::Snapshot | Request::Rebuild) => {
             on_node(&Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?, request, &mut progress)?
         }
-        // A backup works whatever else is wrong with the node.
+        // Open only the store, so that a backup works even if the rest of the node is broken.
         (None, _) => {
             let options = Options { newest: read_newest(&folder.newest()).map_err(Fault::from)?, ..Options::default() };
             let store = Store::open(&folder.store(), &store_key(folder)?, &options).map_err(Fault::from)?;
@@ -151,7 +151,7 @@ fn ask(folder: &Folder, request: &Request, mut progress: impl FnMut(u64)) -> Res
             Reply::Rows(rows) => progress(rows),
             Reply::Manifest(manifest) => return Ok(manifest),
             Reply::Fault(code, values) => {
-                // The command ends with this, so the names may live as long as it does.
+                // Leaking the names is harmless because the command exits next.
                 let fault = Fault::new(Code::find(&code).unwrap_or_else(|| Code::Store(code.leak())));
                 return Err(values
                     .into_iter()
@@ -176,7 +176,7 @@ fn answer(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
     let mut progress = |rows| {
         if told.elapsed() > TELL_TIME {
             told = Instant::now();
-            // The copy is finished whether anybody watches or not.
+            // Finish the copy even if the client has disconnected.
             let _ = send(&mut writer, &Reply::Rows(rows));
         }
     };
@@ -200,8 +200,8 @@ fn path(folder: &Folder) -> PathBuf {
     folder.path().join("control.sock")
 }
 
-/// How long either side waits for the other's line.
+/// Read and write timeout of the socket.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// How often a command is told how far its copy is.
+/// Minimum interval between progress updates.
 const TELL_TIME: Duration = Duration::from_millis(100);

@@ -1,4 +1,4 @@
-//! `medproof demo`: a region's year on a chain made on the spot, and a node that serves it.
+//! `medproof demo`: generates a year of a region's activity on a new chain and serves it.
 
 use super::{
     Context, lan,
@@ -35,28 +35,28 @@ use std::{
     sync::Arc,
 };
 
-/// Make a region's year on a chain of its own, and run it.
+/// Generate a year of a region's activity on a new chain, and run it.
 #[derive(Debug, Args)]
 pub(crate) struct Demo {
-    /// Lots of 1,000 packs each.
+    /// The number of lots, with 1,000 packs each.
     #[arg(long, default_value_t = Scale::FULL.lots)]
     lots: usize,
-    /// Products.
+    /// The number of products.
     #[arg(long, default_value_t = Scale::FULL.products)]
     products: usize,
-    /// Where the interface listens.
+    /// The API's listen address.
     #[arg(long, default_value = "127.0.0.1:7410", value_name = "ADDRESS")]
     listen: SocketAddr,
-    /// Where consensus listens.
+    /// The consensus listen address.
     #[arg(long, default_value = "127.0.0.1:7411", value_name = "ADDRESS")]
     consensus: SocketAddr,
     /// A folder with pages to serve.
     #[arg(long, value_name = "DIR")]
     web_dir: Option<PathBuf>,
-    /// An Android app for the start page to offer.
+    /// An Android app to offer on the start page.
     #[arg(long, value_name = "APK")]
     android_app: Option<PathBuf>,
-    /// Serve phones on the local network: TLS with a certificate made here, and the address as a QR code.
+    /// Serve phones on the local network with a self-signed certificate, and show the address as a QR code.
     #[arg(long)]
     lan: bool,
 }
@@ -80,7 +80,7 @@ impl Demo {
             [] => vec![format!("http://{listen}")],
             addresses => addresses.iter().map(|address| lan::url(address, listen.port())).collect(),
         };
-        // As they were saved: the first run has not read them.
+        // Match the saved configuration, which the first run has not loaded.
         (config.member.number, config.records.window_minutes) = (demo::HOSPITAL.0, 0);
         write_log(context, &config);
         block_on(async {
@@ -118,7 +118,7 @@ impl Demo {
     }
 }
 
-/// The address with a free port, if it has none: it is written down before the node listens.
+/// Replaces port 0 with a free port, because the address is saved before the node listens.
 fn with_port(listen: SocketAddr) -> fault::Result<SocketAddr> {
     if listen.port() != 0 {
         return Ok(listen);
@@ -128,7 +128,7 @@ fn with_port(listen: SocketAddr) -> fault::Result<SocketAddr> {
         .map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", listen).caused_by(cause))
 }
 
-/// Writes `demo.json`: who may call, and what to scan.
+/// Writes `demo.json` with access tokens and sample scans.
 fn write(node: &Node, year: &Year) -> fault::Result<()> {
     let found = outcomes(node, year)?;
     let issuer = issuer_in(node.folder(), node.genesis())?;
@@ -147,7 +147,7 @@ fn write(node: &Node, year: &Year) -> fault::Result<()> {
     save(node, &demo)
 }
 
-/// Puts into `demo.json` where the node is and its anchor, which another start may have changed.
+/// Updates the node's URLs and anchor in `demo.json`, since they can change between runs.
 fn locate(node: &Node, urls: &[String]) -> fault::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
     let demo: std::result::Result<Map<String, Value>, _> = serde_json::from_slice(&folder::read(&path)?);
@@ -165,11 +165,11 @@ fn save(node: &Node, demo: &Value) -> fault::Result<()> {
     folder::write_private(&path, &text)
 }
 
-/// Says what to try, and shows phones where; `certificate` is what they will see there.
+/// Prints usage hints and a QR code for phones. `certificate` is the hash of the TLS certificate that they will see.
 fn tell(context: &Context, node: &Node, urls: &[String], certificate: Option<&str>) -> fault::Result<()> {
     let Some(url) = urls.first().filter(|_| !context.output.is_json()) else { return Ok(()) };
     let path = node.folder().path().join(DEMO_FILE);
-    // Made anew at each start: those in the file end.
+    // Issue a new token at each start, because those in the file expire.
     let token = issuer_in(node.folder(), node.genesis())?.issue(
         &staff(Staff::Pharmacist),
         Clock::wall().now(),
@@ -190,7 +190,7 @@ fn tell(context: &Context, node: &Node, urls: &[String], certificate: Option<&st
     Ok(())
 }
 
-/// Somebody of the hospital, or of the authority.
+/// Builds a staff identity at the demo's hospital or regulator.
 fn staff(role: Staff) -> Caller {
     let member = if role == Staff::Regulator { demo::AUTHORITY } else { demo::HOSPITAL };
     Caller { subject: format!("demo-{}", role.name()), member, staff: vec![role], purpose: Some(Purpose::Treat) }
@@ -198,7 +198,7 @@ fn staff(role: Staff) -> Caller {
 
 const DEMO_FILE: &str = "demo.json";
 
-/// The longest that a token may last, in hours.
+/// Maximum token lifetime, in hours.
 const LONGEST_HOURS: u8 = 12;
 
 #[cfg(test)]

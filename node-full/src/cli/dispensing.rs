@@ -20,7 +20,7 @@ pub(super) fn dispense(output: &Output, node: &NodeClient, request: &NewDispensi
     Ok(Answer { told, ..Answer::lines(lines, json!({ "resourceType": RECORD, "id": record, "dispensing": response })) })
 }
 
-/// Prints the dispensings of a pack, one a line.
+/// Prints a pack's dispensings, one per line.
 pub(super) fn list(output: &Output, node: &NodeClient, scan: &str) -> Result<Answer> {
     let response = node.get("/v1/dispensings", &[("code", scan)])?;
     let Dispensings { left, dispensings, .. } = typed(&response)?;

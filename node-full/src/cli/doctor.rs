@@ -1,4 +1,4 @@
-//! `medproof doctor`: what would keep the node from running, check by check.
+//! `medproof doctor`: checks for problems that would prevent the node from running.
 
 use super::{
     Context, backup,
@@ -41,7 +41,7 @@ pub(crate) fn perform(context: &Context) -> Result<Answer> {
         ("config", Config::load(data).map(|_| ())),
         ("disk", room(data)),
     ];
-    // A running node has the file and the ports, so nobody else can try them.
+    // A running node holds the ledger file and the ports, so these checks cannot run.
     if !is_running {
         let config = Config::load(data).unwrap_or_default();
         checks.push(("ledger", ledger(data)));
@@ -72,7 +72,8 @@ fn line(context: &Context, name: &str, found: &fault::Result) -> String {
     }
 }
 
-/// PostgreSQL and the object storage answer, and are this chain's. Other checks name a folder or configuration that is unusable.
+/// Checks that PostgreSQL and the object storage respond and belong to this chain. Other checks report an unusable
+/// folder or configuration.
 fn servers(data: &Folder) -> Vec<(&'static str, fault::Result)> {
     let (Ok(config), Ok(genesis)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
     let postgres = config.postgres.map(|settings| match Database::new(&settings, genesis.chain_id())?.height()? {
@@ -86,7 +87,7 @@ fn servers(data: &Folder) -> Vec<(&'static str, fault::Result)> {
         .collect()
 }
 
-/// Every key can be read by its owner, and by nobody else.
+/// Checks that every key is readable by its owner only.
 fn keys(data: &Folder) -> fault::Result {
     let keys = data.keys();
     for entry in fs::read_dir(&keys).map_err(|cause| Fault::file(&keys, &cause))? {
@@ -98,7 +99,7 @@ fn keys(data: &Folder) -> fault::Result {
     store_key(data).map(|_| ())
 }
 
-/// The disk has room for more events, and for a copy of the ledger beside it.
+/// Checks that the disk has space for new events and for a copy of the ledger.
 fn room(data: &Folder) -> fault::Result {
     let path = data.path();
     let disk = rustix::fs::statvfs(path).map_err(|cause| Fault::file(path, &cause.into()))?;
@@ -115,7 +116,7 @@ fn suffices(data: &Folder, free_bytes: u64, ledger_bytes: u64) -> fault::Result 
     Err(Fault::new(Code::CliDisk).with("path", data.path().display()).with("found", found).with("known", known))
 }
 
-/// The ledger opens, is not older than it was, and does not lie in the future.
+/// Checks that the ledger opens, has not been rolled back and is not ahead of the clock.
 fn ledger(data: &Folder) -> fault::Result {
     let options = Options { newest: read_newest(&data.newest())?, ..Options::default() };
     let store = Store::open(&data.store(), &store_key(data)?, &options)?;
@@ -123,7 +124,7 @@ fn ledger(data: &Folder) -> fault::Result {
     if time > now { Err(Fault::new(Code::CliClock).with("seconds", (time.0 - now.0).div_ceil(1_000))) } else { Ok(()) }
 }
 
-/// The validator's key may sign, as far as its record and the ledger tell.
+/// Checks the signing record and the ledger to see whether the validator key may sign.
 pub(super) fn signing(data: &Folder) -> fault::Result {
     let store = Store::open(&data.store(), &store_key(data)?, &Options::default())?;
     let standing = chain::standing(&store.view())?;
@@ -136,7 +137,7 @@ fn is_free(address: SocketAddr) -> fault::Result {
     bound.map(|_| ()).map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", address).caused_by(cause))
 }
 
-/// What should be free besides room for a copy of the ledger.
+/// Free space required in addition to a copy of the ledger.
 const LEAST_FREE_BYTES: u64 = 1 << 30;
 
 const MIB: u64 = 1 << 20;

@@ -1,4 +1,4 @@
-//! `medproof entry`: what a founder of a chain adds to its `genesis.toml`.
+//! `medproof entry`: prints a founder's entry for a chain's `genesis.toml`.
 
 use super::{
     Context,
@@ -17,19 +17,19 @@ use medproof_node::{
 use serde::Serialize;
 use serde_json::json;
 
-/// Make a founder's keys, and print its entry for the `genesis.toml` of a new chain.
+/// Generate a founder's keys, and print its entry for the `genesis.toml` of a new chain.
 #[derive(Debug, Args)]
 pub(crate) struct Entry {
     /// The member's number, different for each founder.
     member: u32,
-    /// A role that it has; may be given more than once.
+    /// A role of the member; may be given more than once.
     #[arg(long = "role", value_enum, required = true)]
     roles: Vec<Role>,
     #[command(flatten)]
     names: Names,
 }
 
-/// As the tables of `genesis.toml` are called.
+/// The entry, with fields named after the tables of `genesis.toml`.
 #[derive(Serialize)]
 struct Tables {
     validator: [FirstValidator; 1],

@@ -18,10 +18,10 @@ use std::path::PathBuf;
 /// Save a list for spreadsheets: medicines, lots or the stock.
 #[derive(Debug, Args)]
 pub(crate) struct Export {
-    /// What to list.
+    /// The list to export.
     #[arg(value_enum)]
     list: List,
-    /// Where to write it; the name ends in `.xlsx` or `.csv`.
+    /// The output file, ending in `.xlsx` or `.csv`.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }

@@ -21,7 +21,7 @@ pub(crate) enum Lot {
         /// The lot's number.
         #[arg(long)]
         lot: String,
-        /// The last day of use, `YYYY-MM-DD`.
+        /// The expiry date, `YYYY-MM-DD`.
         #[arg(long)]
         expiry: String,
     },
@@ -30,7 +30,7 @@ pub(crate) enum Lot {
 /// Pack into cases and pallets, and unpack.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Unit {
-    /// Put packs and units into a unit, which is made if it is not there.
+    /// Put packs and units into a unit, creating it if needed.
     Pack {
         /// The unit's SSCC.
         #[arg(long)]

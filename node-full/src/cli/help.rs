@@ -1,7 +1,7 @@
-//! The help in the caller's language.
+//! Localised help text.
 //!
-//! The English sentences stand beside the commands and arguments that they describe. `help.zh-Hans.json` has the Chinese
-//! sentence for each of them. A test holds the two against each other.
+//! The English text comes from the doc comments of commands and arguments. `help.zh-Hans.json` maps each one to
+//! Chinese, and a test keeps the two in sync.
 
 use super::{
     Arguments,
@@ -14,7 +14,7 @@ use clap::{
 use medproof_node::api::{code::Code, messages::Language};
 use std::{collections::BTreeMap, env, process::ExitCode, sync::LazyLock};
 
-/// The command line as the caller reads it.
+/// Translates the help of `command` into `language`.
 pub(super) fn localised(command: Command, language: Language) -> Command {
     match language {
         Language::Chinese => chinese(command, true),
@@ -22,7 +22,7 @@ pub(super) fn localised(command: Command, language: Language) -> Command {
     }
 }
 
-/// The language of the help: that of the argument, or the environment's.
+/// Returns the help language from `--language`, falling back to `LANG`.
 pub(super) fn language() -> Language {
     let mut arguments = env::args().skip_while(|argument| !argument.starts_with("--language"));
     let stated = arguments.next().and_then(|first| match first.split_once('=') {
@@ -32,11 +32,11 @@ pub(super) fn language() -> Language {
     Language::of_locale(&stated.or_else(|| env::var("LANG").ok()).unwrap_or_default())
 }
 
-/// Shows the help that was asked for, or what is wrong with the arguments.
+/// Prints the requested help or the argument error.
 pub(super) fn explain(error: &clap::Error, language: Language) -> ExitCode {
     let is_help = !error.use_stderr() || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
     if is_help || language == Language::English {
-        // A closed pipe has nobody to tell.
+        // Ignore the error: the pipe may be closed.
         let _ = error.print();
     } else if error.kind() == ErrorKind::MissingSubcommand {
         eprintln!("{}", localised(Arguments::command(), language).render_help());
@@ -79,7 +79,7 @@ fn chinese(command: Command, is_first: bool) -> Command {
     subcommands.into_iter().fold(command, |command, name| command.mut_subcommand(name, |sub| chinese(sub, false)))
 }
 
-/// An argument with its Chinese help; what clap would add in English is added in Chinese.
+/// Translates an argument's help, including the annotations that clap would add in English.
 fn chinese_argument(arg: Arg) -> Arg {
     let mut help = arg.get_help().map(|help| text(&help.to_string())).unwrap_or_default();
     let takes_value = arg.get_action().takes_values();
@@ -96,7 +96,7 @@ fn chinese_argument(arg: Arg) -> Arg {
     if takes_value { arg.hide_possible_values(true).hide_default_value(true).hide_env(true) } else { arg }
 }
 
-/// The Chinese sentence for an English one.
+/// Looks up the Chinese translation of an English help text.
 fn text(english: &str) -> String {
     CHINESE.get(english).cloned().unwrap_or_default()
 }
@@ -113,7 +113,7 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    /// The English help of every command and argument, by where it stands.
+    /// Collects the English help of every command and argument, keyed by command path.
     fn described(command: &Command, path: &str, found: &mut BTreeMap<String, String>) {
         found.insert(path.to_owned(), command.get_about().map(ToString::to_string).unwrap_or_default());
         if let Some(about) = command.get_long_about() {

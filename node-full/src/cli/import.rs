@@ -1,4 +1,4 @@
-//! `medproof import`: a list of medicines, lots and packs, first as a preview, then as one act.
+//! `medproof import`: previews and then registers a list of medicines, lots and packs.
 
 use super::{
     Context, confirm,
@@ -23,7 +23,8 @@ use std::{
 /// Register the medicines, lots and packs of a list.
 ///
 /// The list is an Excel workbook (.xlsx) or text (.csv, .tsv, .txt), with headings such as GTIN, Name, Lot, Expiry and
-/// Serial, in English or Chinese, in any order. What it would register is shown first. The same list again changes nothing.
+/// Serial, in English or Chinese, in any order. A preview is shown first. Importing the same list again changes
+/// nothing.
 #[derive(Debug, Args)]
 pub(crate) struct Import {
     /// The list; `-` is standard input.
@@ -41,19 +42,19 @@ pub(crate) struct Import {
     proceed: bool,
 }
 
-/// What a list does not say itself.
+/// Defaults for values that a list omits.
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct Beside {
-    /// The medicine of rows that name none.
+    /// The default medicine for rows without one.
     #[arg(long)]
     product: Option<String>,
-    /// The lot of rows that name none.
+    /// The default lot for rows without one.
     #[arg(long)]
     lot: Option<String>,
     /// The expiry of lots without one, `YYYY-MM-DD`.
     #[arg(long)]
     expiry: Option<String>,
-    /// The order of day, month and year, where the list leaves it open: `dmy`, `mdy` or `ymd`.
+    /// The order of day, month and year in ambiguous dates: `dmy`, `mdy` or `ymd`.
     #[arg(long, value_name = "ORDER")]
     dates: Option<String>,
     /// The sheet of a workbook.
@@ -61,7 +62,7 @@ pub(crate) struct Beside {
     sheet: Option<String>,
 }
 
-/// What the node says about all parts of a list.
+/// The node's results, summed over all parts of a list.
 #[derive(Debug, Default)]
 struct Total {
     products: Count,
@@ -106,7 +107,7 @@ impl Import {
 }
 
 impl Beside {
-    /// As the reader takes it.
+    /// Converts the arguments to the list reader's options.
     pub(crate) fn options(&self, output: &Output) -> Result<Options> {
         let wrong =
             |name: &str, cause: &str| Fault::new(Code::CliArguments).with("cause", format!("--{name}: {cause}"));
@@ -134,7 +135,7 @@ fn read(file: &std::path::Path, options: &Options) -> Result<List> {
         .map_err(|fault| import::fault(&fault).with(INPUT_FILE, file.display()))?)
 }
 
-/// Does something with each part, with a bar that counts rows.
+/// Calls `act` on each part while showing a progress bar of rows.
 fn each(parts: &[Part], mut act: impl FnMut(&Part) -> Result<()>) -> Result<()> {
     let bar = progress::bar(parts.iter().map(|part| part.len() as u64).sum());
     for part in parts {
@@ -146,7 +147,7 @@ fn each(parts: &[Part], mut act: impl FnMut(&Part) -> Result<()>) -> Result<()> 
 }
 
 impl Total {
-    /// What the reader said already.
+    /// Starts with the errors found while parsing the list.
     fn of(list: &List, output: &Output) -> Self {
         let refused = list.faults.iter().map(|fault| import::view(fault, output.language())).collect();
         Self { refused, refused_rows: list.refused_rows, ..Self::default() }
@@ -162,7 +163,7 @@ impl Total {
         let list = |place| read(place).as_array().cloned().unwrap_or_default();
         let room = MOST_LINES.saturating_sub(self.rows.len());
         self.rows.extend(list("/rows").into_iter().take(room));
-        // A product or lot that several parts have is refused once.
+        // Report a product or lot only once, even if it occurs in several parts.
         let new = list("/refused").into_iter().filter(|fault| !self.refused.contains(fault)).collect::<Vec<_>>();
         self.refused_rows += new.len();
         self.refused.extend(new);
@@ -196,7 +197,7 @@ impl Total {
     }
 }
 
-/// Shows the preview and asks; nobody who cannot be asked has said yes.
+/// Shows the preview and prompts for confirmation. Returns false if not interactive.
 fn is_confirmed(total: &Total, list: &List, output: &Output) -> bool {
     if !io::stdin().is_terminal() || output.is_json() {
         return false;
@@ -205,7 +206,7 @@ fn is_confirmed(total: &Total, list: &List, output: &Output) -> bool {
     confirm::ask(&output.title(&Told::new("cli.import.question")))
 }
 
-/// One row: what becomes of it, and what it names.
+/// Formats one row with its outcome.
 fn row_cells(row: &Value, output: &Output) -> [String; 7] {
     let text = |name: &str| row.get(name).and_then(Value::as_str).unwrap_or_default();
     let fate = output.title(&Told::new(match text("fate") {
@@ -224,5 +225,5 @@ fn fault_line(fault: &Value) -> String {
     format!("{}. {} {}", text("title"), text("detail"), text("next"))
 }
 
-/// So many rows, and as many refusals, are told to people; JSON has more.
+/// Maximum number of rows, and of errors, in text output; JSON output has more.
 const MOST_LINES: usize = 20;

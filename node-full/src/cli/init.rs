@@ -18,7 +18,7 @@ use medproof_node::{
 use serde_json::json;
 use std::path::PathBuf;
 
-/// Make the data folder of a new node.
+/// Create the data folder for a new node.
 #[derive(Debug, Args)]
 pub(crate) struct Init {
     /// The name of the chain and of its one member.

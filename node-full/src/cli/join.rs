@@ -1,4 +1,5 @@
-//! `medproof join`: adds this node to the file that the members pass round. `run --network` starts it from that file.
+//! `medproof join`: adds this node to the network file that the members share. `run --network` starts the node from
+//! that file.
 
 use super::{
     Context,
@@ -32,18 +33,18 @@ use std::{
 /// Add this node to a network file: as a founder, or later as a follower.
 #[derive(Debug, Args)]
 pub(crate) struct Join {
-    /// The file that the members pass round.
+    /// The network file that the members share.
     file: PathBuf,
-    /// Where the other nodes reach this one.
+    /// The address at which other nodes reach this one.
     #[arg(long, value_name = "HOST:PORT")]
     address: String,
     /// Create the file, for a chain of this name.
     #[arg(long, value_name = "NAME", requires = "founders")]
     chain: Option<String>,
-    /// How many founders the new chain has.
+    /// The number of founders of the new chain.
     #[arg(long, requires = "chain", value_parser = clap::value_parser!(u16).range(1..))]
     founders: Option<u16>,
-    /// A role that it has; may be given more than once.
+    /// A role of the member; may be given more than once.
     #[arg(long = "role", value_enum, requires_all = ["name_zh", "name_en"])]
     roles: Vec<Role>,
     /// The name in Chinese.
@@ -55,7 +56,7 @@ pub(crate) struct Join {
     /// The number of the member that a later node belongs to.
     #[arg(long, conflicts_with = "roles")]
     member: Option<u32>,
-    /// The address for pages and programs.
+    /// The listen address for the web pages and API.
     #[arg(long, value_name = "ADDRESS")]
     api: Option<SocketAddr>,
     /// Start the node at once.
@@ -96,7 +97,7 @@ impl Join {
         Run { network: Some(self.file), clock_shift: 0 }.perform(context)
     }
 
-    /// The genesis cannot be corrected later.
+    /// Validates the names now, because the genesis cannot be corrected later.
     fn require_usable_names(&self) -> fault::Result {
         for (option, name, most_bytes) in
             [("--chain", &self.chain, 64), ("--name-zh", &self.name_zh, 200), ("--name-en", &self.name_en, 200)]
@@ -134,7 +135,7 @@ impl Join {
         }
     }
 
-    /// Adds the node to `file`, or corrects what an earlier call added.
+    /// Adds the node to `file`, or updates its existing entry.
     fn enter(&self, data: &Folder, file: &mut NetworkFile) -> fault::Result<NodeEntry> {
         let name = peer_name(data)?;
         let before = file.node(name).cloned();
@@ -187,7 +188,8 @@ fn fingerprint(file: &NetworkFile) -> fault::Result<String> {
     Ok(first_anchor(&file.genesis.genesis()?)?.fingerprint())
 }
 
-/// Where a node listens that others reach at `address`: a router may stand in between, so on every interface.
+/// Derives the listen address from the advertised `address`. Unless that is loopback, binds all interfaces, since the
+/// node may be behind a router.
 fn listen_for(address: &str) -> fault::Result<SocketAddr> {
     let wrong = || Fault::new(Code::CliJoinAddress).with("address", address);
     let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<Peer>().is_ok()).ok_or_else(wrong)?;

@@ -1,4 +1,4 @@
-//! `medproof keys`: the member keys in the data folder, and what the ledger knows of them.
+//! `medproof keys`: manages member keys in the data folder and on the ledger.
 
 use super::{
     Context,
@@ -21,25 +21,25 @@ use medproof_node::{
 };
 use serde_json::{Value, json};
 
-/// The member keys: those in the data folder, and what the ledger knows of them.
+/// Manage member keys in the data folder and on the ledger.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Keys {
-    /// The keys in the data folder: public halves and numbers, never secrets.
+    /// List the public keys in the data folder; secrets are never shown.
     List,
-    /// Make a key in the data folder, and print what its registration needs.
+    /// Generate a key in the data folder, and print the values needed to register it.
     New {
-        /// The member whose key it is; otherwise the node's own.
+        /// The member that owns the key; defaults to the node's own.
         #[arg(long)]
         member: Option<u32>,
         /// The key's number.
         #[arg(long, default_value_t = 1)]
         number: u16,
     },
-    /// Make the member's next key on the running node, switch to it, and revoke the old one.
+    /// Generate the member's next key on the running node, switch to it, and revoke the old one.
     Rotate(Confirmation),
-    /// Register a key that another program keeps.
+    /// Register a key held by another program.
     Register {
-        /// The key, as `medproof keys new` printed it there.
+        /// The key, as printed by `medproof keys new`.
         #[arg(long)]
         key: String,
         /// The key's signature over its registration.
@@ -48,7 +48,7 @@ pub(crate) enum Keys {
         #[command(flatten)]
         whose: Whose,
     },
-    /// Revoke a key: nothing that it signs counts from now on.
+    /// Revoke a key; its signatures are invalid from now on.
     Revoke {
         /// The key's number.
         number: u16,
@@ -61,7 +61,8 @@ pub(crate) enum Keys {
     Compromised {
         /// The key's number.
         number: u16,
-        /// Since when, as `2026-01-31T12:00:00Z`; more than seven days ago needs the validators' approval.
+        /// The time of the compromise, such as `2026-01-31T12:00:00Z`; more than seven days ago needs the validators'
+        /// approval.
         #[arg(long)]
         since: jiff::Timestamp,
         #[command(flatten)]
@@ -71,10 +72,10 @@ pub(crate) enum Keys {
     },
 }
 
-/// Whose key it is.
+/// The owner of a key.
 #[derive(Debug, Args)]
 pub(crate) struct Whose {
-    /// The member whose key it is; any member but the node's own needs the validators' approval.
+    /// The member that owns the key; any but the node's own needs the validators' approval.
     #[arg(long)]
     member: Option<u32>,
     #[command(flatten)]
@@ -100,7 +101,7 @@ impl Keys {
                 (whose, KeyUpdate::Revoke { number }, "done.key-revoke", Some((confirmation, "ask.key-revoke")))
             }
             Self::Compromised { number, since, whose, confirmation } => {
-                // Before 1970 there was no key.
+                // Clamp times before 1970 to zero.
                 let since_ms = since.as_millisecond().try_into().unwrap_or_default();
                 let question = Some((confirmation, "ask.key-compromised"));
                 (whose, KeyUpdate::Compromised { number, since_ms }, "done.key-compromised", question)
@@ -137,7 +138,7 @@ fn list(context: &Context) -> Result<Answer> {
     Ok(Answer::lines(table(&context.output, "columns.keys", rows().map(cells)), json!({ "keys": views })))
 }
 
-/// Makes a key and prints its public half with its signature over its registration.
+/// Generates a key and prints the public key and its registration signature.
 fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<Answer> {
     let member = member.map_or_else(|| own_member(&context.folder), |number| Ok(MemberId(number)))?;
     let path = context.folder.genesis();

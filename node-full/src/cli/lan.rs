@@ -1,6 +1,7 @@
-//! Phones on the local network: a certificate made here for this machine's addresses, and the address as a QR code.
+//! Access from phones on the local network: a self-signed certificate for this machine's addresses, and a QR code with
+//! the URL.
 //!
-//! A phone warns once, since nobody but this machine vouches for the certificate. Pages may use the camera all the same.
+//! Phones warn once about the self-signed certificate, but pages can still use the camera.
 
 use medproof_node::{
     api::{
@@ -20,7 +21,7 @@ use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr},
 };
 
-/// Lets the interface be reached from the local network, with a certificate for `addresses`; answers the certificate's SHA-256.
+/// Exposes the API to the local network with a certificate for `addresses`. Returns the certificate's SHA-256.
 pub(super) fn open(folder: &Folder, api: &mut Api, addresses: &[IpAddr]) -> Result<String> {
     let names = addresses.iter().map(ToString::to_string).chain(["localhost".to_owned()]).collect::<Vec<_>>();
     let made = rcgen::generate_simple_self_signed(names);
@@ -33,7 +34,7 @@ pub(super) fn open(folder: &Folder, api: &mut Api, addresses: &[IpAddr]) -> Resu
     Ok(to_hex(&Sha256::digest(made.cert.der())))
 }
 
-/// This machine's addresses in its local networks.
+/// Returns this machine's local network addresses.
 pub(super) fn addresses() -> Result<Vec<IpAddr>> {
     let found = if_addrs::get_if_addrs().map_err(|cause| Fault::new(Code::CliLanNone).caused_by(cause))?;
     let local = found.iter().map(if_addrs::Interface::ip).filter(is_local);
@@ -46,23 +47,23 @@ pub(super) fn addresses() -> Result<Vec<IpAddr>> {
     Ok(addresses)
 }
 
-/// Where phones open the pages.
+/// Returns the URL that phones open.
 pub(super) fn url(address: &IpAddr, port: u16) -> String {
     format!("https://{address}:{port}")
 }
 
-/// The address for a QR code that invites phones: a browser opens the pages, and the Android app adds this chain.
+/// Builds the URL for the invitation QR code. A browser opens the pages, and the Android app adds this chain.
 pub(super) fn invitation(url: &str, fingerprint: impl Display, certificate: &str) -> String {
     format!("{url}/#network={fingerprint}&certificate={certificate}")
 }
 
-/// The text of a QR code with `url`, for a terminal with dark background.
+/// Renders `url` as a QR code for a terminal with a dark background.
 pub(super) fn qr(url: &str) -> Result<String> {
     let code = QrCode::new(url).map_err(|cause| Fault::new(Code::CliLanCertificate).caused_by(cause))?;
     Ok(code.render::<Dense1x2>().dark_color(Dense1x2::Light).light_color(Dense1x2::Dark).build())
 }
 
-/// Whether an address belongs to a network of one's own: nobody else can reach a demonstration.
+/// Returns true for private IPv4 addresses, so that the demo is not advertised publicly.
 fn is_local(address: &IpAddr) -> bool {
     matches!(address, IpAddr::V4(address) if address.is_private())
 }
@@ -94,7 +95,7 @@ mod tests {
         let (place, hash) = invitation.split_once("&certificate=").expect("both");
         assert_eq!(place, "https://192.168.1.7:7410/#network=0123456789abcdef0123");
         assert!(hash.len() == 64 && hash.bytes().all(|digit| digit.is_ascii_hexdigit()), "{hash}");
-        // It has to fit into a usual terminal's width.
+        // The QR code must fit an 80-column terminal.
         let text = qr(&invitation).expect("a code");
         assert!(
             text.lines().count() > 12 && text.lines().all(|line| (26..80).contains(&line.chars().count())),

@@ -30,7 +30,7 @@ pub(crate) enum Medicine {
     },
     /// Find medicines by name, initials, code or holder.
     List {
-        /// Words that all have to occur.
+        /// Search terms; all must match.
         words: Vec<String>,
     },
     /// Show one medicine with its lots.
@@ -40,7 +40,7 @@ pub(crate) enum Medicine {
     },
 }
 
-/// What is said about a new medicine.
+/// The details of a new medicine.
 #[derive(Debug, Args)]
 pub(crate) struct Add {
     /// Its code: a GTIN-14, or scheme and code as in `2:12345678`.
@@ -52,7 +52,7 @@ pub(crate) struct Add {
     /// The name in English.
     #[arg(long)]
     name_en: String,
-    /// Who holds the approval.
+    /// The marketing authorisation holder.
     #[arg(long)]
     holder: String,
     /// The form, such as `capsule`.
@@ -61,16 +61,16 @@ pub(crate) struct Add {
     /// The strength, such as `500 mg`.
     #[arg(long)]
     strength: String,
-    /// How much is in a pack.
+    /// The quantity in one pack.
     #[arg(long)]
     pack_size: String,
-    /// The approval's number.
+    /// The approval number.
     #[arg(long, default_value = "")]
     approval_number: String,
     /// The ATC code.
     #[arg(long, default_value = "")]
     atc: String,
-    /// All serials are random, so that nobody can guess one.
+    /// All serial numbers are random and cannot be guessed.
     #[arg(long)]
     random_serials: bool,
     /// The lowest storage temperature, in °C.
@@ -79,7 +79,7 @@ pub(crate) struct Add {
     /// The highest storage temperature, in °C.
     #[arg(long, requires = "min_celsius", allow_negative_numbers = true)]
     max_celsius: Option<f32>,
-    /// For how many minutes in all it may be outside these temperatures.
+    /// The total time allowed outside these temperatures, in minutes.
     #[arg(long, default_value_t = 0)]
     cumulative_minutes: u16,
 }
@@ -137,7 +137,7 @@ fn show(output: &Output, node: &NodeClient, product: &str) -> Result<Answer> {
     let code = product.rsplit(':').next().unwrap_or_default();
     let found = node.get("/v1/medicines", &[("q", code)])?;
     let medicines = typed::<Medicines>(&found)?.medicines;
-    // By words the node finds names and holders with these digits too.
+    // The search also matches names and holders that contain these digits.
     let is_code = |text: &String| text.rsplit(':').next() == Some(code);
     let is_it = |Found { product, .. }: &Found| is_code(&product.product) || product.aliases.iter().any(is_code);
     let place = medicines.iter().position(is_it).ok_or_else(|| Failure::from(Fault::new(Rule::ProductAbsent)))?;
@@ -166,7 +166,7 @@ fn cells(output: &Output, Found { product, .. }: &Found) -> [String; 6] {
     ]
 }
 
-/// Tenths of a degree, as the ledger counts.
+/// Converts to the ledger's unit, tenths of a degree.
 fn decicelsius(celsius: f32) -> i16 {
     (celsius * 10.0).round() as i16
 }

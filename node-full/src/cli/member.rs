@@ -13,12 +13,12 @@ use super::{
 use clap::{Args, Subcommand};
 use medproof_node::api::member::{MemberUpdate, Members, NewMember, Role};
 
-/// Members of the chain.
+/// Manage the chain's members.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Member {
     /// List all members by number.
     List,
-    /// Admit a member with its first key; for the authority.
+    /// Admit a member with its first key; regulator only.
     Add(Box<Add>),
     /// Replace all of a member's names.
     Rename {
@@ -27,50 +27,50 @@ pub(crate) enum Member {
         #[command(flatten)]
         names: Names,
     },
-    /// Change a member's roles; for the authority.
+    /// Change a member's roles; regulator only.
     Roles {
         /// The member's number.
         member: u32,
-        /// A role that it has from now on; may be given more than once.
+        /// One of the member's new roles; may be given more than once.
         #[arg(long = "role", value_enum, required = true)]
         roles: Vec<Role>,
         #[command(flatten)]
         for_approval: ForApproval,
     },
-    /// Suspend a member; for the authority.
+    /// Suspend a member; regulator only.
     Suspend {
         #[command(flatten)]
         standing: Standing,
         #[command(flatten)]
         confirmation: Confirmation,
     },
-    /// Let a suspended member act again; for the authority.
+    /// Lift a member's suspension; regulator only.
     Resume(Standing),
-    /// Exclude a member for good; needs the validators' approval.
+    /// Exclude a member permanently; needs the validators' approval.
     Exclude(Standing),
 }
 
 /// A new member.
 #[derive(Debug, Args)]
 pub(crate) struct Add {
-    /// Its number, which no member has had before.
+    /// The member number, which must be unused.
     member: u32,
-    /// A role that it has; may be given more than once.
+    /// A role of the member; may be given more than once.
     #[arg(long = "role", value_enum, required = true)]
     roles: Vec<Role>,
     #[command(flatten)]
     names: Names,
-    /// Its first key, as `medproof keys new` printed it there.
+    /// Its first key, as printed by `medproof keys new`.
     #[arg(long)]
     key: String,
-    /// That key's signature over its registration, as `medproof keys new` printed it there.
+    /// The key's registration signature, as printed by `medproof keys new`.
     #[arg(long)]
     signature: String,
     #[command(flatten)]
     for_approval: ForApproval,
 }
 
-/// What a member is called.
+/// A member's names and identifiers.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct Names {
     /// The name in Chinese.
@@ -87,12 +87,12 @@ pub(crate) struct Names {
     pub(super) domains: Vec<String>,
 }
 
-/// Whose standing changes, and why.
+/// The member whose status changes, and the reason.
 #[derive(Debug, Args)]
 pub(crate) struct Standing {
     /// The member's number.
     member: u32,
-    /// The reason: 1 own wish, 2 licence ended, 3 key incident, 4 order of an authority.
+    /// The reason: 1 own request, 2 licence ended, 3 key incident, 4 order of an authority.
     #[arg(long, default_value_t = 0, value_parser = MEMBER_REASON)]
     reason: u8,
     #[command(flatten)]

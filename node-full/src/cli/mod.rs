@@ -85,10 +85,10 @@ struct Arguments {
     /// The node's data folder.
     #[arg(long, global = true, env = "MEDPROOF_DATA", default_value = "./medproof-data", value_name = "DIR")]
     data: PathBuf,
-    /// Answer in JSON, one document on standard output; failures on standard error.
+    /// Print one JSON document to standard output; errors go to standard error.
     #[arg(long, global = true)]
     json: bool,
-    /// The language of answers, `zh` or `en`.
+    /// The output language, `zh` or `en`.
     #[arg(long, global = true, env = "LANG", default_value = "en", value_name = "LANGUAGE", hide_env = true)]
     language: String,
     #[command(subcommand)]
@@ -97,17 +97,17 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Make the data folder of a new node.
+    /// Create the data folder for a new node.
     Init(init::Init),
     Entry(entry::Entry),
     Join(join::Join),
     Run(run::Run),
-    /// Show every node of the chain, and what is wrong with it.
+    /// Show every node of the chain and any problems.
     Status,
     Testnet(testnet::Testnet),
-    /// Make a region's year on a chain of its own, and run it.
+    /// Generate a year of a region's activity on a new chain, and run it.
     Demo(demo::Demo),
-    /// Play a scenario on its own node, with a proof at each step.
+    /// Run a scenario on its own node, with a proof at each step.
     #[command(subcommand)]
     Scenario(scenario::Scenario),
     /// Add and find medicines.
@@ -125,10 +125,10 @@ enum Command {
     Capture(capture::Capture),
     Import(import::Import),
     Export(export::Export),
-    /// Patients and their records, which stay with the hospital.
+    /// Manage patients and their records, which never leave the hospital.
     #[command(subcommand)]
     Patient(patient::Patient),
-    /// Members of the chain.
+    /// Manage the chain's members.
     #[command(subcommand)]
     Member(member::Member),
     /// The steps of a trade, from the order to the discrepancy report.
@@ -140,25 +140,25 @@ enum Command {
     /// Recall, withdraw or hold a lot or a product, and see who is affected.
     #[command(subcommand)]
     Recall(recall::Recall),
-    /// Ask the running node about a scan, and check its proof here.
+    /// Query the running node about a scan, and verify its proof locally.
     Query(check::Query),
-    /// Save the proof about a scan or an EPCIS event.
+    /// Save the proof for a scan or an EPCIS event.
     Prove(check::Prove),
     /// Check a saved proof, offline.
     Verify(check::Verify),
     Anchor(anchor::Anchors),
-    /// Make a token for a person or a program.
+    /// Issue a token for a person or a program.
     Token(token::Token),
-    /// People who log in at the console.
+    /// Manage console accounts.
     #[command(subcommand)]
     Account(account::Account),
     /// API keys for programs.
     #[command(subcommand)]
     ApiKey(api_key::ApiKey),
-    /// The member keys: those in the data folder, and what the ledger knows of them.
+    /// Manage member keys in the data folder and on the ledger.
     #[command(subcommand)]
     Keys(keys::Keys),
-    /// The validators, who sign the blocks.
+    /// Manage the validators, which sign the blocks.
     #[command(subcommand)]
     Validator(validator::Validator),
     /// The chain's parameters.
@@ -167,12 +167,12 @@ enum Command {
     /// Show, sign and send requests that need the validators' approval.
     #[command(subcommand)]
     Approval(approval::Approval),
-    /// The audit log.
+    /// Export and verify the audit log.
     #[command(subcommand)]
     Audit(audit::Audit),
     /// Copy the ledger into a new folder; the node may be running.
     Backup(backup::Backup),
-    /// Put a backup's ledger into the data folder.
+    /// Restore a backup into the data folder.
     Restore(backup::Restore),
     /// The ledger's tables in PostgreSQL.
     #[command(subcommand)]
@@ -182,13 +182,13 @@ enum Command {
     Objects(objects::Objects),
     /// Upgrade a ledger that an older program wrote. The old ledger stays as a backup.
     Migrate,
-    /// Compute every hash of the ledger again.
+    /// Recompute and check every hash in the ledger.
     Fsck,
     /// Check for problems that would keep the node from running.
     Doctor,
 }
 
-/// What every command has at hand.
+/// State shared by all commands.
 struct Context {
     folder: Folder,
     output: Output,

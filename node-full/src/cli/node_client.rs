@@ -1,4 +1,4 @@
-//! Calling the running node, with a token that is made for the call.
+//! HTTP client for the running node, with a token issued on demand.
 
 use super::{
     Context,
@@ -17,30 +17,30 @@ use serde_json::Value;
 use std::{sync::Arc, time::Duration};
 use ureq::{Agent, Body, RequestBuilder, http::Response, typestate::WithBody};
 
-/// The running node, as commands of its own machine call it.
+/// A client for the node running on this machine.
 pub(crate) struct NodeClient {
     agent: Agent,
     api: String,
     token: String,
     language: &'static str,
-    /// Where idempotency keys come from; none for a node that ends with the command.
+    /// The source of idempotency keys; `None` for a node that exits with the command.
     attempt: Option<Arc<Attempt>>,
 }
 
 impl NodeClient {
-    /// The node that runs on the data folder.
+    /// Connects to the node running on the data folder.
     pub(crate) fn new(context: &Context) -> Result<Self> {
         Self::for_member(context, None)
     }
 
-    /// The same, for another member than the node's own.
+    /// Connects on behalf of `member`, or of the node's own member if `None`.
     pub(crate) fn for_member(context: &Context, member: Option<u32>) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
         let token = token::own(&context.folder, member.map(MemberId))?;
         Ok(Self::of_command(context, run, token))
     }
 
-    /// The same, for what only the authority does.
+    /// Connects with regulator permissions.
     pub(crate) fn of_the_authority(context: &Context) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
         Ok(Self::of_command(context, run, token::of_the_authority(&context.folder)?))
@@ -56,36 +56,36 @@ impl NodeClient {
         Self { attempt: Some(Arc::clone(&context.attempt)), ..Self::with(run.local, token, context.output.language()) }
     }
 
-    /// The node at `api`, called with `token`.
+    /// Builds a client for the node at `api` that authenticates with `token`.
     pub(crate) fn with(api: String, token: String, language: Language) -> Self {
-        // The call carries a token and stays on this machine: neither a proxy nor the target of a redirect sees it.
+        // Disable proxies and redirects so that the token never leaves this machine.
         let agent = Agent::config_builder().http_status_as_error(false).timeout_global(Some(PATIENCE)).proxy(None);
         Self { agent: agent.max_redirects(0).build().into(), api, token, language: language.tag(), attempt: None }
     }
 
-    /// A JSON answer to a question.
+    /// Sends a GET request and parses the JSON response.
     pub(crate) fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Value> {
         read_json(&self.ask(path, query, "application/json")?)
     }
 
-    /// An answer in bytes of a media type.
+    /// Sends a GET request for `media_type` and returns the raw body.
     pub(crate) fn get_bytes(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> Result<Vec<u8>> {
         self.ask(path, query, media_type)
     }
 
-    /// Sends a change, under an idempotency key of its own.
+    /// Posts a change with its own idempotency key.
     pub(crate) fn post(&self, path: &str, query: &[(&str, &str)], body: &impl Serialize) -> Result<Value> {
         let request = self.posting(path).query_pairs(query.iter().copied());
         read_json(&self.send(path, request, &written(body)?)?.0)
     }
 
-    /// Asks a question that is too long for a path, for an answer in bytes of a media type.
+    /// Posts a query that is too long for a URL and returns the raw body in `media_type`.
     pub(crate) fn post_for_bytes(&self, path: &str, body: &impl Serialize, media_type: &str) -> Result<Vec<u8>> {
         let request = self.posting(path).header("accept", media_type);
         self.read(request.send(&written(body)?[..]))
     }
 
-    /// Asks for what a form says: none of it stands in a path or query.
+    /// Posts a search as a form, so that the terms never appear in the URL.
     pub(crate) fn search(&self, path: &str, form: &[(&str, &str)]) -> Result<Value> {
         let request = self
             .agent
@@ -95,12 +95,12 @@ impl NodeClient {
         read_json(&self.read(request.send_form(form.iter().copied()))?)
     }
 
-    /// Sends a change that says nothing but its path, and has no answer.
+    /// Posts a change with an empty body and discards the response.
     pub(crate) fn order(&self, path: &str) -> Result<()> {
         self.send(path, self.posting(path), b"{}").map(|_| ())
     }
 
-    /// Sends a JSON document with `headers`, and answers the path where the node tells what becomes of it.
+    /// Posts a JSON document with `headers` and returns the response's `Location`.
     pub(crate) fn post_document(&self, path: &str, headers: &[(&str, &str)], bytes: &[u8]) -> Result<String> {
         let mut request = self.posting(path);
         for (name, value) in headers {
@@ -118,7 +118,7 @@ impl NodeClient {
             .header("content-type", "application/json")
     }
 
-    /// Sends `body` to `path`; a change goes under an idempotency key. Returns the answer and its `Location`.
+    /// Sends `body` to `path`, with an idempotency key if it is a change. Returns the response body and `Location`.
     fn send(
         &self,
         path: &str,
@@ -158,12 +158,12 @@ impl NodeClient {
     }
 }
 
-/// An answer as the type that the node gave it. As JSON it is told whole: a newer node may say more.
+/// Deserializes a response. JSON output should use the original value, since a newer node may add fields.
 pub(crate) fn typed<T: DeserializeOwned>(answer: &Value) -> Result<T> {
     T::deserialize(answer).map_err(|cause| Fault::new(Code::CliAnswer).caused_by(cause).into())
 }
 
-/// Whether the same call would get no other answer later.
+/// Returns true if retrying the request would not change the response.
 fn is_final(response: &Response<Body>) -> bool {
     let status = response.status();
     status.is_success() || (status.is_client_error() && !response.headers().contains_key("retry-after"))
@@ -177,7 +177,7 @@ fn written(body: &impl Serialize) -> Result<Vec<u8>> {
     serde_json::to_vec(body).map_err(|cause| Fault::new(Code::CliArguments).caused_by(cause).into())
 }
 
-/// How long a call may take: ten thousand packs are one call.
+/// The request timeout. It is long because one request can carry 10,000 packs.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 const MAX_ANSWER_BYTES: u64 = 64 << 20;

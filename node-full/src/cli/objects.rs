@@ -17,10 +17,10 @@ pub(crate) enum Objects {
     Snapshot,
     /// Bring a stopped node's ledger up to date. A new one begins from the newest snapshot.
     Fetch {
-        /// Take the chain and the peers from this file, which `join` wrote. The node keeps a copy.
+        /// Read the chain and peers from this file, written by `join`. The node saves a copy.
         #[arg(long, value_name = "FILE")]
         network: Option<PathBuf>,
-        /// Use no snapshot: execute every block, and keep every event.
+        /// Ignore snapshots: execute every block and store every event.
         #[arg(long)]
         replay: bool,
     },

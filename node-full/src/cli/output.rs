@@ -1,4 +1,4 @@
-//! Telling what came of a command: sentences of the catalogue, or JSON.
+//! Command output, as catalogue messages or JSON.
 
 use medproof_node::api::{
     code::Code,
@@ -15,43 +15,43 @@ use std::{
     process::ExitCode,
 };
 
-/// How answers are told.
+/// The output format and language.
 #[derive(Clone, Copy)]
 pub(crate) struct Output {
     is_json: bool,
     language: Language,
 }
 
-/// What came of a command that was performed.
+/// The result of a command that ran.
 #[derive(Debug)]
 pub(crate) struct Answer {
-    /// As JSON.
+    /// The JSON output.
     pub(crate) view: Value,
-    /// For people: a message of the catalogue.
+    /// The catalogue message for text output.
     pub(crate) told: Option<Told>,
-    /// For people: lines as they are, after the message.
+    /// Literal lines printed after the message in text output.
     pub(crate) lines: Vec<String>,
     /// The exit code.
     pub(crate) exit: u8,
 }
 
-/// A message of the catalogue with the values of its placeholders.
+/// A catalogue message code with its placeholder values.
 #[derive(Clone, Debug)]
 pub(crate) struct Told {
     code: String,
     values: BTreeMap<String, String>,
 }
 
-/// Why a command was not performed.
+/// The reason a command failed.
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// For a reason of this program.
+    /// An error in this process.
     Fault(Fault),
-    /// The node refused, with a problem as RFC 9457 has it, in the caller's language.
+    /// The node refused the request with an RFC 9457 problem, in the caller's language.
     Refused(Value),
 }
 
-/// The answer of whatever a command does.
+/// The result type of commands.
 pub(crate) type Result<T> = std::result::Result<T, Failure>;
 
 impl Output {
@@ -59,17 +59,17 @@ impl Output {
         Self { is_json, language }
     }
 
-    /// The language of answers.
+    /// Returns the output language.
     pub(crate) const fn language(&self) -> Language {
         self.language
     }
 
-    /// Whether answers are JSON.
+    /// Returns true if the output is JSON.
     pub(crate) const fn is_json(&self) -> bool {
         self.is_json
     }
 
-    /// Tells an answer on standard output.
+    /// Prints a command's result to standard output.
     pub(crate) fn show(&self, answer: &Answer) -> ExitCode {
         let mut lines = Vec::new();
         if self.is_json {
@@ -80,7 +80,7 @@ impl Output {
         }
         lines.push(String::new());
         match io::stdout().write_all(lines.join("\n").as_bytes()) {
-            // Who reads only the first lines has read enough.
+            // A broken pipe is not an error: the reader may want only the first lines.
             Err(cause) if cause.kind() != io::ErrorKind::BrokenPipe => {
                 self.fail(&Fault::new(Code::CliOutput).with("cause", cause).into())
             }
@@ -88,7 +88,7 @@ impl Output {
         }
     }
 
-    /// Tells a failure on standard error.
+    /// Prints a failure to standard error.
     pub(crate) fn fail(&self, failure: &Failure) -> ExitCode {
         let text = match (failure, self.is_json) {
             (Failure::Fault(fault), true) => self.view(&fault.into()).to_string(),
@@ -100,7 +100,7 @@ impl Output {
         ExitCode::FAILURE
     }
 
-    /// The sentences of a message in the caller's language.
+    /// Renders a message as text in the caller's language.
     pub(crate) fn tell(&self, told: &Told) -> String {
         let message = self.message(told);
         printable(&paragraph(&message.title, &message.detail, &message.next))
@@ -139,35 +139,35 @@ impl Output {
         self.title(&Told::new(format!("state-name.{state}")))
     }
 
-    /// The first sentence alone.
+    /// Returns a message's title.
     pub(crate) fn title(&self, told: &Told) -> String {
         self.message(told).title
     }
 
-    /// What a message means, without its title and what to do.
+    /// Returns a message's detail text.
     pub(crate) fn detail(&self, told: &Told) -> String {
         self.message(told).detail
     }
 
-    /// A message as JSON.
+    /// Renders a message as JSON.
     pub(crate) fn view(&self, told: &Told) -> Value {
         let message = self.message(told);
         json!({ "type": told.code, "title": message.title, "detail": message.detail, "next": message.next })
     }
 
-    /// The sentences of a message in the caller's language, one by one.
+    /// Renders a message's title, detail and next step separately.
     pub(crate) fn message(&self, told: &Told) -> messages::Message {
         messages::tell(&told.code, &told.values, self.language)
     }
 }
 
 impl Told {
-    /// A message without values.
+    /// Creates a message without values.
     pub(crate) fn new(code: impl Into<String>) -> Self {
         Self { code: code.into(), values: BTreeMap::new() }
     }
 
-    /// The same message with the value of a placeholder.
+    /// Sets the value of a placeholder.
     pub(crate) fn with(mut self, name: &str, value: impl ToString) -> Self {
         self.values.insert(name.into(), value.to_string());
         self
@@ -181,12 +181,12 @@ impl From<&Fault> for Told {
 }
 
 impl Answer {
-    /// An answer that is one message of the catalogue.
+    /// Creates output that consists of one catalogue message.
     pub(crate) const fn told(told: Told, view: Value) -> Self {
         Self { view, lines: Vec::new(), told: Some(told), exit: 0 }
     }
 
-    /// An answer that is lines.
+    /// Creates output that consists of literal lines.
     pub(crate) const fn lines(lines: Vec<String>, view: Value) -> Self {
         Self { view, lines, told: None, exit: 0 }
     }
@@ -198,14 +198,14 @@ impl From<Fault> for Failure {
     }
 }
 
-/// What a problem says, and each of its items that was refused.
+/// Formats a problem and each of its refused items.
 fn refused_lines(problem: &Value) -> Vec<String> {
     let mut lines = vec![problem_text(problem)];
     lines.extend(item_lines(problem));
     lines
 }
 
-/// The items of an answer that were refused, by their place from 1 on; of very many, how many more there are.
+/// Formats the refused items of a response, numbered from 1. A long list ends with a count of the rest.
 pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
     let items = answer.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let refused = items.iter().zip(1..).filter(|(item, _)| !is_done(item));
@@ -221,22 +221,22 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
 /// Name of the error value that holds the path of the input file at fault.
 pub(crate) const INPUT_FILE: &str = "input_file";
 
-/// So many refused items are told to people; JSON has all of them.
+/// Maximum number of refused items in text output; JSON output has all of them.
 const MOST_LINES: usize = 20;
 
-/// Whether an item of an answer was done.
+/// Returns true if an item of a response succeeded.
 pub(crate) fn is_done(item: &Value) -> bool {
-    // 202: the node keeps it for the ledger.
+    // 202 means that it is queued in the node's outbox.
     item.get("status").and_then(Value::as_u64).is_some_and(|status| matches!(status, 200 | 202))
 }
 
-/// Why one item was refused, in one line.
+/// Formats one item's refusal on a single line.
 pub(crate) fn item_text(item: &Value) -> String {
     problem_text(item).replace('\n', " ")
 }
 
 fn problem_text(problem: &Value) -> String {
-    // An OperationOutcome of FHIR.
+    // A FHIR OperationOutcome.
     if let Some(issue) = problem.pointer("/issue/0") {
         let text = |place: &str| issue.pointer(place).and_then(Value::as_str).unwrap_or_default();
         return paragraph(text("/details/text"), text("/diagnostics"), "");

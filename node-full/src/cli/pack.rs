@@ -37,7 +37,7 @@ pub(crate) enum Pack {
     },
     /// Cancel a shipment that has not arrived.
     ShipCancel(Deed),
-    /// Send back.
+    /// Return to another member.
     Return {
         /// The receiving member's number.
         #[arg(long)]
@@ -45,7 +45,7 @@ pub(crate) enum Pack {
         /// The reason: 1 wrong goods, 2 recall, 3 expired, 4 damaged, 5 surplus, 6 quality.
         #[arg(long, value_parser = RETURN_REASON)]
         reason: Option<u8>,
-        /// The id of the step of a trade that it belongs to.
+        /// The id of the trade step that it belongs to.
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
@@ -59,11 +59,11 @@ pub(crate) enum Pack {
         #[command(flatten)]
         deed: Deed,
     },
-    /// Put into the store.
+    /// Put into storage.
     PutAway(Deed),
-    /// Hand to a ward.
+    /// Issue to a ward.
     WardIssue(Deed),
-    /// Give out to a patient.
+    /// Dispense to a patient.
     Dispense(Deed),
     /// List the dispensings from a pack.
     Dispensings {
@@ -80,7 +80,7 @@ pub(crate) enum Pack {
         #[command(flatten)]
         deed: Deed,
     },
-    /// Destroy; final.
+    /// Record as destroyed; cannot be undone.
     Destroy {
         /// The reason: 1 expired, 2 damaged, 3 recalled, 4 returned by a patient, 5 excursion, 6 order of an authority.
         #[arg(long, value_parser = DESTROY_REASON)]
@@ -90,7 +90,7 @@ pub(crate) enum Pack {
         #[command(flatten)]
         confirmation: Confirmation,
     },
-    /// Report as stolen; final.
+    /// Report as stolen; cannot be undone.
     Stolen {
         #[command(flatten)]
         deed: Deed,
@@ -99,10 +99,10 @@ pub(crate) enum Pack {
     },
     /// Undo the last change.
     Undo {
-        /// What to undo: 1000 dispensing (the default), 1001 partial dispensing, 1002 sample, 1003 export.
+        /// The event kind to undo: 1000 dispensing (the default), 1001 partial dispensing, 1002 sample, 1003 export.
         #[arg(long, value_parser = UNDO_KIND)]
         kind: Option<u16>,
-        /// Reverse this dispensing, as `pack dispensings` names it, and update the patient's record.
+        /// Reverse this dispensing, as listed by `pack dispensings`, and update the patient's record.
         #[arg(long, value_name = "ID", conflicts_with = "kind")]
         dispensing: Option<String>,
         /// Number of units that the patient returns; without it, the whole dispensing was a mistake.
@@ -111,13 +111,13 @@ pub(crate) enum Pack {
         #[command(flatten)]
         deed: Deed,
     },
-    /// Take back packs that were registered by mistake and have not moved; their serials are free again.
+    /// Deregister packs that were registered by mistake and have not moved; their serials can be reused.
     TakeBack(Deed),
-    /// Hold back.
+    /// Lock packs or units.
     Lock(Reasoned),
     /// Unlock packs or units.
     Unlock(Deed),
-    /// Set aside.
+    /// Quarantine packs or units.
     Quarantine(Reasoned),
     /// Release packs or units from quarantine.
     Release(Deed),
@@ -132,33 +132,33 @@ pub(crate) struct Register {
     /// The lot, which has been released.
     #[arg(long)]
     lot: String,
-    /// How many units are in a pack, where they can be given out one by one.
+    /// The number of units in a pack, if they can be dispensed individually.
     #[arg(long, default_value = "1")]
     quantity: NonZeroU16,
-    /// Make this number of random serials, which nobody can guess.
+    /// Generate this many random, unguessable serials.
     #[arg(long, conflicts_with_all = ["codes", "file"])]
     count: Option<usize>,
-    /// Where to write the serials that were made, one a line.
+    /// Write the generated serials to this file, one per line.
     #[arg(long, value_name = "FILE", requires = "count")]
     out: Option<PathBuf>,
     #[command(flatten)]
     serials: Source,
 }
 
-/// Packs and units, by their scans.
+/// The arguments shared by all pack actions.
 #[derive(Debug, Args)]
 pub(crate) struct Deed {
     #[command(flatten)]
     scans: Source,
-    /// The site, a GLN or a number of the member's own; otherwise the node's.
+    /// The site, as a GLN or the member's own number for it; defaults to the node's.
     #[arg(long)]
     site: Option<u64>,
-    /// In which role the member acts, such as `hospital`; otherwise the first that may.
+    /// The role to act in, such as `hospital`; defaults to the first permitted role.
     #[arg(long = "as", value_name = "ROLE")]
     role: Option<String>,
 }
 
-/// Packs and units, and why.
+/// The arguments of a pack action that takes a reason.
 #[derive(Debug, Args)]
 pub(crate) struct Reasoned {
     /// The reason: 1 quality, 2 suspected falsification, 3 damaged, 4 documents, 5 recall expected, 6 temperature,
@@ -269,7 +269,7 @@ impl Register {
             Some(count) => serials::random(&context.attempt.chance()?, count),
             None => self.serials.serials(&self.product, &self.lot)?,
         };
-        // Before they are on the ledger: a serial there that nobody has written down is lost.
+        // Save the serials first: once on the ledger, they cannot be recovered without a copy.
         if let Some(path) = &self.out {
             let list = (serials.join("\n") + "\n").into_bytes();
             if path.exists() && folder::read(path).ok().as_ref() != Some(&list) {
@@ -298,7 +298,7 @@ impl Register {
     }
 }
 
-/// How many items were done, and why the others were not.
+/// Summarises how many items succeeded and why the others failed.
 fn summary(answers: Vec<Value>, describe: impl FnOnce(usize) -> String) -> Answer {
     let items = answers.iter().filter_map(|answer| answer.get("items")?.as_array()).flatten();
     let (done, all) = items.fold((0, 0), |(done, all), item| (done + usize::from(is_done(item)), all + 1));
@@ -320,7 +320,7 @@ fn items_label(output: &Output, scans: &[String], done: usize) -> String {
     }
 }
 
-/// To whom goods go, and under which trade.
+/// Builds the query parameters for a shipment's consignee and trade.
 fn sent(to: u32, trade: Option<String>) -> Vec<(&'static str, String)> {
     [("consignee", to.to_string())].into_iter().chain(named("trade", trade)).collect()
 }
@@ -329,5 +329,5 @@ fn named(name: &'static str, value: Option<impl ToString>) -> Vec<(&'static str,
     value.into_iter().map(|value| (name, value.to_string())).collect()
 }
 
-/// The most items that the node takes in one call.
+/// Maximum number of items that the node accepts in one request.
 const MOST_PER_CALL: usize = 10_000;

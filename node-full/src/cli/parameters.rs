@@ -1,4 +1,4 @@
-//! `medproof parameters`: what the members agreed on beside the rules.
+//! `medproof parameters`: shows and changes the chain's agreed parameters.
 
 use super::{
     Context,
@@ -20,19 +20,19 @@ pub(crate) enum Parameters {
     Change(Change),
 }
 
-/// Other parameters.
+/// New parameter values.
 #[derive(Debug, Args)]
 pub(crate) struct Change {
     /// Seconds without events after which the node makes an empty block, 1 to 3,600.
     #[arg(long)]
     heartbeat_seconds: Option<u32>,
-    /// For how many days a dispense may be undone, at most 30.
+    /// The number of days during which a dispensing can be undone, at most 30.
     #[arg(long)]
     undo_days: Option<u8>,
-    /// For how many days new clients rely on a header that they trust, at most 731.
+    /// The number of days for which new clients rely on a trusted header, at most 731.
     #[arg(long)]
     trusting_period_days: Option<u32>,
-    /// The version of the rules, by itself; there is no way back.
+    /// The rules version; must be changed on its own, and cannot be reverted.
     #[arg(long, conflicts_with_all = ["heartbeat_seconds", "undo_days", "trusting_period_days"])]
     rules_version: Option<u32>,
     /// The file for the request.

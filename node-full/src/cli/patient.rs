@@ -1,4 +1,4 @@
-//! `medproof patient`: patients and their records, which stay with the hospital.
+//! `medproof patient`: patients and their records, which never leave the hospital.
 
 use super::{
     Context, check,
@@ -27,19 +27,19 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Patients and their records, which stay with the hospital.
+/// Manage patients and their records, which never leave the hospital.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Patient {
-    /// Enter a patient.
+    /// Add a patient.
     Add(Add),
-    /// Find patients by the beginning of a name, by a number or by the day of birth.
+    /// Find patients by name prefix, identifier or date of birth.
     Find(Find),
     /// Show a patient and their records.
     Show {
         /// The patient.
         patient: String,
     },
-    /// Give a pack out to a patient, and enter that into the records.
+    /// Dispense a pack to a patient, and add that to their records.
     Dispense {
         /// The patient.
         patient: String,
@@ -49,7 +49,7 @@ pub(crate) enum Patient {
         #[arg(long)]
         amount: Option<NonZeroU16>,
     },
-    /// Enter a record about a patient.
+    /// Add a record for a patient.
     Record {
         /// A file with a FHIR resource, MedicationDispense or Immunization.
         file: PathBuf,
@@ -61,9 +61,9 @@ pub(crate) enum Patient {
         /// The patient.
         patient: String,
     },
-    /// Patients who were given packs of a lot, for a recall.
+    /// List the patients who received packs of a lot, for a recall.
     WithLot {
-        /// The product's code, as the records have it.
+        /// The product's code, as used in the records.
         product: String,
         /// The lot's number.
         lot: String,
@@ -73,18 +73,18 @@ pub(crate) enum Patient {
         /// The patient.
         patient: String,
     },
-    /// Erase a patient with all records; final.
+    /// Erase a patient and all their records; cannot be undone.
     Erase {
         /// The patient.
         patient: String,
         #[command(flatten)]
         confirmation: Confirmation,
     },
-    /// Remove the records whose key file is lost, so that the others can be read; final.
+    /// Remove the records whose key file is lost, so that the others can be read; cannot be undone.
     GiveUpLost(Confirmation),
 }
 
-/// What is known of a patient.
+/// The details of a new patient.
 #[derive(Debug, Args)]
 pub(crate) struct Add {
     /// The family name.
@@ -93,10 +93,10 @@ pub(crate) struct Add {
     /// The given name.
     #[arg(long)]
     given: Option<String>,
-    /// A number by which the patient is known: `VALUE` or `SYSTEM|VALUE`.
+    /// A patient identifier: `VALUE` or `SYSTEM|VALUE`.
     #[arg(long)]
     identifier: Option<String>,
-    /// The day of birth, as in 1950-03-01.
+    /// The date of birth, such as 1950-03-01.
     #[arg(long)]
     birth_date: Option<String>,
     /// One of male, female, other, unknown.
@@ -107,23 +107,23 @@ pub(crate) struct Add {
     file: Option<PathBuf>,
 }
 
-/// By what patients are found.
+/// Patient search criteria.
 #[derive(Debug, Args)]
 pub(crate) struct Find {
-    /// The beginning of names; of Chinese names the initials, too.
+    /// Name prefixes, or the initials of a Chinese name.
     name: Vec<String>,
-    /// A number by which the patient is known: `VALUE` or `SYSTEM|VALUE`.
+    /// A patient identifier: `VALUE` or `SYSTEM|VALUE`.
     #[arg(long)]
     identifier: Option<String>,
-    /// The day of birth, as in 1950-03-01.
+    /// The date of birth, such as 1950-03-01.
     #[arg(long)]
     birth_date: Option<String>,
 }
 
-/// Which fields of which record.
+/// The record and fields to disclose.
 #[derive(Debug, Args)]
 pub(crate) struct Disclose {
-    /// The record, as `show` names it.
+    /// The record, as listed by `show`.
     record: String,
     /// Elements, such as `status` or `whenHandedOver`, with everything inside them.
     #[arg(required = true)]
@@ -149,7 +149,7 @@ impl Patient {
             }
             Self::Record { file } => {
                 let bytes = folder::read(&file)?;
-                // Windows programs put a byte-order mark in front.
+                // Some Windows programs add a byte-order mark.
                 let document = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&bytes);
                 let resource: Value =
                     serde_json::from_slice(document).map_err(|cause| Fault::invalid_file(&file, cause))?;
@@ -184,7 +184,7 @@ impl Patient {
 }
 
 impl Add {
-    /// The document in the file, or one with what the arguments say.
+    /// Reads the document from the file, or builds it from the arguments.
     fn document(self) -> Result<Vec<u8>> {
         if let Some(file) = &self.file {
             return Ok(folder::read(file)?);
@@ -232,7 +232,7 @@ impl Disclose {
     }
 }
 
-/// Whether disclosed fields belong to a record that the ledger has a commitment to.
+/// Verifies disclosed fields against the record's commitment on the ledger.
 pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]) -> Result<Answer> {
     let bytes = folder::read(record)?;
     let disclosure =
@@ -256,12 +256,12 @@ pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]
     }
 }
 
-/// Enters a resource and answers its name.
+/// Creates a resource and prints its reference.
 fn entered(output: &Output, node: &NodeClient, kind: &str, document: &[u8]) -> Result<Answer> {
     let place = node.post_document(&format!("/fhir/{kind}"), &[], document)?;
     let mut words = place.trim_start_matches("/fhir/").split('/');
     let (kind, id) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-    // A patient is asked for by the name alone, a record with its kind.
+    // Commands take a patient's bare id, but a record's type and id.
     let name = if kind == "Patient" { id.to_owned() } else { format!("{kind}/{id}") };
     output.note(&match serde_json::from_slice(document) {
         Ok(patient) if kind == "Patient" => output.phrase("done.patient-add", &[("patient", &patient_label(&patient))]),
@@ -280,7 +280,7 @@ fn show(output: &Output, node: &NodeClient, patient: &str) -> Result<Answer> {
     Ok(Answer::lines(lines, json!({ "patient": found, "records": records })))
 }
 
-/// All resources that a search finds, however many answers they take.
+/// Returns all results of a search, following pagination.
 fn all(node: &NodeClient, kind: &str, query: &[(&str, &str)]) -> Result<Vec<Value>> {
     let mut bundle = node.get(&format!("/fhir/{kind}"), query)?;
     let mut found: Vec<Value> = resources(&bundle).cloned().collect();
@@ -296,7 +296,7 @@ fn next_of(bundle: &Value) -> Option<&str> {
     links.iter().find(|link| text(link, "/relation") == "next").map(|link| text(link, "/url"))
 }
 
-/// Whom a recall has to reach, each with what they were given.
+/// Lists the patients affected by a recall and what each received.
 fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Result<Answer> {
     let mut records = all(node, "MedicationDispense", &[("medication.code", product), ("medication.lot-number", lot)])?;
     records.extend(all(node, "Immunization", &[("vaccine-code", product), ("lot-number", lot)])?);
@@ -322,7 +322,7 @@ fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Res
 
 fn invite(context: &Context, node: &NodeClient, patient: &str) -> Result<Answer> {
     let invitation = node.post(&format!("/fhir/Patient/{patient}/$invite"), &[], &json!({}))?;
-    // Behind the number sign nothing leaves the telephone.
+    // Browsers do not send the URL fragment, so the code stays on the phone.
     let link = format!("{}/my/#code={}", RunFile::required(&context.folder)?.api, text(&invitation, "/code"));
     let told = Told::new("cli.patient.invited").with("code", text(&invitation, "/code"));
     let lines = vec![link.clone(), lan::qr(&link)?];
@@ -342,7 +342,7 @@ fn put(object: &mut Value, name: &str, value: Option<Value>) {
     }
 }
 
-/// The resources in a bundle.
+/// Returns the resources in a bundle.
 fn resources(bundle: &Value) -> impl Iterator<Item = &Value> {
     let entries = bundle.get("entry").and_then(Value::as_array).into_iter().flatten();
     entries.filter_map(|entry| entry.get("resource"))
@@ -393,7 +393,7 @@ fn record_cells(record: &Value) -> [String; 5] {
     [name, day_here(&when), what.to_owned(), quantity, text(record, "/status").to_owned()]
 }
 
-/// The day of a moment, as people here count days; what is no moment stays as it is.
+/// Returns the local date of a timestamp, or the input unchanged if it is not one.
 fn day_here(moment: &str) -> String {
     let here = |time: Timestamp| TimeZone::system().to_datetime(time).date().to_string();
     moment.parse().map_or_else(|_| moment.to_owned(), here)

@@ -1,8 +1,8 @@
-//! Bars for long work, on standard error where that is a terminal.
+//! Progress bars, drawn on standard error if it is a terminal.
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-/// A bar that counts to `total`.
+/// Creates a bar that counts up to `total`.
 pub(crate) fn bar(total: u64) -> ProgressBar {
     let bar = ProgressBar::new(total);
     if let Ok(style) = ProgressStyle::with_template("{msg} {wide_bar} {human_pos}/{human_len} {eta}") {
@@ -11,7 +11,7 @@ pub(crate) fn bar(total: u64) -> ProgressBar {
     bar
 }
 
-/// A bar for work whose end is not known.
+/// Creates a spinner for work of unknown length.
 pub(crate) fn counter() -> ProgressBar {
     let bar = ProgressBar::new_spinner();
     if let Ok(style) = ProgressStyle::with_template("{spinner} {msg} {human_pos}") {

@@ -1,4 +1,4 @@
-//! The checks of `medproof doctor` that concern other nodes: the same genesis, and a connection to each.
+//! The network checks of `medproof doctor`: a matching genesis, and a connection to each peer.
 
 use super::{Context, output::Failure, run_file::RunFile, status};
 use medproof_consensus::Peer;
@@ -26,13 +26,14 @@ use std::{
     time::Duration,
 };
 
-/// Each check with its name. None if the folder or its configuration cannot be read: other checks say that.
+/// Runs the checks and returns each result with its name. Returns nothing if the folder or configuration is unreadable,
+/// which other checks report.
 pub(super) fn checks(context: &Context, run: Option<&RunFile>) -> Vec<(&'static str, Result)> {
     let data = &context.folder;
     let (Ok(config), Ok(_)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
     let mut checks = vec![("genesis", genesis(data))];
     let network = match run.map(|_| status::network(context)) {
-        // A node that runs but does not answer is not well.
+        // A running node that does not respond is unhealthy.
         Some(Err(Failure::Fault(fault))) if fault.code() == Code::CliUnreachable => {
             checks.push(("api", Err(fault)));
             None
@@ -50,7 +51,7 @@ pub(super) fn checks(context: &Context, run: Option<&RunFile>) -> Vec<(&'static 
     checks
 }
 
-/// The chain has begun, and the files that people compare describe it.
+/// Checks that the genesis time has passed and that the shared files describe this chain.
 fn genesis(data: &Folder) -> Result {
     let (genesis, path) = (genesis_file::stored(data)?, data.path().join("genesis.toml"));
     if genesis.time > Clock::wall().now() {
@@ -62,7 +63,7 @@ fn genesis(data: &Folder) -> Result {
     NetworkFile::kept(data)?.map_or(Ok(()), |file| file.require_chain_of(data, &data.network()))
 }
 
-/// A node without peers is the chain's only validator.
+/// Checks that a node without peers is the chain's only validator.
 fn needs_nobody(data: &Folder, network: Option<&NetworkHealth>) -> Result {
     let in_ledger = || -> Result<bool> {
         let store = Store::open(&data.store(), &store_key(data)?, &Options::default())?;
@@ -73,7 +74,7 @@ fn needs_nobody(data: &Folder, network: Option<&NetworkHealth>) -> Result {
     if has_others { Err(Fault::new(Code::CliDoctorNoPeers)) } else { Ok(()) }
 }
 
-/// Other machines can reach where the node listens, and the address that it gave them answers.
+/// Checks that other machines can reach the listen address, and that the advertised address accepts connections.
 fn own_address(data: &Folder, listen: SocketAddr, peers: &[Peer], is_running: bool) -> Result {
     if is_hidden(listen, peers) {
         return Err(Fault::new(Code::CliDoctorLoopback).with("address", listen));
@@ -102,7 +103,7 @@ fn reaches(data: &Folder, peer: &Peer, network: Option<&NetworkHealth>) -> Resul
     Ok(())
 }
 
-/// Something takes a connection at the peer's address.
+/// Checks that the peer's address accepts a TCP connection.
 fn answers(peer: &Peer, otherwise: Code) -> Result {
     let connect = || {
         let mut last = io::Error::from(io::ErrorKind::AddrNotAvailable);

@@ -1,4 +1,4 @@
-//! `medproof recall`: measures against lots and products, and whom they reach.
+//! `medproof recall`: recalls and other restrictions on lots and products, and their impact.
 
 use super::{
     Context,
@@ -32,20 +32,20 @@ pub(crate) enum Recall {
         measure: Measure,
         #[command(flatten)]
         of: Of,
-        /// How bad it is: 1 is the worst, 3 the least, 0 not stated.
+        /// The severity: 1 highest, 3 lowest, 0 unspecified.
         #[arg(long, default_value_t = 0, value_parser = SEVERITY)]
         severity: u8,
-        /// How far it reaches: 1 wholesalers, 2 dispensers, 3 patients.
+        /// The recall depth: 1 wholesalers, 2 dispensers, 3 patients.
         #[arg(long, default_value_t = 3, value_parser = DEPTH)]
         depth: u8,
         /// The reason, not for recall and withdraw: 1 quality, 2 inspection, 3 suspected falsification, 4 documents,
         /// 5 cleared, 6 entered by mistake.
         #[arg(long, default_value_t = 0, value_parser = LOT_HOLD_REASON)]
         reason: u8,
-        /// Why it is recalled; everybody who scans such a pack reads it.
+        /// The cause of the recall, shown to anyone who scans an affected pack.
         #[arg(long, value_enum)]
         cause: Option<Cause>,
-        /// In which role the member acts, such as `hospital`; otherwise the first that may.
+        /// The role to act in, such as `hospital`; defaults to the first permitted role.
         #[arg(long = "as", value_name = "ROLE")]
         role: Option<String>,
         #[command(flatten)]
@@ -53,7 +53,7 @@ pub(crate) enum Recall {
     },
 }
 
-/// Which product or lot.
+/// The product or lot to act on.
 #[derive(Debug, Args)]
 pub(crate) struct Of {
     /// The medicine's code.
@@ -64,10 +64,10 @@ pub(crate) struct Of {
     lot: Option<String>,
 }
 
-/// Why something is recalled, as `docs/EVENTS.md` numbers it.
+/// The cause of a recall, as numbered in `docs/EVENTS.md`.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Cause {
-    /// Another defect of quality.
+    /// Another quality defect.
     Quality = 1,
     /// Contaminated, or not sterile.
     Contaminated,
@@ -77,7 +77,7 @@ pub(crate) enum Cause {
     WrongLabel,
     /// A damaged or leaking pack.
     DamagedPack,
-    /// Stored or transported in a wrong way.
+    /// Stored or transported incorrectly.
     WrongStorage,
     /// Falsified.
     Falsified,
@@ -106,7 +106,7 @@ impl Recall {
                 }
                 let (product, lot, cause) = (of.product.clone(), of.lot.clone(), cause.map_or(0, |cause| cause as u8));
                 let asks = NewMeasure { measure, product, lot, severity, depth, reason, cause };
-                // The authority's own measures need its office.
+                // Regulator-only actions need a regulator token.
                 let sender = if is_the_authoritys(measure) { &NodeClient::of_the_authority(context)? } else { &node };
                 let receipt = sender.post("/v1/recalls", role.as_deref().map(|role| ("as", role)).as_slice(), &asks)?;
                 let taken: TakenMeasure = typed(&receipt)?;
@@ -158,7 +158,7 @@ fn list(context: &Context, found: Value) -> Result<Answer> {
     Ok(Answer::lines(table(&context.output, "columns.recalls", products.chain(lots)), found))
 }
 
-/// One line a member and standing.
+/// Formats one line per member and status.
 fn impact(context: &Context, found: Value) -> Result<Answer> {
     let (reached, labels): (Impact, _) = (typed(&found)?, Labels::new(context));
     let line = |StockRow { product, lot, member, standing, packs, .. }: &StockRow| {

@@ -1,4 +1,4 @@
-//! `medproof run`: opens the node, takes part in consensus, serves, until told to stop.
+//! `medproof run`: opens the node, joins consensus and serves the API until stopped.
 
 use super::{
     Context,
@@ -42,10 +42,10 @@ use tracing_subscriber::EnvFilter;
 /// Run the node until it is interrupted.
 #[derive(Debug, Args)]
 pub(crate) struct Run {
-    /// Take the chain and the peers from this file, which `join` wrote. The node keeps a copy.
+    /// Read the chain and peers from this file, written by `join`. The node saves a copy.
     #[arg(long, value_name = "FILE")]
     pub(super) network: Option<PathBuf>,
-    /// Run with a clock that is wrong by this many seconds; on demonstration chains only.
+    /// Offset the clock by this many seconds; demonstration chains only.
     #[arg(long, value_name = "SECONDS", default_value_t = 0, allow_negative_numbers = true)]
     pub(super) clock_shift: i32,
 }
@@ -73,13 +73,13 @@ impl Run {
     }
 }
 
-/// Runs `work` with as many threads as the machine has cores.
+/// Runs `work` on a runtime with one thread per core.
 pub(super) fn block_on(work: impl Future<Output = Result<Answer>>) -> Result<Answer> {
     let runtime = tokio::runtime::Runtime::new().map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))?;
     runtime.block_on(work)
 }
 
-/// Serves a node that takes part in consensus, until somebody stops it or consensus ends.
+/// Serves the API of a started node until a stop signal arrives or consensus ends.
 pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut consensus: Handle) -> Result<Answer> {
     let app = AppState::new(Arc::clone(&node))?;
     let serving = serve(app.router(), &node.config().api).await?;
@@ -98,7 +98,7 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
         tokio::spawn(Arc::clone(&app.services).keep_anchors()),
     ];
     let control = Control::listen(Arc::clone(&node));
-    // Before others learn of the process: who stops it at once must not kill it.
+    // Install the handlers before announcing the process, so that an immediate signal stops it cleanly.
     let told = StopSignals::listen().map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))?;
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
     let ended = tokio::select! {
@@ -118,7 +118,8 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
     Ok(Answer::told(Told::new("cli.run.stopped"), json!({ "height": height(&node) })))
 }
 
-/// Serves commands on this machine, where the interface itself is for others: they need not know its certificate.
+/// Starts a plain loopback listener for the CLI if the main API is public or uses TLS, so that the CLI needs no
+/// certificate.
 async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<Serving>> {
     if config.listen.ip().is_loopback() && config.tls_certificate.is_none() {
         return Ok(None);
@@ -127,10 +128,10 @@ async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<Serving>> {
     Ok(Some(serve(app.router(), &local).await?))
 }
 
-/// The interface, and the one for commands on this machine if that is another.
+/// The main listener, and the separate CLI listener if there is one.
 type Servings<'a> = (&'a Serving, Option<&'a Serving>);
 
-/// Says where the node listens: to people, and to other commands.
+/// Prints the node's address and writes it to the run file for other commands.
 fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local): Servings<'_>) -> Result<()> {
     let is_tls = node.config().api.tls_certificate.is_some() && node.config().api.tls_key.is_some();
     let api = format!("{}://{}", if is_tls { "https" } else { "http" }, serving.address());
@@ -156,7 +157,7 @@ fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local)
     Ok(())
 }
 
-/// Where people find the interface at `url`. They cannot open `0.0.0.0`, which means every address.
+/// Builds the message with the API's address. Shows only the port for `0.0.0.0`, which a browser cannot open.
 fn running(url: &str, address: SocketAddr) -> Told {
     if address.ip().is_unspecified() {
         return Told::new("cli.run.everywhere").with("port", address.port());
@@ -164,12 +165,12 @@ fn running(url: &str, address: SocketAddr) -> Told {
     Told::new("cli.run").with("address", url)
 }
 
-/// Why consensus ended before anybody asked it to.
+/// Builds the error for consensus ending unexpectedly.
 pub(super) fn ended_early(ended: std::result::Result<(), medproof_consensus::Error>) -> Fault {
     ended.map_or_else(silence::of_error, |()| Fault::new(Code::NodeConsensus).with("cause", "it stopped"))
 }
 
-/// How the system or a person asks the program to stop.
+/// Listeners for SIGTERM and SIGINT.
 pub(super) struct StopSignals {
     terminate: Signal,
     interrupt: Signal,
@@ -180,7 +181,7 @@ impl StopSignals {
         Ok(Self { terminate: signal(SignalKind::terminate())?, interrupt: signal(SignalKind::interrupt())? })
     }
 
-    /// Returns when somebody asked, since `listen`.
+    /// Waits for a stop signal, including one received since `listen`.
     pub(super) async fn asked(mut self) {
         tokio::select! {
             _ = self.terminate.recv() => (),
@@ -189,12 +190,12 @@ impl StopSignals {
     }
 }
 
-/// Keeps the newest header apart from the store after each block, so that an older store is noticed.
+/// Saves the newest header outside the store after each block, so that a rolled-back store is detected.
 async fn keep_marks(node: Arc<Node>) {
     let mut tip = node.ledger().tip();
     while tip.changed().await.is_ok() {
         let node = Arc::clone(&node);
-        // A write that failed is in the log.
+        // `keep_mark` logs failed writes.
         let _ = tokio::task::spawn_blocking(move || keep_mark(&node)).await;
     }
 }
@@ -210,11 +211,11 @@ fn height(node: &Node) -> Option<u64> {
     node.view().mark().map(|mark| mark.height.0)
 }
 
-/// The log on standard error: `MEDPROOF_LOG` is its filter.
+/// Sets up logging to standard error, filtered by `MEDPROOF_LOG`.
 pub(super) fn write_log(context: &Context, config: &Config) {
     let quiet = if peers(&context.folder, config).is_ok_and(|peers| peers.is_empty()) { QUIET_ALONE } else { QUIET };
     let asked = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| "info".into());
-    // Somebody who asks for fewer lines must not get the engine's false alarms in return.
+    // Suppress the engine's spurious warnings at the lower verbosity levels too.
     let filter = match asked.to_ascii_lowercase().as_str() {
         "info" | "warn" => format!("{asked},{quiet}"),
         "error" => format!("{asked},{}", quiet.replace("=warn", "=error")),

@@ -1,4 +1,4 @@
-//! `run.json`: where the running node listens, for other commands on this machine.
+//! `run.json`: the running node's addresses, for other commands on this machine.
 
 use medproof_node::{
     api::{
@@ -10,31 +10,31 @@ use medproof_node::{
 use serde::{Deserialize, Serialize};
 use std::{fs, net::SocketAddr, path::Path};
 
-/// What a running node says of itself.
+/// The contents of `run.json`.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub(crate) struct RunFile {
-    /// The interface, as a URL.
+    /// The API's URL.
     pub(crate) api: String,
-    /// The same for commands on this machine: always loopback, and without TLS.
+    /// The URL for local commands: always loopback and without TLS.
     pub(crate) local: String,
-    /// Where consensus listens.
+    /// The consensus listen address.
     pub(crate) p2p: SocketAddr,
-    /// The process.
+    /// The process id.
     pub(crate) pid: u32,
-    /// The chain, hexadecimal.
+    /// The chain id, hexadecimal.
     pub(crate) chain_id: String,
-    /// The validator key with which it votes wherever that is in force, hexadecimal; none where it only follows.
+    /// The key that the node votes with while it is in the validator set, hexadecimal; `None` for a follower.
     #[serde(default)]
     pub(crate) votes_with: Option<String>,
 }
 
 impl RunFile {
-    /// The node that runs on `folder`, if one does.
+    /// Returns the run file if a node is running on `folder`.
     pub(crate) fn find(folder: &Folder) -> Result<Option<Self>> {
         Ok(Self::read(folder)?.filter(Self::is_alive))
     }
 
-    /// What the file says, even if its node has ended.
+    /// Reads the file, even if its node has exited.
     pub(crate) fn read(folder: &Folder) -> Result<Option<Self>> {
         let path = folder.run_file();
         if !path.exists() {
@@ -43,8 +43,8 @@ impl RunFile {
         serde_json::from_slice(&folder::read(&path)?).map_err(|cause| Fault::invalid_file(&path, cause))
     }
 
-    /// Whether the process is there and is this program: its number may have gone to another one since, or to this very
-    /// one, as in a container, where it is 1 each time.
+    /// Returns true if the process exists and is another instance of this program. The pid may have been reused, even
+    /// by this process: in a container it is always 1.
     fn is_alive(&self) -> bool {
         if self.pid == std::process::id() {
             return false;
@@ -53,12 +53,12 @@ impl RunFile {
         name(&self.pid.to_string()).is_some_and(|running| Some(running) == name("self"))
     }
 
-    /// The node that runs on `folder`.
+    /// Returns the run file, or an error if no node is running on `folder`.
     pub(crate) fn required(folder: &Folder) -> Result<Self> {
         Self::find(folder)?.ok_or_else(|| Fault::new(Code::CliNotRunning).with("path", folder.path().display()))
     }
 
-    /// Refuses if a node runs on `folder`.
+    /// Fails if a node is running on `folder`.
     pub(crate) fn absent(folder: &Folder) -> Result {
         match Self::find(folder)? {
             None => Ok(()),
@@ -66,14 +66,14 @@ impl RunFile {
         }
     }
 
-    /// Writes it.
+    /// Writes the file.
     pub(crate) fn write(&self, folder: &Folder) -> Result {
         let path = folder.run_file();
         let text = serde_json::to_vec(self).map_err(|cause| Fault::invalid_file(&path, cause))?;
         folder::write_public(&path, &text)
     }
 
-    /// Takes it away; that it is gone already is as good.
+    /// Removes the file, ignoring errors.
     pub(crate) fn remove(folder: &Folder) {
         let _ = fs::remove_file(folder.run_file());
     }

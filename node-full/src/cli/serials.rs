@@ -1,4 +1,4 @@
-//! Codes from arguments, files and standard input, and serials that nobody can guess.
+//! Reads codes from arguments, files and standard input, and generates random serials.
 
 use super::{Context, output::INPUT_FILE};
 use clap::Args;
@@ -19,18 +19,18 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Where codes come from.
+/// Codes given as arguments or in a file.
 #[derive(Debug, Args)]
 pub(crate) struct Source {
     /// Codes, as a scanner reads them or as printed on the pack.
     codes: Vec<String>,
-    /// A list of codes: a workbook (.xlsx) or text, one code a line or with headings; `-` is standard input.
+    /// A list of codes: a workbook (.xlsx) or text, one code per line or with headings; `-` is standard input.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }
 
 impl Source {
-    /// The codes: those of the arguments, then those of the file.
+    /// Returns the codes from the arguments, followed by those from the file.
     pub(crate) fn read(&self) -> Result<Vec<String>> {
         let mut codes = self.codes.clone();
         if let Some(path) = &self.file {
@@ -45,7 +45,8 @@ impl Source {
         Ok(codes)
     }
 
-    /// Serials of one lot: those of the arguments, then those of the file, of which none may be of another.
+    /// Returns the serials from the arguments, followed by those from the file. Fails if the file names another product
+    /// or lot.
     pub(crate) fn serials(&self, product: &str, lot: &str) -> Result<Vec<String>> {
         let mut serials = self.codes.clone();
         if let Some(path) = &self.file {
@@ -55,20 +56,20 @@ impl Source {
         if serials.is_empty() { Err(Fault::new(Code::CliNoCodes)) } else { Ok(serials) }
     }
 
-    /// The codes, of which there is at least one.
+    /// Returns the codes, or an error if there are none.
     pub(crate) fn required(&self) -> Result<Vec<String>> {
         let codes = self.read()?;
         if codes.is_empty() { Err(Fault::new(Code::CliNoCodes)) } else { Ok(codes) }
     }
 }
 
-/// So many serials of 16 letters and digits, 80 bits each, which nobody can guess without `seed`.
+/// Derives `count` serials of 16 letters and digits (80 bits each), which cannot be guessed without `seed`.
 pub(crate) fn random(seed: &[u8; 32], count: usize) -> Vec<String> {
     let bytes = |number: u64| sha256(&[&seed[..], &number.to_be_bytes()].concat()).0;
     (0..).take(count).map(|number| bytes(number).iter().take(LETTERS_PER_SERIAL).map(letter).collect()).collect()
 }
 
-/// The bytes of a file, or of standard input.
+/// Reads a file, or standard input for `-`.
 pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>> {
     if path == Path::new("-") { standard_input(path) } else { folder::read(path) }
 }
@@ -104,7 +105,7 @@ fn standard_input(path: &Path) -> Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// 32 letters and digits, none of which is taken for another, so each of them is five bits of the byte.
+/// Maps five bits of a byte to one of 32 characters that are not easily confused.
 fn letter(byte: &u8) -> char {
     LETTERS.chars().nth(usize::from(byte % 32)).unwrap_or('0')
 }

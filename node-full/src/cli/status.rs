@@ -1,4 +1,4 @@
-//! `medproof status`: the nodes of the chain as the running node sees them.
+//! `medproof status`: the chain's nodes, as seen by the running node.
 
 use super::{
     Context,
@@ -19,7 +19,7 @@ pub(super) fn perform(context: &Context) -> Result<Answer> {
     Ok(Answer { exit: u8::from(!is_well), ..Answer::lines(lines, json!(network)) })
 }
 
-/// What the running node says, ready or not.
+/// Fetches the network health from the running node, whether it is ready or not.
 pub(super) fn network(context: &Context) -> Result<NetworkHealth> {
     match NodeClient::new(context)?.get("/health/ready", &[]) {
         Ok(answer) => typed(answer.get("network").unwrap_or(&answer)),

@@ -1,4 +1,4 @@
-//! `medproof token`, and the token with which commands call the node.
+//! `medproof token`, and the tokens that other commands use.
 
 use super::{
     Context,
@@ -17,25 +17,25 @@ use medproof_node::{
 };
 use serde_json::json;
 
-/// Make a token for a person or a program.
+/// Issue a token for a person or a program.
 #[derive(Debug, Args)]
 pub(crate) struct Token {
-    /// Who it is for; the audit log shows this name.
+    /// The bearer's name, as shown in the audit log.
     #[arg(long)]
     subject: String,
     /// The bearer's staff role; may be given more than once.
     #[arg(long = "staff", required = true)]
     staff: Vec<Staff>,
-    /// The purpose of the bearer's calls.
+    /// The purpose of use for requests made with this token.
     #[arg(long)]
     purpose: Option<Purpose>,
-    /// For how many hours it lasts, at most 12.
+    /// The lifetime in hours, at most 12.
     #[arg(long, default_value_t = 8)]
     hours: u8,
-    /// The member that the bearer acts for; otherwise the node's own.
+    /// The member that the bearer acts for; defaults to the node's own.
     #[arg(long)]
     member: Option<u32>,
-    /// Print the address that opens the console of the running node with this token.
+    /// Print a URL that opens the running node's console with this token.
     #[arg(long)]
     link: bool,
 }
@@ -47,7 +47,7 @@ impl Token {
         let caller = Caller { subject: self.subject, member, staff: self.staff, purpose: self.purpose };
         let token = issue(&context.folder, &caller, self.hours)?;
         if self.link {
-            // Behind the number sign nothing leaves the browser.
+            // Browsers do not send the URL fragment, so the token stays out of requests.
             let link = format!("{}/console/#token={token}", RunFile::required(&context.folder)?.api);
             return Ok(Answer::lines(vec![link.clone()], json!({ "link": link, "hours": self.hours })));
         }
@@ -55,8 +55,8 @@ impl Token {
     }
 }
 
-/// A short-lived token of whoever may read the data folder, for `member` or else the node's own: all of its staff, but
-/// not the authority's.
+/// Issues a short-lived token for `member` (by default the node's own) with every staff role except regulator and
+/// patient. Read access to the data folder is all that this needs.
 pub(crate) fn own(folder: &Folder, member: Option<MemberId>) -> fault::Result<String> {
     let staff = Staff::ALL.into_iter().filter(|staff| !matches!(staff, Staff::Regulator | Staff::Patient)).collect();
     let member = member.map_or_else(|| own_member(folder), Ok)?;
@@ -64,7 +64,7 @@ pub(crate) fn own(folder: &Folder, member: Option<MemberId>) -> fault::Result<St
     issue(folder, &caller, 1)
 }
 
-/// A short-lived token of the authority's office, where the folder's member holds it.
+/// Issues a short-lived regulator token, which is effective only if the folder's member is a regulator.
 pub(super) fn of_the_authority(folder: &Folder) -> fault::Result<String> {
     let staff = vec![Staff::Regulator, Staff::Admin];
     let caller = Caller { subject: "cli".into(), member: own_member(folder)?, staff, purpose: Some(Purpose::Hoperat) };
@@ -82,7 +82,7 @@ fn issue(folder: &Folder, caller: &Caller, hours: u8) -> fault::Result<String> {
     issuer_in(folder, &genesis_file::stored(folder)?)?.issue(caller, Clock::wall().now(), hours)
 }
 
-/// The member that the folder's node acts for.
+/// Returns the member that the folder's node acts for.
 pub(super) fn own_member(folder: &Folder) -> fault::Result<MemberId> {
     Ok(Config::load(folder)?.member.id())
 }

@@ -1,4 +1,4 @@
-//! `medproof order` and `medproof delivery`: the steps of a trade, and a delivery against what was sent.
+//! `medproof order` and `medproof delivery`: records trade steps and compares deliveries with despatch advices.
 
 use super::{
     Context,
@@ -21,7 +21,7 @@ use std::path::PathBuf;
 /// The steps of a trade, from the order to the discrepancy report.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Order {
-    /// The steps in which the member takes part, newest first.
+    /// List the member's trade steps, newest first.
     List,
     /// Record a step. Its document stays with the two parties; the ledger holds a commitment to it.
     Add(NewStep),
@@ -45,7 +45,7 @@ pub(crate) enum Delivery {
 /// A step of a trade.
 #[derive(Debug, Args)]
 pub(crate) struct NewStep {
-    /// Which step.
+    /// The kind of step.
     #[arg(value_enum)]
     step: Step,
     /// The other member's number.
@@ -59,7 +59,7 @@ pub(crate) struct NewStep {
     document: PathBuf,
 }
 
-/// What stands at the door.
+/// The scans of a delivery and its despatch advice.
 #[derive(Debug, Args)]
 pub(crate) struct Count {
     /// The id of the despatch advice.
@@ -112,7 +112,7 @@ impl Count {
     }
 }
 
-/// Sends a step, and tells its id, by which the next one follows it.
+/// Records a step and prints its id, which the next step refers to.
 fn taken(
     context: &Context,
     node: &NodeClient,
@@ -131,7 +131,7 @@ fn taken(
     Ok(answer)
 }
 
-/// How many agreed, and each pack that did not.
+/// Formats the number of matching packs and each mismatch.
 fn checked(report: Value) -> Result<Answer> {
     let Found { missing, over, misaligned, agreed, advised, .. } = typed(&report)?;
     let differ = missing.len() + over.len() + misaligned.len();

@@ -1,4 +1,4 @@
-//! `medproof validator`: who signs blocks, and this node's own key.
+//! `medproof validator`: the validator set and this node's validator key.
 
 use super::{
     Context,
@@ -22,12 +22,12 @@ use medproof_node::{
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::PathBuf};
 
-/// The validators, who sign the blocks.
+/// Manage the validators, which sign the blocks.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Validator {
     /// List the validators of the next block, with their voting power.
     List,
-    /// This node's key, and the name by which other nodes reach it.
+    /// Show this node's validator key and peer address.
     Own,
     /// Replace a validator key that may no longer sign; stop the node first.
     New(Confirmation),
@@ -35,7 +35,7 @@ pub(crate) enum Validator {
     Change(Change),
 }
 
-/// Other validators.
+/// Changes to the validator set.
 #[derive(Debug, Args)]
 pub(crate) struct Change {
     /// A validator key to add, with its voting power, as `KEY=1`; may be given more than once.
@@ -110,7 +110,7 @@ fn new(context: &Context, confirmation: &Confirmation) -> Result<Answer> {
     Ok(Answer::told(Told::new("cli.validator.new").with("key", &key), json!({ "key": key })))
 }
 
-/// The power of each validator, by key.
+/// Returns each validator's voting power, by key.
 fn in_force(found: &Value) -> Result<BTreeMap<String, u32>> {
     let validators = typed::<SigningSet>(found)?.validators;
     Ok(validators.into_iter().map(|ValidatorView { key, power }| (key, power)).collect())

@@ -1,4 +1,4 @@
-//! The demonstration: a region's year on a chain made on the spot, from one seed.
+//! The demo: a year of a region's activity, generated from one seed on a new chain.
 
 pub mod outcomes;
 pub mod patients;
@@ -24,21 +24,21 @@ use std::{fs, sync::Arc};
 
 /// The node's own member in the demonstration: the first hospital.
 pub const HOSPITAL: MemberId = MemberId(13);
-/// Who oversees them all.
+/// The demo's regulator.
 pub const AUTHORITY: MemberId = MemberId(1);
 
-/// Makes the data folder of a demonstration chain that begins a year ago.
+/// Creates the data folder of a demo chain that starts one year ago.
 pub fn create(folder: &Folder, config: Config) -> Result {
     let now = jiff::Timestamp::now().as_millisecond();
     let begin = jiff::Timestamp::from_millisecond(now - YEAR_MS).map_err(|_| Fault::new(Code::NodeDemoCode))?;
     create_at(folder, config, begin)
 }
 
-/// Makes the data folder of a chain of the region's members, with all their keys, that begins at `begin`.
+/// Creates the data folder of a chain that starts at `begin`, with all of the region's members and their keys.
 pub fn create_at(folder: &Folder, mut config: Config, begin: jiff::Timestamp) -> Result {
     folder.create()?;
     config.member.number = HOSPITAL.0;
-    // Whoever tries it out does not wait for a random moment.
+    // Disable the random delay, so that demo users do not have to wait.
     config.records.window_minutes = 0;
     config.save(folder)?;
     let keys = folder.demo_keys();
@@ -50,7 +50,7 @@ pub fn create_at(folder: &Folder, mut config: Config, begin: jiff::Timestamp) ->
     node::init_with(folder, region::genesis(begin))
 }
 
-/// Opens a demonstration node whose clock stands at the beginning of its chain.
+/// Opens a demo node with its clock set to the start of the chain.
 pub fn open(folder: Folder, config: Config) -> Result<Arc<Node>> {
     let clock = Clock::injected(UnixMillis(1));
     let node = Node::open(folder, config, clock.clone())?;

@@ -1,4 +1,4 @@
-//! What there is to scan in the demonstration, and what a light client says to it.
+//! The demo's sample scans and the light client's verdicts on them.
 
 use super::{
     region::{self, Dice},
@@ -20,23 +20,23 @@ use medproof_core::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// One thing to scan.
+/// A sample scan and its verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Outcome {
     /// The text of the scan.
     pub scan: String,
-    /// Who asks: `holder`, `buyer`, `dispenser`, `receiver`.
+    /// The verdict's audience: `holder`, `buyer`, `dispenser` or `receiver`.
     pub purpose: String,
     /// The verdict.
     pub overall: String,
     /// Its reasons.
     pub reasons: Vec<String>,
-    /// Packs that are asked about together with it.
+    /// The packs to check together with it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub packs: Vec<String>,
 }
 
-/// What each thing to scan must come out as; the story is wrong if it does not.
+/// The name, purpose and expected verdict of each sample. Any other verdict is a bug in the demo.
 const EXPECTED: [(&str, &str, &str); 10] = [
     ("ok", "dispenser", "ok"),
     ("recalled", "holder", "do-not-use"),
@@ -50,7 +50,7 @@ const EXPECTED: [(&str, &str, &str); 10] = [
     ("discrepancy", "receiver", "do-not-use"),
 ];
 
-/// Scans and verdicts, as core's light client gives them from this node's own proofs.
+/// Returns the sample scans with the light client's verdicts, computed from this node's proofs.
 pub fn outcomes(node: &Node, year: &Year) -> Result<BTreeMap<String, Outcome>> {
     let scans = scans(year)?;
     let mut outcomes = BTreeMap::new();
@@ -69,7 +69,7 @@ pub fn outcomes(node: &Node, year: &Year) -> Result<BTreeMap<String, Outcome>> {
     Ok(outcomes)
 }
 
-/// What core's light client says to a scan, from this node's proof.
+/// Returns the light client's verdict and reasons for a scan, using this node's proof.
 pub fn verdict(node: &Node, scan: &str, purpose: &str) -> Result<(String, Vec<String>)> {
     let proof = proofs::prove(&node.view(), &[proofs::questions(scan)?], Some(Height(0)))?;
     let failed = |problem: medproof_core::plain::Problem| Fault::new(Code::NodeDemoOutcome).with("cause", problem.code);
@@ -85,7 +85,7 @@ pub fn verdict(node: &Node, scan: &str, purpose: &str) -> Result<(String, Vec<St
     Ok((verdict.overall.to_string(), verdict.reasons.iter().map(ToString::to_string).collect()))
 }
 
-/// A scan, and the packs to be asked about with it.
+/// A scan and the packs to check with it.
 type Question = (String, Vec<String>);
 
 fn scans(year: &Year) -> Result<BTreeMap<&'static str, Question>> {
@@ -120,7 +120,7 @@ fn scans(year: &Year) -> Result<BTreeMap<&'static str, Question>> {
     ]))
 }
 
-/// The GS1 DataMatrix of a pack, with this lot on it.
+/// Builds the GS1 DataMatrix contents of a pack, with `lot` as its lot.
 pub(super) fn scan(batch: &Batch, pack: &PackId, lot: &str) -> String {
     let gtin = &batch.medicine.gtin;
     format!("]d201{gtin}21{}\u{1d}10{lot}\u{1d}17{}", pack.serial.as_str(), yymmdd(batch.expiry.0))
@@ -131,11 +131,11 @@ fn yymmdd(day: u32) -> String {
     second.strftime("%y%m%d").to_string()
 }
 
-/// In an unpacked case, not dispensed.
+/// The index of an undispensed pack from an unpacked case.
 const UNPACKED: usize = 120;
 
-/// In a case that is still closed.
+/// The index of a pack in a sealed case.
 pub(super) const CLOSED: usize = 180;
 
-/// What is printed on that pack instead of its lot.
+/// The wrong lot number printed on that pack.
 pub(super) const OTHER_LOT: &str = "D9999";

@@ -1,4 +1,5 @@
-//! Patients of the demonstration's hospital, with what each was given during the year; one of the lots is recalled by now.
+//! The demo hospital's patients and the packs dispensed to them during the year. One of the lots has since been
+//! recalled.
 
 use super::{
     HOSPITAL,
@@ -17,7 +18,7 @@ use medproof_core::{hash::Digest, header::UnixMillis, identity::PackId, leaf::Le
 use serde_json::json;
 use std::sync::Arc;
 
-/// Enters the patients at `node`, and a record for each pack that they were given.
+/// Creates the patients on `node`, with a record for each pack dispensed to them.
 pub fn enter(node: &Node, year: &Year) -> Result {
     let rows: Arc<dyn Rows> = Arc::<crate::ledger::chain::Ledger>::clone(node.ledger());
     let records = Records::open(node.folder(), rows, node.config().records.clone());
@@ -54,7 +55,7 @@ pub fn enter(node: &Node, year: &Year) -> Result {
     Ok(())
 }
 
-/// Codes of packs that the hospital has loose in its store, as a scanner reads them: what staff can give out.
+/// Returns scans of unpacked packs in the hospital's stock, which staff can dispense.
 pub fn loose(year: &Year) -> Vec<String> {
     let own = year.batches().iter().skip(1).filter_map(|batch| Some((batch, share(batch)?)));
     let loose = own.flat_map(|(batch, packs)| {
@@ -63,21 +64,21 @@ pub fn loose(year: &Year) -> Vec<String> {
     loose.take(MOST_LOOSE).collect()
 }
 
-/// What the hospital bought of a lot.
+/// Returns the packs of a lot that the hospital bought.
 fn share(batch: &Batch) -> Option<&[PackId]> {
     let place = batch.customers.iter().position(|party| party.member == HOSPITAL)?;
     batch.packs.chunks(SHARE * CASE).nth(place)
 }
 
-/// A pack of the lot that the hospital gave out, another for each patient.
+/// Returns the pack of this lot dispensed to `patient`, if any. Each patient gets a different pack.
 fn given_out(batch: &Batch, patient: usize) -> Option<&PackId> {
-    // Not everybody was given everything.
+    // Skip some combinations, so that patients' records differ.
     let last = batch.lot.as_str().bytes().last().map_or(0, usize::from);
     let is_given = !(patient + last).is_multiple_of(3);
     share(batch)?.get(patient).filter(|_| is_given)
 }
 
-/// Family name, given name, gender and day of birth.
+/// Family name, given name, gender and date of birth.
 const PATIENTS: [(&str, &str, &str, &str); 12] = [
     ("张", "伟", "male", "1950-03-01"),
     ("王", "芳", "female", "1962-11-17"),
@@ -93,12 +94,12 @@ const PATIENTS: [(&str, &str, &str, &str); 12] = [
     ("Evans", "Ruth", "female", "1938-10-14"),
 ];
 
-/// The hospital's own numbers for patients, as the console writes them.
+/// The identifier system for the hospital's patient numbers, as used by the console.
 const NUMBERS: &str = "urn:medproof:patient-number";
 
-/// At nine in the morning by UTC.
+/// 09:00 UTC.
 const MORNING_MS: u64 = 9 * 3_600_000;
 
-/// Of how many lots the patients were given packs at most.
+/// Maximum number of lots for which records are created.
 const MOST_RECORDS: usize = 30;
 const MOST_LOOSE: usize = 20;

@@ -1,4 +1,4 @@
-//! Purchases of the year: what each customer orders of a lot, from the order to the delivery.
+//! The year's purchases: each customer's share of a lot, from order to delivery.
 
 use super::{
     region::Party,
@@ -18,9 +18,9 @@ use serde_json::{Value, json};
 
 /// A customer's purchase of a share of a lot.
 pub(super) struct Purchase<'a> {
-    /// Of which lot.
+    /// The lot.
     pub(super) batch: &'a Batch,
-    /// Who buys.
+    /// The buyer.
     pub(super) customer: &'a Party,
     /// The share, in cases.
     pub(super) cases: &'a [Sscc],
@@ -28,7 +28,7 @@ pub(super) struct Purchase<'a> {
     last: Option<TradeId>,
 }
 
-/// Who takes a step.
+/// The party that takes a step.
 #[derive(Clone, Copy)]
 pub(super) enum By {
     Buyer,
@@ -36,7 +36,7 @@ pub(super) enum By {
 }
 
 impl<'a> Purchase<'a> {
-    /// One for each customer of each lot, in the order in which the shares are sent.
+    /// Creates one purchase per customer and lot, in shipping order.
     pub(super) fn all(batches: &[&'a Batch]) -> Vec<Self> {
         let mut purchases = Vec::new();
         for batch in batches {
@@ -46,12 +46,12 @@ impl<'a> Purchase<'a> {
         purchases
     }
 
-    /// Whether it is of this lot.
+    /// Returns true if this is a purchase from `batch`.
     pub(super) fn is_of(&self, batch: &Batch) -> bool {
         std::ptr::eq(self.batch, batch)
     }
 
-    /// The step to which the goods belong.
+    /// Returns the latest trade step, which the goods are shipped under.
     pub(super) const fn trade(&self) -> Option<TradeId> {
         self.last
     }
@@ -63,7 +63,7 @@ impl<'a> Purchase<'a> {
         })
     }
 
-    /// The event of the next step.
+    /// Builds the event for the next step.
     fn step(&mut self, year: &Year, (by, act): (By, fn(TradeStep) -> Act)) -> Result<(MemberId, Role, Body)> {
         self.step_with(year, (by, act), &self.document())
     }
@@ -88,13 +88,13 @@ impl<'a> Purchase<'a> {
 }
 
 impl Year {
-    /// The same step of all purchases, side by side.
+    /// Records the same step for all purchases concurrently.
     pub(super) async fn step(&self, purchases: &mut [Purchase<'_>], by: By, act: fn(TradeStep) -> Act) -> Result {
         let events = purchases.iter_mut().map(|purchase| purchase.step(self, (by, act))).collect::<Result<_>>()?;
         self.events(events).await
     }
 
-    /// A customer reports a pack on which another lot is printed.
+    /// Records a customer's report of a pack with the wrong lot printed on it.
     pub(super) async fn misprint(&self, purchase: &mut Purchase<'_>, serial: &str, lot: &str) -> Result {
         let document = json!({ "missing": [], "over": [], "misaligned": [{ "serial": serial, "lot_printed": lot }] });
         let event = purchase.step_with(self, (By::Buyer, Act::Discrepancy), &document)?;

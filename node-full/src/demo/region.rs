@@ -21,7 +21,7 @@ use medproof_core::{
 /// The seed of the demonstration.
 pub const SEED: u64 = 20_260_101;
 
-/// Numbers that look random and are the same each time.
+/// A deterministic pseudorandom generator.
 #[derive(Clone, Debug)]
 pub struct Dice {
     seed: u64,
@@ -29,19 +29,19 @@ pub struct Dice {
 }
 
 impl Dice {
-    /// Dice for one purpose, named by `label`.
+    /// Creates a generator for the purpose named by `label`.
     pub fn new(label: &str) -> Self {
         let [a, b, c, d, e, f, g, h, ..] = sha256(&[label.as_bytes(), &SEED.to_be_bytes()].concat()).0;
         Self { seed: u64::from_be_bytes([a, b, c, d, e, f, g, h]), thrown: 0 }
     }
 
-    /// 32 bytes.
+    /// Returns the next 32 bytes.
     pub fn bytes(&mut self) -> [u8; 32] {
         self.thrown += 1;
         sha256(&[self.seed.to_be_bytes(), self.thrown.to_be_bytes()].concat()).0
     }
 
-    /// A serial of 16 characters, 80 bits.
+    /// Returns a serial of 16 characters (80 bits).
     pub fn serial(&mut self) -> Result<Serial> {
         let symbol = |byte: &u8| SYMBOLS.get(usize::from(byte % 32)).copied().map(char::from);
         let text: String = self.bytes().iter().take(16).filter_map(symbol).collect();
@@ -49,7 +49,7 @@ impl Dice {
     }
 }
 
-/// Without letters and digits that people mix up.
+/// The serial alphabet, without easily confused characters.
 const SYMBOLS: &[u8; 32] = b"23456789ABCDEFGHJKLMNPQRSTUVWXYZ";
 
 /// A member of the region.
@@ -65,7 +65,7 @@ pub struct Party {
     pub name_en: String,
 }
 
-/// The 30 members: 1 regulator, 5 manufacturers, 6 wholesalers, 10 hospitals, 8 pharmacies.
+/// Returns the 30 members: 1 regulator, 5 manufacturers, 6 wholesalers, 10 hospitals and 8 pharmacies.
 pub fn parties() -> Vec<Party> {
     let kinds = [
         (Role::Regulator, 1, "药品监督管理局", "Medicines Authority"),
@@ -102,13 +102,13 @@ const PLACES: [(&str, &str); 10] = [
     ("新港", "New Harbour"),
 ];
 
-/// The key of a member of the demonstration.
+/// Derives a demo member's key.
 pub fn key(member: MemberId) -> MemberKey {
     let secret = sha256(format!("medproof demo key {SEED} {}", member.0).as_bytes()).0;
     MemberKey::new(member, KeyNumber(1), &secret)
 }
 
-/// The beginning of the demonstration's chain, at `time`.
+/// Builds the genesis of a demo chain that starts at `time`.
 pub fn genesis(time: jiff::Timestamp) -> GenesisFile {
     let mut file = GenesisFile::new("MedProof demo", time);
     file.demo = true;
@@ -132,11 +132,11 @@ pub struct Medicine {
     pub code: ProductCode,
     /// Its GTIN-14.
     pub gtin: String,
-    /// Names and particulars.
+    /// Its names and other details.
     pub info: ProductInfo,
 }
 
-/// The first `count` of the region's products, at most 200; one of them is kept cold.
+/// Returns the first `count` of the region's products, at most 200. At least one needs cold storage.
 pub fn medicines(count: usize) -> Result<Vec<Medicine>> {
     let rows = include_str!("medicines.csv").lines().skip(1).take(MOST_MEDICINES).enumerate();
     let (mut chosen, rest): (Vec<_>, Vec<_>) = rows.partition(|(number, _)| *number < count);
@@ -148,7 +148,7 @@ pub fn medicines(count: usize) -> Result<Vec<Medicine>> {
     chosen.into_iter().map(|(number, row)| medicine(number, row)).collect()
 }
 
-/// The most products of the demonstration.
+/// Maximum number of products in the demo.
 pub const MOST_MEDICINES: usize = 200;
 
 fn medicine(number: usize, row: &str) -> Result<Medicine> {
@@ -172,17 +172,18 @@ fn medicine(number: usize, row: &str) -> Result<Medicine> {
     Ok(Medicine { code, gtin, info })
 }
 
-/// The GTIN-14 number `number`, with a company prefix that GS1 keeps for examples.
+/// Builds the GTIN-14 for `number`, with a company prefix that GS1 reserves for examples.
 pub fn gtin(number: u32) -> String {
     with_check_digit(format!("0950400{number:06}"))
 }
 
-/// The Global Location Number of a member, with the same prefix; its parties and places go by it in documents.
+/// Builds a member's Global Location Number with the same prefix. Documents use it for the member's parties and
+/// locations.
 pub fn gln(member: MemberId) -> String {
     with_check_digit(format!("9504000{:05}", member.0))
 }
 
-/// The SSCC number `number`.
+/// Builds the SSCC for `number`.
 pub fn sscc(number: u64) -> Result<Sscc> {
     Sscc::new(&with_check_digit(format!("0950400{number:010}"))).map_err(|_| Fault::new(Code::NodeDemoCode))
 }

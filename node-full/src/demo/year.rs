@@ -1,4 +1,4 @@
-//! A year of the region: lots made, packed, shipped, received and dispensed, and what goes wrong.
+//! A year in the region: lots are made, packed, shipped, received and dispensed, with a few incidents.
 
 use super::{
     HOSPITAL,
@@ -34,30 +34,30 @@ use medproof_rules::{
 use std::{num::NonZero, sync::Arc};
 use tokio::task::JoinSet;
 
-/// How much of the region is made.
+/// The size of the generated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Scale {
-    /// Lots of 1,000 packs each; at least 8, of which some have a part in the story.
+    /// The number of lots of 1,000 packs. At least 8, because some play a special role.
     pub lots: usize,
-    /// Products.
+    /// The number of products.
     pub products: usize,
 }
 
 impl Scale {
     /// 100,000 packs of 200 products.
     pub const FULL: Self = Self { lots: 100, products: 200 };
-    /// What a test can wait for: 10,000 packs of 20 products.
+    /// A size suitable for tests: 10,000 packs of 20 products.
     pub const SMALL: Self = Self { lots: 10, products: 20 };
 }
 
 /// A lot of the region with its packs, cases and pallet.
 #[derive(Clone, Debug)]
 pub struct Batch {
-    /// What it is of.
+    /// The medicine.
     pub medicine: Medicine,
     /// The lot number.
     pub lot: Lot,
-    /// The last day of use.
+    /// The expiry date.
     pub expiry: Day,
     /// The packs, in the order of the cases.
     pub packs: Vec<PackId>,
@@ -66,13 +66,13 @@ pub struct Batch {
     /// The pallet that holds the cases at first.
     pub pallet: Sscc,
     maker: MemberId,
-    /// Who sells it.
+    /// The seller.
     pub(super) wholesaler: MemberId,
     /// Four customers, five cases each.
     pub(super) customers: Vec<Party>,
 }
 
-/// The year, as far as it has gone.
+/// The generator for the demo year, and its state so far.
 pub struct Year {
     pub(super) node: Arc<Node>,
     begin_ms: u64,
@@ -80,21 +80,21 @@ pub struct Year {
     parties: Vec<Party>,
 }
 
-/// What a lot has to do with the story.
+/// The role that a lot plays in the demo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
     /// Sold and partly dispensed.
     Usual,
     /// Its pallet stays with the wholesaler.
     Pallet,
-    /// Its pallet is on the way.
+    /// Its pallet is in transit.
     InTransit,
     /// Its pallet got too warm.
     Warm,
 }
 
 impl Year {
-    /// Registers the products, on the day of `node`'s clock.
+    /// Registers the products, at the current time of `node`'s clock.
     pub async fn begin(node: Arc<Node>, scale: Scale) -> Result<Self> {
         let begin_ms = node.clock().now().0;
         let parties = region::parties();
@@ -109,12 +109,12 @@ impl Year {
         Ok(year)
     }
 
-    /// The lots.
+    /// Returns the lots.
     pub fn batches(&self) -> &[Batch] {
         &self.batches
     }
 
-    /// Lets the year pass; `progress` is told how many lots of how many are done.
+    /// Simulates the year, calling `progress` with the finished and total numbers of lots.
     pub async fn pass(&self, progress: &(dyn Fn(usize, usize) + Sync)) -> Result {
         let numbered: Vec<(usize, &Batch)> = self.batches.iter().enumerate().collect();
         let waves = numbered.chunks(WAVE);
@@ -129,7 +129,7 @@ impl Year {
         self.today().await
     }
 
-    /// Something today, so that the newest header is of today.
+    /// Records one event today, so that the newest header is current.
     async fn today(&self) -> Result {
         let Some(batch) = self.batches.get(3) else { return Ok(()) };
         let (Some(customer), Some(pack)) = (batch.customers.first(), batch.packs.get(2 * CASE)) else { return Ok(()) };
@@ -235,7 +235,7 @@ impl Year {
         self.deeds(receive.collect::<Result<_>>()?).await
     }
 
-    /// The pack with another lot on it is reported by the customer that got it.
+    /// Has the customer that received the misprinted pack report it.
     async fn report(&self, purchases: &mut [Purchase<'_>]) -> Result {
         let Some(batch) = self.batches.get(MISPRINTED) else { return Ok(()) };
         let first = purchases.iter_mut().find(|purchase| purchase.is_of(batch));
@@ -276,7 +276,7 @@ impl Year {
         self.deeds(vec![(batch.maker, Role::Manufacturer, Act::LotRecallReason(recall))]).await
     }
 
-    /// Ten cloned serials, dispensed a second time elsewhere, and ten invented ones: reported by pharmacies.
+    /// Has pharmacies report ten cloned serials (dispensed a second time elsewhere) and ten invented ones.
     async fn suspicions(&self) -> Result {
         self.day(350);
         let Some(batch) = self.batches.get(2) else { return Ok(()) };
@@ -295,7 +295,7 @@ impl Year {
         self.deeds(acts).await
     }
 
-    /// The lots at the end have their part in the story.
+    /// Returns a lot's role. The last three lots are special.
     fn fate(&self, number: usize) -> Fate {
         match self.batches.len() - number {
             1 => Fate::Pallet,
@@ -322,7 +322,7 @@ impl Year {
         Ok(Act::Dissolve(Dissolve { unit: item.unit, salt }))
     }
 
-    /// Eleven hours at 15 °C, measured in the lorry.
+    /// Builds a reading of eleven hours at 15 °C in the lorry.
     fn warm(&self, batch: &Batch) -> Result<Act> {
         let end = self.node.clock().now().0;
         let temperatures = vec![Temperature {
@@ -341,18 +341,18 @@ impl Year {
         Ok(named.items)
     }
 
-    /// Noon of a day of the year.
+    /// Sets the clock to `day` days after the start.
     fn day(&self, day: u64) {
         self.node.clock().set(UnixMillis(self.begin_ms + day * DAY_MS));
     }
 
-    /// Deeds that do not depend on one another, side by side.
+    /// Submits independent acts concurrently.
     async fn deeds(&self, acts: Vec<(MemberId, Role, Act)>) -> Result {
         let events = acts.into_iter().map(|(member, role, act)| (member, role, Body::new(Digest::ZERO, act)));
         self.events(events.collect()).await
     }
 
-    /// Events that do not depend on one another, side by side.
+    /// Submits independent events concurrently.
     pub(super) async fn events(&self, events: Vec<(MemberId, Role, Body)>) -> Result {
         let mut running = JoinSet::new();
         for (member, role, body) in events {
@@ -398,7 +398,7 @@ fn batches(count: usize, medicines: &[Medicine], parties: &[Party], begin_ms: u6
     Ok(batches)
 }
 
-/// Who buys of a lot: four, one after another, and of every third lot the hospital whose node this is.
+/// Picks a lot's four buyers in rotation. The node's own hospital buys from every third lot.
 fn buyers(customers: &[Party], lot: usize) -> Vec<Party> {
     let mut buyers: Vec<Party> = customers.iter().cycle().skip(lot * 4).take(4).cloned().collect();
     let own = customers.iter().find(|party| party.member == HOSPITAL);
@@ -409,12 +409,12 @@ fn buyers(customers: &[Party], lot: usize) -> Vec<Party> {
     buyers
 }
 
-/// Who makes a product.
+/// Returns the manufacturer of a product.
 fn maker(medicine: usize) -> MemberId {
     MemberId(2 + (medicine % 5) as u32)
 }
 
-/// A member's site, of the numbers that no GLN has.
+/// Returns a member's site number, from a range that no GLN uses.
 fn site(member: MemberId) -> Site {
     Site(10_000_000_000_000 + u64::from(member.0))
 }
@@ -430,9 +430,9 @@ pub(super) const CASE: usize = 50;
 const PALLET: usize = 1_000;
 /// Cases that each customer gets.
 pub(super) const SHARE: usize = 5;
-/// The lot of which one pack is printed wrongly.
+/// The index of the lot with one misprinted pack.
 const MISPRINTED: usize = 3;
-/// Lots that are made at a time.
+/// The number of lots made at a time.
 const WAVE: usize = 10;
-/// The story needs as many.
+/// Minimum number of lots that the demo needs.
 const FEWEST_LOTS: usize = 8;

@@ -1,4 +1,4 @@
-//! The Android app, if the operator has one: the start page offers it with its hash.
+//! The optional Android app, which the start page offers for download with its hash.
 
 use crate::{
     api::fault::{Fault, Result},
@@ -7,20 +7,20 @@ use crate::{
 use sha2::{Digest, Sha256};
 use std::{fs, path::PathBuf};
 
-/// An APK that lies with the pages.
+/// An APK served with the pages.
 #[derive(Debug)]
 pub struct AndroidApp {
     /// The file.
     pub contents: Vec<u8>,
-    /// Its SHA-256, by which people know that they got this very file.
+    /// Its SHA-256, so that users can check their download.
     pub hash: String,
 }
 
 impl AndroidApp {
-    /// What the file is called among the pages.
+    /// The file name under which it is served.
     pub const NAME: &str = "medproof.apk";
 
-    /// The file that the configuration names, else the one in the folder of pages; `None` where there is neither.
+    /// Loads the configured APK, or else the one in the web folder. Returns `None` if there is neither.
     pub fn find(api: &Api) -> Result<Option<Self>> {
         let beside = || api.web_dir.as_ref().map(|folder| folder.join(Self::NAME)).filter(|path| path.is_file());
         api.android_app.clone().or_else(beside).map(Self::read).transpose()

@@ -1,4 +1,4 @@
-//! Giving answers: messages of the project as bytes, JSON as a view of them.
+//! Response helpers: content negotiation, binary messages and their JSON views.
 
 use crate::api::{code::Code, problem::Problem};
 use axum::{
@@ -9,13 +9,13 @@ use medproof_core::encoding::Message;
 use serde::Serialize;
 use serde_json::Value;
 
-/// A form in which something is served.
+/// A response format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub(super) enum Form {
-    /// The bytes, from which clients verify.
+    /// The binary form, which clients verify.
     Bytes,
-    /// A view for people and programs, from which nobody verifies.
+    /// A view for people and programs; never used for verification.
     Json,
     /// `MP1:` text, for a QR code.
     Text,
@@ -25,8 +25,7 @@ pub(super) enum Form {
     Links,
 }
 
-/// The form that the caller likes best among `served`, the first of which is for those who do not say
-/// (RFC 9110 section 12.5.1).
+/// Picks the client's preferred format from `served` (RFC 9110 section 12.5.1). The first entry is the default.
 pub(super) fn choose(headers: &HeaderMap, served: &[(Form, &str)]) -> Result<Form, Problem> {
     let accept = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or("*/*");
     let mut best: Option<(u32, Form)> = None;
@@ -52,34 +51,34 @@ fn fits(range: &str, media_type: &str) -> bool {
         || kind.is_some_and(|kind| media_type.split('/').next() == Some(kind))
 }
 
-/// A message as bytes of its media type.
+/// Builds a response with an encoded message.
 pub(super) fn message(message: &impl Message, media_type: &'static str) -> Response {
     bytes(message.to_bytes(), media_type)
 }
 
-/// Bytes of a media type.
+/// Builds a response from raw bytes.
 pub(super) fn bytes(bytes: Vec<u8>, media_type: &'static str) -> Response {
     ([(header::CONTENT_TYPE, HeaderValue::from_static(media_type))], bytes).into_response()
 }
 
-/// A JSON answer.
+/// Builds a 200 JSON response.
 pub(super) fn json(value: &impl Serialize) -> Response {
     with_status(StatusCode::OK, value)
 }
 
-/// A JSON answer with another status than 200.
+/// Builds a JSON response with the given status.
 pub(super) fn with_status(status: StatusCode, value: &impl Serialize) -> Response {
     (status, bytes(serde_json::to_vec(value).unwrap_or_default(), JSON)).into_response()
 }
 
-/// Adds a member to a JSON object.
+/// Adds a field to a JSON object.
 pub(super) fn set(object: &mut Value, name: &str, value: impl Into<Value>) {
     if let Value::Object(members) = object {
         members.insert(name.to_owned(), value.into());
     }
 }
 
-/// Lets whoever has the answer keep it for so many seconds.
+/// Marks the response as publicly cacheable for `seconds`.
 pub(super) fn kept_for(seconds: u32, mut response: Response) -> Response {
     if let Ok(value) = HeaderValue::from_str(&format!("public, max-age={seconds}")) {
         response.headers_mut().insert(header::CACHE_CONTROL, value);

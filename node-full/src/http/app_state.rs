@@ -1,4 +1,4 @@
-//! What handlers have at hand.
+//! State shared by all handlers.
 
 use super::{
     android_app::AndroidApp,
@@ -29,21 +29,21 @@ use medproof_rules::Rule;
 use std::{ops::Deref, sync::Arc};
 use tokio::sync::Semaphore;
 
-/// What handlers have at hand: what the node does for those who call it, and what the interface needs besides.
+/// The node's services, plus the state that the HTTP layer needs.
 pub struct AppState {
-    /// What the node does.
+    /// The node's services.
     pub services: Arc<Services>,
-    /// The gate, with its quotas, figures and logs.
+    /// The auth middleware, with its rate limits, metrics and logs.
     pub gate: Arc<Gate>,
-    /// The pages' files.
+    /// The static files of the web pages.
     pub pages: Pages,
 }
 
-/// It is shared: each call has it.
+/// A shared handle to the state, cloned for each request.
 pub type Shared = Arc<AppState>;
 
 impl AppState {
-    /// The state for `node`.
+    /// Builds the state for `node`.
     pub fn new(node: Arc<Node>) -> Result<Shared> {
         let services = Arc::new(Services::new(Arc::clone(&node))?);
         let gate = Gate {
@@ -69,13 +69,13 @@ impl AppState {
         Ok(Arc::new(Self { services, gate: Arc::new(gate), pages }))
     }
 
-    /// Everything that can be called, behind the gate.
+    /// Builds the router with all routes behind the auth middleware.
     pub fn router(self: &Shared) -> Router {
         guarded(routes().with_state(Arc::clone(self)), &self.gate)
     }
 }
 
-/// Handlers ask the services for most things.
+/// Gives handlers direct access to the services.
 impl Deref for AppState {
     type Target = Services;
 
@@ -84,7 +84,7 @@ impl Deref for AppState {
     }
 }
 
-/// The members as the ledger has them, with their sessions and API keys.
+/// A directory of the ledger's members, with their sessions and API keys.
 struct Members(Arc<Services>);
 
 impl Directory for Members {
@@ -100,7 +100,7 @@ impl Directory for Members {
     }
 }
 
-/// The fault of something that was asked for and is not there.
+/// Builds a not-found error.
 pub(super) fn absent() -> Fault {
     Fault::new(Code::RequestNotFound)
 }

@@ -1,4 +1,4 @@
-//! Reading what a call asks: its query, its body, the names in them.
+//! Request parsing: the query, the body and the identifiers in them.
 
 pub(super) use crate::api::names::{day, lot, parameter, product};
 
@@ -19,7 +19,7 @@ use medproof_epcis::source;
 use serde::de::DeserializeOwned;
 use std::{borrow::Cow, collections::HashMap, net::IpAddr, str::FromStr};
 
-/// What every handler may want to know of a call besides its body.
+/// The parts of a request, other than the body, that handlers need.
 #[derive(Clone, Debug)]
 pub(super) struct Asked {
     /// The query's parameters.
@@ -28,13 +28,13 @@ pub(super) struct Asked {
     pub(super) headers: HeaderMap,
     /// The caller's language.
     pub(super) language: Language,
-    /// Who calls, where the row asks for a token.
+    /// The authenticated caller, if the endpoint requires a token.
     pub(super) caller: Option<Caller>,
-    /// Who counts as the caller.
+    /// The key that identifies the caller for rate limits.
     pub(super) key: Key,
-    /// What an event's body carries of the call; all zero without an idempotency key.
+    /// The request digest stored in an event's body; all zero without an idempotency key.
     pub(super) call: Digest,
-    /// The path that was asked for.
+    /// The request path.
     pub(super) path: String,
 }
 
@@ -59,22 +59,22 @@ impl<S: Sync> FromRequestParts<S> for Asked {
 }
 
 impl Asked {
-    /// Who calls; the gate lets nobody else through to a handler that asks.
+    /// Returns the caller. The middleware guarantees one on endpoints that require a token.
     pub(super) fn caller(&self) -> Result<&Caller, Problem> {
         self.caller.as_ref().ok_or_else(|| Problem::new(Code::AccessToken))
     }
 
-    /// A parameter of the query, if it is there.
+    /// Parses an optional query parameter.
     pub(super) fn optional<T: FromStr>(&self, name: &'static str) -> Result<Option<T>, Problem> {
         self.query.get(name).map(|text| text.parse().map_err(|_| unparsable::<T>(name, text))).transpose()
     }
 
-    /// A parameter of the query that has to be there.
+    /// Parses a required query parameter.
     pub(super) fn required<T: FromStr>(&self, name: &'static str) -> Result<T, Problem> {
         self.optional(name)?.ok_or_else(|| invalid::missing(name))
     }
 
-    /// A parameter as text.
+    /// Returns a query parameter as text.
     pub(super) fn text(&self, name: &'static str) -> Option<&str> {
         self.query.get(name).map(String::as_str)
     }
@@ -114,7 +114,7 @@ pub(super) fn call(asked: &Asked) -> Result<Call<'_>, Problem> {
     Ok(Call { caller: asked.caller()?, role: asked.text("as"), id: asked.call })
 }
 
-/// A JSON body.
+/// Parses a JSON body.
 pub(super) fn json<T: DeserializeOwned>(asked: &Asked, bytes: &[u8]) -> Result<T, Problem> {
     require_json(asked)?;
     api::json::parse(body_text(asked, bytes)?.as_bytes()).map_err(|error| {
@@ -129,14 +129,14 @@ pub(super) fn json_with_names<T: DeserializeOwned>(asked: &Asked, bytes: &[u8]) 
     Ok(parsed)
 }
 
-/// A body as text, in whichever encoding it was saved: a mark, zero bytes or the call tell it.
+/// Decodes a body as text, detecting the encoding from a byte-order mark, zero bytes or the request's charset.
 pub(super) fn body_text<'b>(asked: &Asked, bytes: &'b [u8]) -> Result<Cow<'b, str>, Problem> {
     source::to_text(bytes, charset(asked)).map_err(|fault| {
         Problem::new(Code::RequestBody).with("cause", format!("expected {}, found {}", fault.expected, fault.found))
     })
 }
 
-/// The encoding that the call names.
+/// Returns the charset from `Content-Type`.
 pub(super) fn charset(asked: &Asked) -> Option<&str> {
     let value = asked.headers.get(header::CONTENT_TYPE)?.to_str().ok()?;
     let mut parameters = value.split(';').skip(1).filter_map(|part| part.trim().split_once('='));
@@ -144,20 +144,20 @@ pub(super) fn charset(asked: &Asked) -> Option<&str> {
     Some(charset.trim_matches('"'))
 }
 
-/// Refuses a body that does not say that it is JSON.
+/// Rejects a request whose content type is not JSON.
 pub(super) fn require_json(asked: &Asked) -> Result<(), Problem> {
     let media_type = media_type(asked).to_ascii_lowercase();
     let is_json = media_type == "application/json" || media_type.ends_with("+json");
     if is_json { Ok(()) } else { Err(Problem::new(Code::RequestMediaType)) }
 }
 
-/// The parameters of a query, a name as often as it stands there.
+/// Parses a query string, preserving repeated names.
 pub(super) fn pairs(query: &str) -> Result<Vec<(String, String)>, Problem> {
     let uri = format!("/?{query}").parse().map_err(|_| parameter("query"))?;
     Query::try_from_uri(&uri).map(|query| query.0).map_err(|_| parameter("query"))
 }
 
-/// The fields of a form.
+/// Parses a URL-encoded form body.
 pub(super) fn form(asked: &Asked, bytes: &[u8]) -> Result<Vec<(String, String)>, Problem> {
     if !media_type(asked).eq_ignore_ascii_case("application/x-www-form-urlencoded") {
         return Err(Problem::new(Code::RequestMediaType));

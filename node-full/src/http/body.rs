@@ -1,6 +1,6 @@
-//! Reading bodies: never more than a row allows, never more in all than there is memory for, never slowly.
+//! Reads request bodies within a per-endpoint size limit, a shared memory budget and a timeout.
 //!
-//! Memory is counted as it comes: who states a length and sends nothing keeps nobody out.
+//! Memory is charged as bytes arrive, so a client that declares a length and sends nothing cannot exhaust the budget.
 
 use crate::api::{code::Code, problem::Problem};
 use axum::{
@@ -16,7 +16,7 @@ use tokio::{
     time::timeout,
 };
 
-/// How much memory bodies may take together.
+/// The memory budget shared by request bodies.
 #[derive(Clone, Debug)]
 pub struct Memory(Arc<Semaphore>);
 
@@ -24,12 +24,12 @@ pub struct Memory(Arc<Semaphore>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest(pub [u8; 32]);
 
-/// What a call holds of the memory until it is answered.
+/// The share of the budget that a request holds until its response is ready.
 #[derive(Clone, Debug)]
-pub(super) struct Held(#[expect(dead_code, reason = "given back when dropped")] Arc<OwnedSemaphorePermit>);
+pub(super) struct Held(#[expect(dead_code, reason = "released on drop")] Arc<OwnedSemaphorePermit>);
 
 impl Memory {
-    /// So many bytes in all.
+    /// Creates a budget of `len_bytes`.
     pub fn new(len_bytes: usize) -> Self {
         Self(Arc::new(Semaphore::new(len_bytes / PAGE_BYTES)))
     }
@@ -41,14 +41,14 @@ impl Memory {
     }
 }
 
-/// The same request with its body read, of at most `limit_bytes` and within `time`.
+/// Buffers the request's body, which must fit in `limit_bytes` and arrive within `time`.
 ///
-/// Of a longer one nothing is kept.
+/// An oversized body is discarded.
 pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: &Memory) -> Result<Request, Problem> {
     let too_large = || Problem::new(Code::RequestTooLarge).with("most", limit_bytes);
     let stated = request.headers().get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
     if stated.is_some_and(|stated: usize| stated > limit_bytes) {
-        // Who waits for a word before sending is told at once.
+        // A client that sent `Expect` is waiting for a response, so reject it without draining.
         if !request.headers().contains_key(header::EXPECT) && limit_bytes > 0 {
             let _ = timeout(time, skip(request.into_body())).await;
         }
@@ -57,7 +57,7 @@ pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: 
     if limit_bytes == 0 {
         return without_body(request);
     }
-    // Nothing is ever inflated, so a body takes no more memory than was counted.
+    // Bodies are never decompressed, so they use no more memory than was charged.
     let encodings = request.headers().get_all(header::CONTENT_ENCODING);
     if encodings.iter().any(|value| value.to_str().is_ok_and(is_compression)) {
         let _ = timeout(time, skip(request.into_body())).await;
@@ -71,12 +71,12 @@ pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: 
     Ok(Request::from_parts(parts, Body::from(bytes)))
 }
 
-/// What a request whose body was read holds of the memory, for as long as this lives.
+/// Returns a buffered request's memory permit. The memory stays reserved while the permit lives.
 pub(super) fn held(request: &Request) -> Option<Held> {
     request.extensions().get().cloned()
 }
 
-/// The bytes of a body, with the memory that they hold; nothing of one that is too long.
+/// Collects a body and its memory permit. Returns `None` if it is too long.
 async fn collect(mut body: Body, limit_bytes: usize, memory: &Memory) -> Result<Option<(Bytes, Held)>, Problem> {
     let (mut bytes, mut held) = (Vec::new(), memory.take(0)?);
     while let Some(frame) = body.frame().await {
@@ -92,8 +92,8 @@ async fn collect(mut body: Body, limit_bytes: usize, memory: &Memory) -> Result<
     Ok(Some((bytes.into(), Held(Arc::new(held)))))
 }
 
-/// Reads on and keeps nothing: most programs send all of a body before they look at the answer, and would see no more than a
-/// broken connection. Who sends slowly is not waited for.
+/// Drains and discards a body, giving up on a stalled client. Most clients send the whole body before reading the
+/// response, and would otherwise see only a broken connection.
 async fn skip(mut body: Body) {
     let mut left = MOST_SKIPPED;
     while let Ok(Some(Ok(frame))) = timeout(SILENCE, body.frame()).await {
@@ -110,23 +110,23 @@ fn is_compression(encodings: &str) -> bool {
     encodings.split(',').any(|encoding| known.iter().any(|name| encoding.trim().eq_ignore_ascii_case(name)))
 }
 
-/// A call that takes no body must not bring one, or the next call on the connection would be read from it.
+/// Rejects a body on an endpoint that takes none. Otherwise the next request on the connection would be parsed from it.
 fn without_body(request: Request) -> Result<Request, Problem> {
     let is_empty = axum::body::HttpBody::is_end_stream(request.body());
     if is_empty { Ok(request) } else { Err(Problem::new(Code::RequestTooLarge).with("most", 0)) }
 }
 
-/// So much of a body that is too long is read all the same, as long as it comes.
+/// Maximum number of bytes drained from a rejected body.
 const MOST_SKIPPED: usize = 256 << 20;
 const SILENCE: Duration = Duration::from_secs(1);
 
-/// What memory is counted in.
+/// The unit of memory accounting.
 const PAGE_BYTES: usize = 16 << 10;
 
-/// What all bodies of calls with a token together may take.
+/// The total budget for the bodies of authenticated requests.
 pub const MEMORY_BYTES: usize = 48 << 20;
 
-/// What all bodies of calls without one together may take.
+/// The total budget for the bodies of unauthenticated requests.
 pub const OPEN_MEMORY_BYTES: usize = 16 << 20;
 
 #[cfg(test)]
@@ -135,7 +135,7 @@ mod tests {
     use super::*;
     use futures_util::{StreamExt, stream};
 
-    /// A body of `sent` pages of `stated`, after which nothing comes.
+    /// Builds a request that declares `stated` pages, sends `sent` and then stalls.
     fn unfinished(sent: usize, stated: usize) -> Request {
         let pages = stream::iter((0..sent).map(|_| Ok::<_, std::convert::Infallible>(vec![0; PAGE_BYTES])));
         let body = Body::from_stream(pages.chain(stream::pending()));

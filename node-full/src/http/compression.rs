@@ -1,4 +1,4 @@
-//! Answers and files travel compressed, to callers who say that they read gzip.
+//! Gzip compression of responses and files for clients that accept it.
 
 use axum::{
     body::{Body, HttpBody},
@@ -9,7 +9,7 @@ use bytes::Bytes;
 use flate2::{Compression, write::GzEncoder};
 use std::io::Write;
 
-/// Whether the caller reads gzip (RFC 9110 section 12.5.3).
+/// Returns true if the client accepts gzip (RFC 9110 section 12.5.3).
 pub(super) fn accepts_gzip(headers: &HeaderMap) -> bool {
     let listed = headers.get_all(header::ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
     listed.flat_map(|value| value.split(',')).any(|coding| {
@@ -19,27 +19,27 @@ pub(super) fn accepts_gzip(headers: &HeaderMap) -> bool {
     })
 }
 
-/// The bytes by gzip; `None` where that saves nothing.
+/// Compresses `contents`. Returns `None` if that saves nothing.
 pub(super) fn gzip(contents: &[u8], level: Compression) -> Option<Bytes> {
     let mut encoder = GzEncoder::new(Vec::with_capacity(contents.len() / 3), level);
     encoder.write_all(contents).ok()?;
     encoder.finish().ok().filter(|compressed| compressed.len() < contents.len()).map(Bytes::from)
 }
 
-/// Whether a media type holds what gzip makes smaller. Proofs are hashes: nothing does.
+/// Returns true if a media type compresses well. Proofs consist of hashes and do not.
 pub(super) fn is_worth_it(media_type: &str) -> bool {
     let name = media_type.split(';').next().unwrap_or_default();
     let kinds = ["text/", "application/json", "application/javascript", "application/wasm", "image/svg"];
     name.ends_with("+json") || name != "text/event-stream" && kinds.iter().any(|kind| name.starts_with(kind))
 }
 
-/// Says that the body is gzip.
+/// Marks the body as gzip-encoded.
 pub(super) fn mark_gzip(headers: &mut HeaderMap) {
     headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
     headers.remove(header::CONTENT_LENGTH);
 }
 
-/// The same answer, compressed where that is worth it. What is not whole yet, such as a long export, goes out as it comes.
+/// Compresses a response if that is worthwhile. Streamed responses, such as long exports, pass through unchanged.
 pub(super) async fn compress(response: Response) -> Response {
     let media_type = response.headers().get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
     let is_whole = response.body().size_hint().exact().is_some_and(|len| (LEAST_BYTES..MOST_BYTES).contains(&len));
@@ -61,10 +61,10 @@ pub(super) async fn compress(response: Response) -> Response {
     Response::from_parts(parts, Body::from(body))
 }
 
-/// Shorter answers fit into one packet as they are.
+/// Smaller responses already fit in one packet.
 const LEAST_BYTES: u64 = 1_000;
 
-/// Longer ones would keep a thread busy.
+/// Larger responses would block a thread for too long.
 const MOST_BYTES: u64 = 4_000_000;
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
-//! The gate: every call passes it on the way to its handler, and nothing that is not in the access table does.
+//! The auth middleware. Every request passes through it, and routes missing from the access table are rejected.
 //!
 //! ```text
-//! row of the table ─► token, roles, purpose ─► quota ─► body, counted ─► repeated? ─► handler ─► audit log
+//! access table ─► token, roles, purpose ─► rate limit ─► body ─► idempotency ─► handler ─► audit log
 //! ```
 
 use super::{
@@ -38,42 +38,42 @@ use std::{
 };
 use tokio::sync::Semaphore;
 
-/// What the gate needs to know.
+/// The state of the auth middleware.
 pub struct Gate {
-    /// Checks tokens.
+    /// The token verifier.
     pub tokens: Verifier,
-    /// Knows the members' roles.
+    /// The source of members' roles.
     pub directory: Arc<dyn Directory>,
-    /// The time.
+    /// The node's clock.
     pub clock: Clock,
-    /// How often who may call.
+    /// The rate limits.
     pub limits: Limits,
-    /// How many calls may run at once.
+    /// Permits that limit the number of concurrent requests.
     pub running: Semaphore,
-    /// How much memory bodies may take together.
+    /// The memory budget for the bodies of authenticated requests.
     pub memory: Memory,
-    /// The same for calls without a token: those who state lengths and send nothing keep nobody else out.
+    /// A separate budget for unauthenticated requests, so that they cannot starve authenticated ones.
     pub open_memory: Memory,
-    /// How long a body may take.
+    /// The timeout for reading a body.
     pub body_time: Duration,
-    /// Answers that were given, for those who ask again.
+    /// Cached responses for retried requests.
     pub replay: Replay,
-    /// Who did what.
+    /// The audit log.
     pub audit: Arc<Audit>,
-    /// Figures.
+    /// The request metrics.
     pub metrics: Metrics,
-    /// Whether the address of a caller is the one that a proxy names.
+    /// Whether to take the client's address from the proxy's `X-Forwarded-For`.
     pub is_behind_proxy: bool,
 }
 
 impl Gate {
     /// Returns the caller whose token or API key is in `headers`, if it is valid right now.
     pub(super) fn authenticate(&self, headers: &HeaderMap) -> Result<Caller> {
-        // Tokens follow the wall clock, whatever time a demonstration chain has.
+        // Tokens use the wall clock, even on a demo chain with simulated time.
         self.directory.authenticate(&self.tokens, bearer(headers)?, Clock::wall().now())
     }
 
-    /// Forgets who has not called for long, and answers that are old, for as long as the node runs.
+    /// Periodically evicts idle rate limit entries and expired responses. Runs until the node stops.
     pub async fn keep(self: Arc<Self>) {
         let mut tick = tokio::time::interval(IDLE_TIME);
         for round in 0_u64.. {
@@ -88,10 +88,10 @@ impl Gate {
     }
 }
 
-/// Who knows the members' roles.
+/// A source of members' roles and callers' identities.
 pub trait Directory: Send + Sync + 'static {
-    /// The roles of a member on the ledger; none if it is not there. Who is suspended or excluded may read what is its
-    /// own, and the rules refuse whatever it sends, but for what the validators approved for a suspended one.
+    /// Returns a member's roles on the ledger, or none if it is unknown. Suspended and excluded members can still read
+    /// their own data. The rules refuse their events, except those that the validators approved for a suspended member.
     fn roles(&self, member: MemberId) -> Result<Vec<Role>>;
 
     /// Returns the holder of a bearer credential. The default knows no sessions or API keys, and checks only the token itself.
@@ -100,20 +100,20 @@ pub trait Directory: Send + Sync + 'static {
     }
 }
 
-/// The id of a call, as answers, logs and the audit log have it.
+/// A request's id, as used in responses, logs and the audit log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestId(pub String);
 
-/// From where a call comes.
+/// The origin of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Origin {
     /// The caller's address.
     pub address: IpAddr,
-    /// Whether it is a program on the same machine that speaks for itself.
+    /// Whether the client is on this machine and the request was not forwarded by a proxy.
     pub is_local: bool,
 }
 
-/// Lets a call through to its handler, or says why not.
+/// Passes a request to its handler, or rejects it.
 pub async fn pass(State(gate): State<Arc<Gate>>, request: Request, next: Next) -> Response {
     let Some(path) = request.extensions().get::<MatchedPath>().map(|path| in_table(path.as_str()).to_owned()) else {
         return Problem::new(Code::RequestPath).into_response();
@@ -122,21 +122,21 @@ pub async fn pass(State(gate): State<Arc<Gate>>, request: Request, next: Next) -
         Ok(admitted) => admitted,
         Err(problem) => return problem.into_response(),
     };
-    // Not before the body is there: who sends slowly keeps nobody out.
+    // Take the permit after reading the body, so that slow clients cannot exhaust the permits.
     let Ok(_place) = gate.running.try_acquire() else {
         return Problem::new(Code::NodeBusy).retry_after_s(1).into_response();
     };
-    // The handler takes the request apart; what its body holds of the memory is given back when it is answered.
+    // The handler consumes the request, so hold the body's memory permit here until the response is ready.
     let _held = body::held(&request);
     enter(Arc::clone(&gate), row, caller, request, next).await
 }
 
-/// A path as the table has it. Some programs put a slash behind the address of an interface.
+/// Normalises a path for the access table. Some clients add a trailing slash to a base URL.
 fn in_table(path: &str) -> &str {
     path.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(path)
 }
 
-/// Everything that is checked before a handler, and the body.
+/// Runs all checks that precede the handler, and reads the body.
 async fn admit(
     gate: &Gate,
     path: &str,
@@ -166,7 +166,8 @@ async fn admit(
     Ok((row, caller, request))
 }
 
-/// Charges a refusal to its address. An ended token is no guess, and its page needs the 401 to show the login form.
+/// Charges a refusal to its address. An expired or revoked token is not a guess, and the page needs the 401 to show the
+/// login form.
 fn count_refusal(gate: &Gate, problem: &Problem, key: &Key) -> std::result::Result<(), Problem> {
     if [Code::TokenExpired, Code::TokenRevoked].iter().any(|code| code.as_str() == problem.code()) {
         return Ok(());
@@ -186,7 +187,7 @@ async fn enter(
     if !row.is_change() {
         return next.run(request).await;
     }
-    // A caller who goes away stops nothing half-way: what was begun is ended, and kept for when the caller asks again.
+    // Spawn the change so that it completes even if the client disconnects, and its response is cached for a retry.
     let change = tokio::spawn(change(gate, row, caller, request, next));
     change.await.unwrap_or_else(|_| Problem::new(Code::NodeStopped).into_response())
 }
@@ -224,7 +225,7 @@ fn find_row(request: &Request, path: &str) -> std::result::Result<&'static Endpo
         return Ok(&route.endpoint);
     }
     let allowed: Vec<_> = routes::endpoints_at(path).map(|row| row.verb.name()).collect();
-    // The catch-all of the pages says nothing about what is there.
+    // The pages' catch-all route matches every path, so it does not imply that the resource exists.
     if allowed.is_empty() || path == PAGES {
         return Err(Problem::new(Code::RequestPath));
     }
@@ -238,7 +239,7 @@ fn authorize(
     headers: &HeaderMap,
 ) -> std::result::Result<Option<Caller>, (String, Problem)> {
     match row.access {
-        // Whoever shows a token is counted by it, and not with all behind one address.
+        // A client that sends a token is rate-limited by token instead of sharing its address's quota.
         Access::Open if row.rate == access::Rate::Query => Ok(gate.authenticate(headers).ok()),
         Access::Open => Ok(None),
         Access::Loopback if origin.is_local => Ok(None),
@@ -263,7 +264,7 @@ pub(super) fn bearer(headers: &HeaderMap) -> Result<&str> {
     token::bearer(value.ok_or_else(|| Fault::new(Code::TokenMalformed))?)
 }
 
-/// From where the call comes: the peer, or whom the nearest proxy names.
+/// Returns the request's origin: the peer, or the address reported by the nearest proxy.
 fn origin(request: &Request, is_behind_proxy: bool) -> Origin {
     let peer = request.extensions().get::<ConnectInfo<SocketAddr>>().map(|info| info.0.ip().to_canonical());
     let forwarded = request.headers().get_all("x-forwarded-for").iter().next_back();
@@ -286,16 +287,16 @@ fn action(row: &Endpoint) -> String {
     format!("{} {}", row.verb.name(), row.path)
 }
 
-/// How often callers are looked at who have their whole quota again.
+/// The interval between evictions of idle rate limit entries.
 const IDLE_TIME: Duration = Duration::from_secs(10);
 
-/// After so many times old answers are looked for: once an hour.
+/// The number of cleanup rounds between sweeps of expired responses: one hour.
 const ANSWERS_ROUNDS: u64 = 360;
 
-/// The most calls that run at once; others are told to come again.
+/// Maximum number of concurrent requests; further ones are asked to retry.
 pub const MOST_RUNNING: usize = 512;
 
-/// Where the pages' files lie.
+/// The catch-all route for static files.
 pub(super) const PAGES: &str = "/{*page}";
 
 #[cfg(test)]

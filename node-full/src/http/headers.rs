@@ -1,4 +1,4 @@
-//! What every answer says besides: where it may be read, what a browser may do with it, whether it may be kept.
+//! The CORS, security and caching headers of every response.
 
 use super::routes;
 use crate::{
@@ -10,7 +10,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 
-/// Adds the headers of an answer to a call of `path`.
+/// Adds the standard headers to the response for `path`.
 pub(super) fn add(path: &str, response: &mut Response) {
     let is_open = routes::endpoints_at(path).any(|row| row.access == Access::Open);
     let is_page = is_page_or_script(response);
@@ -32,8 +32,7 @@ pub(super) fn add(path: &str, response: &mut Response) {
     }
 }
 
-/// The answer to a browser that asks whether a page of another origin may call `path`: open rows only, and never
-/// with credentials.
+/// Responds to a CORS preflight for `path`. Only public endpoints are allowed, and never with credentials.
 pub(super) fn preflight(path: &str) -> Response {
     let mut verbs: Vec<_> =
         routes::endpoints_at(path).filter(|row| row.access == Access::Open).map(|row| row.verb.name()).collect();
@@ -55,7 +54,7 @@ pub(super) fn preflight(path: &str) -> Response {
     response
 }
 
-/// A worker lives by the policy of its own script, not by that of the page that started it.
+/// Returns true for HTML and scripts. Scripts need the page policy too, because a worker uses its own script's policy.
 fn is_page_or_script(response: &Response) -> bool {
     let media_type = response.headers().get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
     media_type
@@ -69,12 +68,12 @@ const ALWAYS: [(HeaderName, &str); 4] = [
     (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
 ];
 
-/// A page runs its own scripts and wasm, and asks any node: whom it asks it chooses, whom it believes it proves.
+/// The CSP for pages: they run only their own scripts and wasm, but may query any node, because they verify its proofs.
 const PAGE_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
     img-src 'self' data: blob:; media-src 'self' blob:; font-src 'self'; connect-src 'self' https: http://127.0.0.1:*; \
     worker-src 'self'; manifest-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
 
-/// Data is no page.
+/// The CSP for all other responses.
 const DATA_POLICY: &str = "default-src 'none'; frame-ancestors 'none'";
 
 const EXPOSED: &str = "content-language, idempotency-replayed, link, retry-after, x-request-id";

@@ -1,4 +1,4 @@
-//! Whether the node is well, for those who run it.
+//! Health checks and metrics for operators.
 
 use super::{
     answer,
@@ -16,24 +16,25 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// The program runs.
+/// Reports that the process is running.
 pub(super) async fn live() -> Response {
     answer::json(&Live { status: "live".into() })
 }
 
-/// The node can be read, and its newest header is not old: heartbeats come. Its clock agrees with the others.
+/// Reports whether the node is ready: the store is readable, the newest header is recent, and the clock agrees with the
+/// other nodes.
 ///
-/// A lost quorum alone leaves it ready: its proofs stay fresh for minutes, and it keeps what is dispensed.
+/// A lost quorum alone leaves the node ready: its proofs stay fresh for minutes, and it queues dispensings.
 pub(super) async fn ready(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     Ok(answer::json(&status::readiness(&app, app.gate.clock.now(), asked.language)?))
 }
 
-/// What an administrator looks at: blocks, disk and backup.
+/// Reports block, disk and backup status for administrators.
 pub(super) async fn node(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     Ok(answer::json(&status::node_health(&app, app.gate.clock.now(), asked.language)?))
 }
 
-/// Figures.
+/// Returns the metrics in Prometheus format.
 pub(super) async fn metrics(State(app): State<Shared>) -> Result<Response, Problem> {
     let ((header, log_size), now) = (status::chain_head(&app.node)?, app.gate.clock.now());
     let network = network::health(&app.node, &app.witnesses, Language::English)?;

@@ -1,4 +1,4 @@
-//! How often one caller may call: a quota a kind of endpoint, by token or by address.
+//! Rate limiting: one quota per endpoint class, keyed by token or address.
 
 pub use crate::ledger::config::Quotas;
 
@@ -16,7 +16,7 @@ use std::{
     num::NonZeroU32,
 };
 
-/// Who counts as one caller: a token's holder, an address, or, of IPv6, the first 64 bits of one.
+/// The identity of a caller for rate limiting: a token holder, an IPv4 address or an IPv6 /64 prefix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Key {
@@ -26,7 +26,7 @@ pub enum Key {
     Address(u64),
 }
 
-/// Counts calls.
+/// The rate limiters for all endpoint classes.
 pub struct Limits {
     light: Limiter,
     query: Limiter,
@@ -39,7 +39,7 @@ pub struct Limits {
 type Limiter = DefaultKeyedRateLimiter<Key>;
 
 impl Key {
-    /// The key of a caller.
+    /// Returns the key for a caller, falling back to its address.
     pub fn of(caller: Option<&Caller>, address: IpAddr) -> Self {
         match (caller, address) {
             (Some(caller), _) => {
@@ -54,7 +54,7 @@ impl Key {
 }
 
 impl Limits {
-    /// Counts against these quotas.
+    /// Creates limiters with these quotas.
     pub fn new(quotas: &Quotas) -> Self {
         let limiter = |per_minute: u32, burst: u32| {
             let at_least_one = |count: u32| NonZeroU32::new(count).unwrap_or(NonZeroU32::MIN);
@@ -70,7 +70,7 @@ impl Limits {
         }
     }
 
-    /// Counts one call.
+    /// Counts one request, and fails if the quota is exhausted.
     pub fn check(&self, rate: Rate, key: &Key) -> Result<(), Problem> {
         let limiter = match rate {
             Rate::Light => &self.light,
@@ -81,13 +81,13 @@ impl Limits {
         check(limiter, key, NonZeroU32::MIN)
     }
 
-    /// Counts one refused call. Refusals have their own quota, so they never block a call that is allowed.
+    /// Counts one refused request. Refusals have their own quota, so they never block a permitted request.
     pub(super) fn check_refused(&self, key: &Key) -> Result<(), Problem> {
         check(&self.refused, key, NonZeroU32::MIN)
     }
 
-    /// Counts exact keys of a product whose serials can be guessed. Whoever has a token may ask as often as the
-    /// token's quota says.
+    /// Counts exact-key lookups for products with guessable serials. Token holders are limited only by their token's
+    /// quota.
     pub fn check_exact(&self, key: &Key, keys: usize) -> Result<(), Problem> {
         match (key, NonZeroU32::new(u32::try_from(keys).unwrap_or(u32::MAX))) {
             (Key::Address(_), Some(keys)) => check(&self.exact, key, keys),
@@ -95,7 +95,7 @@ impl Limits {
         }
     }
 
-    /// Forgets callers who have not called for so long that they have their whole quota again.
+    /// Evicts callers that have been idle long enough to regain their full quota.
     pub fn forget_idle(&self) {
         for limiter in [&self.light, &self.query, &self.change, &self.report, &self.exact, &self.refused] {
             limiter.retain_recent();
@@ -110,7 +110,7 @@ fn check(limiter: &Limiter, key: &Key, calls: NonZeroU32) -> Result<(), Problem>
             let seconds = wait.wait_time_from(DefaultClock::default().now()).as_secs() + 1;
             Err(Problem::new(Code::AccessLimit).with("seconds", seconds).retry_after_s(seconds))
         }
-        // More at once than the whole quota: waiting would not help.
+        // The request exceeds the whole quota, so waiting would not help.
         Err(most) => Err(Problem::new(Code::AccessLimitKeys).with("most", most.0)),
     }
 }

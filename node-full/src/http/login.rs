@@ -1,4 +1,4 @@
-//! Logging in, and who may.
+//! Login and account management.
 
 use super::{
     answer,
@@ -29,7 +29,7 @@ use tokio::task::block_in_place;
 
 type Answer = Result<Response, Problem>;
 
-/// Lets somebody in. Only failures count against the small quotas of the caller's address.
+/// Logs a user in. Only failures count against the address's small quotas.
 pub(super) async fn enter(
     State(app): State<Shared>,
     Extension(origin): Extension<Origin>,
@@ -42,12 +42,12 @@ pub(super) async fn enter(
     Ok(answer::json(&login::start_session(&app, &entered)?))
 }
 
-/// Whether the house has a login service of its own.
+/// Reports whether an OpenID provider is configured.
 pub(super) async fn ways(State(app): State<Shared>) -> Answer {
     Ok(answer::json(&LoginWays { openid: app.openid.is_configured() }))
 }
 
-/// Begins a login there.
+/// Starts an OpenID login.
 pub(super) async fn begin(
     State(app): State<Shared>,
     Extension(origin): Extension<Origin>,
@@ -80,12 +80,12 @@ pub(super) async fn password(
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
-/// The accounts of the caller's member.
+/// Lists the accounts of the caller's member.
 pub(super) async fn list(State(app): State<Shared>, asked: Asked) -> Answer {
     Ok(answer::json(&Accounts { accounts: app.accounts.of_member(asked.caller()?.member)? }))
 }
 
-/// Makes an account.
+/// Creates an account.
 pub(super) async fn add(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
     let new: NewAccount = ask::json_with_names(&asked, &bytes)?;
     let made = app.accounts.add(&administrator(&app, &asked)?, &asked.call, new).await?;
@@ -110,14 +110,14 @@ pub(super) fn administrator<'a>(app: &'a AppState, asked: &'a Asked) -> Result<A
     Ok(Administrator { caller: asked.caller()?, reauthenticate })
 }
 
-/// Builds a response with a password, badge or API key, which must not be stored for repeated calls.
+/// Builds a response that contains a password, badge or API key, and so must not be cached for retries.
 pub(super) fn told_once(status: StatusCode, made: &impl Serialize) -> Response {
     let mut response = answer::with_status(status, made);
     response.extensions_mut().insert(Passing);
     response
 }
 
-/// Returns the caller's address as a number. A token in the request must not buy another quota of guesses.
+/// Returns the client's address as a number. Tokens are ignored, so that they cannot buy a fresh quota of guesses.
 fn from(origin: Origin) -> u64 {
     match Key::of(None, origin.address) {
         Key::Token(key) | Key::Address(key) => key,

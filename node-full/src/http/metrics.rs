@@ -26,15 +26,15 @@ pub struct Metrics {
 
 type Labels = Vec<(&'static str, String)>;
 
-/// A figure of the node that is read when somebody asks.
+/// A node metric that is sampled at scrape time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "a figure is these things")]
+#[expect(clippy::exhaustive_structs, reason = "a gauge has exactly these fields")]
 pub struct Gauge {
-    /// Its name, without the program's.
+    /// The name, without the `medproof_` prefix.
     pub name: &'static str,
-    /// What it counts.
+    /// The help text.
     pub about: &'static str,
-    /// How many.
+    /// The current value.
     pub value: u64,
 }
 

@@ -1,9 +1,9 @@
-//! The interface for programs and pages.
+//! The HTTP API and web pages.
 //!
 //! ```text
-//! connection ─► observe ─► gate ─► handler
-//! stream.rs     id, log,    row, token, quota,   open.rs, …
-//! server.rs     language    body, repetition
+//! connection ─► observe ────► auth ───────────────► handler
+//! TLS, limits   id, log,      token, rate limit,
+//! and timeouts  and language  body, idempotency
 //! ```
 
 mod action_params;
@@ -44,10 +44,10 @@ use axum::{Router, extract::DefaultBodyLimit, middleware};
 use gate::Gate;
 use std::sync::Arc;
 
-/// Puts `routes` behind the gate.
+/// Wraps `routes` in the auth and logging middleware.
 pub fn guarded(routes: Router, gate: &Arc<Gate>) -> Router {
     routes
-        // The gate reads bodies, each up to what its row says.
+        // The auth middleware enforces each endpoint's own body limit.
         .layer(DefaultBodyLimit::disable())
         .fallback(|| async { crate::api::problem::Problem::new(Code::RequestPath) })
         .layer(middleware::from_fn_with_state(Arc::clone(gate), gate::pass))

@@ -1,6 +1,6 @@
-//! Around every call: its id, its figures, one line in the log, the caller's language, and the headers of every answer.
+//! The outermost middleware: request id, metrics, logging, language and the common response headers.
 //!
-//! The log names the row of the access table, never the path that was asked for: that would name serials.
+//! The log records the route pattern and never the actual path, which may contain serials.
 
 use super::{
     compression, epcis,
@@ -19,7 +19,7 @@ use axum::{
 };
 use std::{sync::Arc, time::Instant};
 
-/// Takes a call through the gate and writes down how it went.
+/// Runs a request through the inner layers and records the result.
 pub(super) async fn observe(State(gate): State<Arc<Gate>>, mut request: Request, next: Next) -> Response {
     let started = Instant::now();
     let id = request_id();
@@ -38,7 +38,7 @@ pub(super) async fn observe(State(gate): State<Arc<Gate>>, mut request: Request,
     let code = problem.as_ref().map_or_else(String::new, |problem| problem.code().to_owned());
     if let Some(problem) = problem {
         let mut told = problem.to_response(&uri, &id, language);
-        // What the handler or a repeated answer said besides.
+        // Preserve the other headers set by the handler or by a cached response.
         for (name, value) in response.headers().iter().filter(|(name, _)| *name != header::CONTENT_LENGTH) {
             told.headers_mut().entry(name).or_insert_with(|| value.clone());
         }
@@ -63,7 +63,7 @@ fn language(request: &Request) -> Language {
     wanted.map_or_else(Language::default, Language::of_header)
 }
 
-/// 16 random hexadecimal digits; without randomness a call goes on without an id.
+/// Returns 16 random hexadecimal digits, or an empty id if randomness is unavailable.
 fn request_id() -> String {
     let mut bytes = [0; 8];
     match getrandom::fill(&mut bytes) {

@@ -12,12 +12,12 @@ use axum::response::Response;
 use content::Schemas;
 use serde_json::{Map, Value, json};
 
-/// The document.
+/// Serves the OpenAPI document.
 pub(super) async fn answer() -> Response {
     answer::kept_for(300, answer::json(&document()))
 }
 
-/// The interface, as OpenAPI 3.1.
+/// Builds the OpenAPI 3.1 document.
 pub fn document() -> Value {
     let (mut paths, mut schemas) = (Map::new(), Schemas::new());
     for route in routes::all() {
@@ -47,7 +47,7 @@ pub fn document() -> Value {
                 "description": "The refusal as a FHIR R4 `OperationOutcome`. Its `details.coding` has the stable code.",
                 "content": {
                     super::fhir::FHIR_JSON: { "schema": { "type": "object" } },
-                    // Clients that were generated from an earlier description have a type for it.
+                    // Clients generated from an earlier version of this document have a type for it.
                     "application/problem+json": { "schema": { "$ref": "#/components/schemas/Problem" } },
                 },
             } },

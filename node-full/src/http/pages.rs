@@ -1,4 +1,4 @@
-//! The pages' files, read once when the node starts: what is not among them cannot be asked for.
+//! The static files of the web pages, loaded once at startup. No other file can be requested.
 
 use super::{android_app::AndroidApp, compression};
 use crate::api::fault::{Fault, Result};
@@ -11,29 +11,29 @@ use flate2::{Compression, read::GzDecoder};
 use sha2::{Digest, Sha256};
 use std::{collections::HashMap, fs, io::Read, path::Path, sync::OnceLock};
 
-/// Files by their paths, without the slash at the beginning.
+/// Static files by path, without the leading slash.
 #[derive(Debug, Default)]
 pub struct Pages(HashMap<String, File>);
 
 #[derive(Debug)]
 struct File {
     contents: Bytes,
-    /// The contents by gzip, once somebody has asked for them; none where that saves nothing.
+    /// The gzipped contents, computed on first request; `None` if that saves nothing.
     gzip: OnceLock<Option<Bytes>>,
     media_type: &'static str,
     tag: String,
-    /// Whether another file would have another name.
+    /// Whether the name contains a content hash.
     is_named_by_hash: bool,
 }
 
 /// The patient page.
 const START: &str = "index.html";
 
-/// The files that were built into this program, by gzip: none unless `cargo xtask dist` built it.
+/// The gzipped files embedded in the binary; empty unless it was built by `cargo xtask dist`.
 static BUILT_IN: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/pages.rs"));
 
 impl Pages {
-    /// The files below `folder`; without one, those that were built in.
+    /// Loads the files under `folder`, or the embedded ones if it is `None`.
     pub fn load(folder: Option<&Path>) -> Result<Self> {
         let mut files = HashMap::new();
         match folder {
@@ -47,19 +47,19 @@ impl Pages {
         Ok(Self(files))
     }
 
-    /// Whether this program has pages of its own.
+    /// Returns true if the binary has embedded pages.
     pub fn are_built_in() -> bool {
         !BUILT_IN.is_empty()
     }
 
-    /// The same pages with one more file, unless they bring it themselves: the anchor of this node's chain.
+    /// Adds a file, such as the chain's anchor, unless the pages already have one of that name.
     #[must_use]
     pub fn with(mut self, name: &str, contents: Vec<u8>) -> Self {
         self.0.entry(name.to_owned()).or_insert_with(|| File::new(name, contents));
         self
     }
 
-    /// The same pages with an app, which the start page then offers: it finds the hash in its own text.
+    /// Adds the Android app, and inserts its hash into the start page so that the page offers it.
     #[must_use]
     pub fn offering(mut self, app: AndroidApp) -> Self {
         if let Some(start) = self.0.get_mut(START) {
@@ -71,7 +71,7 @@ impl Pages {
         self
     }
 
-    /// The file at `path`, or the page of the folder there.
+    /// Serves the file at `path`, or the index page if it is a folder.
     pub fn find(&self, path: &str, headers: &HeaderMap) -> Option<Response> {
         let path = path.trim_start_matches('/');
         let is_folder = path.is_empty() || path.ends_with('/');
@@ -124,7 +124,7 @@ fn add(files: &mut HashMap<String, File>, folder: &Path, below: &str) -> Result 
     for entry in fs::read_dir(folder).map_err(fault)? {
         let entry = entry.map_err(fault)?;
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
-        // Hidden files and links are nobody's pages.
+        // Never serve hidden files or symbolic links.
         let kind = entry.file_type().map_err(fault)?;
         if name.starts_with('.') || kind.is_symlink() {
             continue;
@@ -141,7 +141,7 @@ fn add(files: &mut HashMap<String, File>, folder: &Path, below: &str) -> Result 
     Ok(())
 }
 
-/// Whether a file has the name that the build gives to what may be kept for ever: `assets/index-Dbxz0QAW.js`.
+/// Returns true for a content-hashed build asset, which can be cached forever: `assets/index-Dbxz0QAW.js`.
 fn is_named_by_hash(name: &str) -> bool {
     let Some((folder, name)) = name.rsplit_once('/') else { return false };
     let stem = name.rsplit_once('.').filter(|_| folder.ends_with("assets")).map_or("", |(stem, _)| stem);
@@ -149,7 +149,7 @@ fn is_named_by_hash(name: &str) -> bool {
     hash.is_some_and(|hash| hash.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"-_".contains(&letter)))
 }
 
-/// How many letters of a file's hash the build puts into its name.
+/// The length of the content hash in an asset's name.
 const HASH_LETTERS: usize = 8;
 
 fn media_type(name: &str) -> &'static str {

@@ -1,15 +1,15 @@
-//! Calls that are made again: an `Idempotency-Key` with the same body has the same answer, for 30 days.
+//! Idempotent retries: a request with the same `Idempotency-Key` and body gets the same response for 30 days.
 //!
-//! | key known | same call and body | other |
+//! | state of the key | same request and body | different request |
 //! |---|---|---|
-//! | answered | the answer that was given, with `Idempotency-Replayed: true` | 422 |
-//! | answered for the time being: the ledger does not have it yet | as it stands now | 422 |
-//! | being answered | 409, ask again | 422 |
+//! | completed | the cached response, with `Idempotency-Replayed: true` | 422 |
+//! | provisional: not yet on the ledger | the current state | 422 |
+//! | in progress | 409, retry | 422 |
 //!
-//! What the node could not do (5xx) and what was asked too often (429) is not kept: it may be tried again. The
-//! answer is written, in one transaction with the audit entry, before it is sent. If the node fell between a block and
-//! that, or the call is made again at another node of the member, the event in the block carries the call's hash;
-//! [`Call`] is there for handlers to find it by. Another call under the same key at another node is a call of its own.
+//! Server errors (5xx) and rate limit responses (429) are not cached, so they can be retried. The response is stored in
+//! the same transaction as the audit entry, before it is sent. If the node crashes between the block and that write, or
+//! the retry reaches another of the member's nodes, handlers find the event by the request hash that it carries; see
+//! [`Call`]. A different request with the same key on another node counts as a separate request.
 
 use crate::{
     api::{code::Code, fault::Result, problem::Problem},
@@ -31,47 +31,47 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-/// What a body on the ledger carries of a call; all zero without an idempotency key.
+/// The request digest stored in an event's body; all zero without an idempotency key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Call(pub Digest);
 
-/// Answers that were given.
+/// A store of responses by idempotency key.
 pub struct Replay {
     rows: Arc<dyn Rows>,
     open: Arc<Mutex<HashMap<Digest, Digest>>>,
 }
 
-/// A call that is being answered; its key is in use until this is dropped.
+/// A request in progress. Its key stays reserved until this is dropped.
 #[derive(Debug)]
 pub struct Open {
     asked: Asked,
     keys: Arc<Mutex<HashMap<Digest, Digest>>>,
 }
 
-/// A call with an idempotency key, or one without.
+/// The idempotency identity of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asked {
-    /// Without a key.
+    /// A request without a key.
     Once,
-    /// With one.
+    /// A request with a key.
     Keyed {
-        /// The key, with the member that uses it.
+        /// The hash of the key and the member that uses it.
         key: Digest,
-        /// What is asked with it, as a body on the ledger carries it: whoever does not know the key cannot guess what was.
+        /// The request digest stored on the ledger. It reveals nothing about the request without the key.
         call: Digest,
     },
 }
 
-/// Whether an answer is there already.
+/// The result of looking up a request in the store.
 #[derive(Debug)]
 pub enum Begun {
-    /// It is.
+    /// A cached response exists.
     Known(Response),
-    /// It has to be made.
+    /// The request must be executed.
     New(Open),
 }
 
-/// An answer as it is kept, before its body.
+/// A cached response with its request digest and time.
 #[derive(Debug, Deserialize, Serialize)]
 struct Kept {
     call: [u8; 32],
@@ -80,7 +80,7 @@ struct Kept {
     answer: Answer,
 }
 
-/// What an answer says; without a status there is none yet.
+/// A stored response. A zero status means that there is none yet.
 #[derive(Debug, Default, Deserialize, Serialize)]
 #[serde(default)]
 struct Answer {
@@ -92,12 +92,12 @@ struct Answer {
     body: String,
 }
 
-/// Marks an answer that says something else once the ledger has what was asked: of the call is kept what was asked alone.
+/// A marker for responses that must not be cached, such as provisional ones. Only the request digest is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Passing;
 
 impl Asked {
-    /// What a request asks.
+    /// Computes the identity of a request.
     pub fn of(request: &Request, row: &Endpoint, caller: &Caller) -> std::result::Result<Self, Problem> {
         let mut values = request.headers().get_all(&NAME).iter();
         let Some(value) = values.next() else { return Ok(Self::Once) };
@@ -117,7 +117,7 @@ impl Asked {
 }
 
 impl Open {
-    /// What the event's body carries.
+    /// Returns the digest to store in the event's body.
     pub const fn call(&self) -> Call {
         match &self.asked {
             Asked::Once => Call(Digest::ZERO),
@@ -135,12 +135,13 @@ impl Drop for Open {
 }
 
 impl Replay {
-    /// Answers kept in `rows`.
+    /// Creates a store backed by `rows`.
     pub fn new(rows: Arc<dyn Rows>) -> Self {
         Self { rows, open: Arc::default() }
     }
 
-    /// Begins a call: its answer if it is known, a refusal if the key is used for something else.
+    /// Starts a request. Returns the cached response if there is one, and fails if the key is in use or belongs to a
+    /// different request.
     pub fn begin(&self, asked: Asked, now: UnixMillis) -> std::result::Result<Begun, Problem> {
         let keys = Arc::clone(&self.open);
         let Asked::Keyed { key, call } = asked else { return Ok(Begun::New(Open { asked, keys })) };
@@ -161,7 +162,7 @@ impl Replay {
         }
     }
 
-    /// Ends a call: `write` keeps the answer, with what else belongs to the call.
+    /// Completes a request. `write` stores the response together with the request's other changes.
     pub async fn finish(
         &self,
         open: Open,
@@ -183,7 +184,7 @@ impl Replay {
         write(changes).map_or_else(|fault| Problem::from(fault).into_response(), |()| response)
     }
 
-    /// Removes answers that are older than 30 days.
+    /// Removes responses older than 30 days.
     pub fn forget_old(&self, now: UnixMillis) -> Result {
         let mut from = Vec::new();
         loop {
@@ -243,7 +244,7 @@ impl IntoResponse for Kept {
     }
 }
 
-/// The answer, and what is kept of it, if it is one that is kept.
+/// Returns the response and its cacheable form, if it has one.
 async fn keepable(response: Response) -> (Response, Option<Answer>) {
     let status = response.status();
     if status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS {
@@ -257,7 +258,7 @@ async fn keepable(response: Response) -> (Response, Option<Answer>) {
         let answer = Answer { status: status.as_u16(), media_type: PROBLEM.into(), body, ..Answer::default() };
         return (response, Some(answer));
     }
-    // A stream has no end to keep.
+    // A streamed response cannot be cached.
     if response.body().size_hint().exact().is_none() {
         return (response, None);
     }
@@ -282,7 +283,7 @@ const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 const MAX_KEY_BYTES: usize = 128;
 const KEPT_MS: u64 = 30 * 86_400_000;
 
-/// How many rows one step of the sweep reads.
+/// The number of rows read in each step of the sweep.
 const SWEEP: usize = 256;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Listening: loopback or TLS, never many connections of one caller, never a slow one for long.
+//! The HTTP listener: loopback or TLS, with per-client connection limits and timeouts.
 
 use super::stream::{Guarded, Places};
 use crate::{
@@ -23,16 +23,16 @@ use std::{
 };
 use tokio::task::JoinHandle;
 
-/// A server that runs.
+/// A running server.
 pub struct Serving {
     address: SocketAddr,
     handle: Handle<SocketAddr>,
     task: JoinHandle<std::io::Result<()>>,
 }
 
-/// Serves `router` where the configuration says; port 0 takes a free one.
+/// Serves `router` on the configured address; port 0 picks a free port.
 ///
-/// An address that other machines can reach needs a certificate, or something in front of the node that has one.
+/// An address reachable from other machines needs a certificate or a TLS-terminating proxy.
 pub async fn serve(router: Router, config: &Api) -> Result<Serving> {
     let tls = tls(config)?;
     if !config.listen.ip().is_loopback() && tls.is_none() && !config.behind_proxy {
@@ -67,15 +67,15 @@ pub async fn serve(router: Router, config: &Api) -> Result<Serving> {
 }
 
 impl Serving {
-    /// Where it listens.
+    /// Returns the listen address.
     pub const fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Takes no new calls, lets those that run end, and stops.
+    /// Stops accepting requests and waits for those in flight to finish.
     pub async fn stop(self) {
         self.handle.graceful_shutdown(Some(STOP_TIME));
-        // How it ended says nothing that its calls did not.
+        // Any error has already been reported through the affected requests.
         let _ = self.task.await;
     }
 }
@@ -94,7 +94,7 @@ fn tls(config: &Api) -> Result<Option<ServerConfig>> {
     let (certificate, key) = match (&config.tls_certificate, &config.tls_key) {
         (Some(certificate), Some(key)) => (certificate, key),
         (None, None) => return Ok(None),
-        // Whoever names one of them does not want to be served in the clear.
+        // Setting only one of the two must not silently fall back to plaintext.
         (Some(path), None) | (None, Some(path)) => {
             return Err(Fault::contents(path, "tls_certificate and tls_key come together"));
         }
@@ -117,7 +117,7 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>> {
     chain.map_err(|cause| Fault::invalid_file(path, cause))
 }
 
-/// How long calls may still run when the node stops.
+/// The grace period for in-flight requests at shutdown.
 const STOP_TIME: Duration = Duration::from_secs(10);
 
 const MAX_HEADERS: usize = 64;

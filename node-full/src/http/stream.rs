@@ -1,4 +1,4 @@
-//! Connections: so many in all, so many of one address, and none on which nothing moves.
+//! Limits connections in total, per address and by write inactivity.
 
 use axum_server::accept::Accept;
 use std::{
@@ -17,18 +17,18 @@ use tokio::{
     time::{Sleep, sleep},
 };
 
-/// Which connections there are.
+/// The number of open connections per address.
 #[derive(Clone, Debug)]
 pub(super) struct Places(Arc<Mutex<HashMap<IpAddr, usize>>>);
 
-/// Gives connections a place, or refuses them.
+/// An acceptor that enforces the connection limits.
 #[derive(Clone, Debug)]
 pub(super) struct Guarded {
     places: Places,
     write_time: Duration,
 }
 
-/// A connection with its place. A caller who takes nothing of an answer for `write_time` is cut off.
+/// A connection that holds a permit. It is closed if the client reads nothing for `write_time`.
 #[derive(Debug)]
 pub(super) struct Placed {
     stream: TcpStream,
@@ -44,14 +44,14 @@ struct Place {
 }
 
 impl Places {
-    /// None taken.
+    /// Creates an empty set of counts.
     pub(super) fn new() -> Self {
         Self(Arc::default())
     }
 
     fn take(&self, address: IpAddr) -> io::Result<Place> {
         let mut taken = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        // One machine may stand for many callers only where it is this one: a proxy.
+        // Only loopback may carry many clients, because a local proxy connects from there.
         let most = if address.is_loopback() { MAX_CONNECTIONS } else { MAX_OF_ADDRESS };
         let in_all: usize = taken.values().sum();
         if in_all >= MAX_CONNECTIONS || taken.get(&address).is_some_and(|count| *count >= most) {
@@ -75,7 +75,7 @@ impl Drop for Place {
 }
 
 impl Guarded {
-    /// Gives out `places`. An answer may lie for `write_time` without a byte of it being taken.
+    /// Creates an acceptor that tracks connections in `places` and closes those whose writes stall for `write_time`.
     pub(super) const fn new(places: Places, write_time: Duration) -> Self {
         Self { places, write_time }
     }
@@ -139,7 +139,7 @@ impl Placed {
     }
 }
 
-/// Who counts as one caller: an address, or, of IPv6, the first 64 bits of one.
+/// Returns the address that identifies a client; for IPv6, its /64 prefix.
 fn caller(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) if !address.is_loopback() && !address.is_unicast_link_local() => {
@@ -149,10 +149,10 @@ fn caller(address: IpAddr) -> IpAddr {
     }
 }
 
-/// The most connections.
+/// Maximum number of connections.
 const MAX_CONNECTIONS: usize = 4_096;
 
-/// The most connections from one caller.
+/// Maximum number of connections from one client.
 const MAX_OF_ADDRESS: usize = 128;
 
 #[cfg(test)]

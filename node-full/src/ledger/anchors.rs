@@ -1,4 +1,5 @@
-//! The anchors of a chain. A new client can begin with one only during its trusting period, so later ones follow the first.
+//! The anchors of a chain. A new client can start from an anchor only during its trusting period, so the first is
+//! followed by newer ones.
 //!
 //! ```text
 //! months   0        6        12       18       24      with a trusting period of a year
@@ -7,8 +8,8 @@
 //! third                      ├─────────────────┤
 //! ```
 //!
-//! Each begins at the first header in the second half of the one before. The ledger alone decides this, so all nodes make the same
-//! anchors, and people can compare fingerprints between organisations.
+//! Each anchor starts at the first header in the second half of its predecessor's period. This depends only on the
+//! ledger, so all nodes derive the same anchors and organisations can compare fingerprints.
 
 use super::{
     chain::tip,
@@ -29,7 +30,7 @@ use medproof_rules::body::{Act, Body, number};
 use medproof_store::View;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The anchors that count now.
+/// The currently valid anchors.
 pub struct Anchors {
     folder: Folder,
     held: Mutex<Held>,
@@ -42,24 +43,25 @@ struct Held {
 }
 
 impl Anchors {
-    /// Goes on from the anchor in `folder` if the ledger has its header; otherwise from the chain's `first`.
+    /// Resumes from the anchor in `folder` if the ledger has its header, and otherwise from the chain's `first` anchor.
     pub(super) fn open(folder: &Folder, first: &Anchor, view: &View) -> Self {
         let is_own = |kept: &Anchor| header(view, kept.header().height()).is_ok_and(|own| own == *kept.header());
         let in_use = stored(folder).ok().filter(is_own).unwrap_or_else(|| first.clone());
         Self { folder: folder.clone(), held: Mutex::new(Held { newest: in_use.clone(), in_use }) }
     }
 
-    /// The oldest one that is not about to end, for the node's own pages and commands: it accepts the most saved proofs.
+    /// Returns the oldest anchor that is not about to expire. The node's own pages and commands use it, because it
+    /// accepts the most saved proofs.
     pub fn in_use(&self) -> Anchor {
         self.hold().in_use.clone()
     }
 
-    /// The one to ship with an app or a shop's page.
+    /// Returns the anchor to ship with an app or a shop's page.
     pub fn newest(&self) -> Anchor {
         self.hold().newest.clone()
     }
 
-    /// Moves on as far as the newest header's time asks, and puts the anchor in use into the data folder.
+    /// Advances the anchors to the newest header's time, and saves the one in use to the data folder.
     pub fn renew(&self, view: &View) -> Result {
         let before = self.hold().clone();
         let in_use = latest(view, before.in_use.clone(), |anchor| end(anchor).0.saturating_sub(margin_ms(anchor)))?;
@@ -80,13 +82,13 @@ impl Anchors {
     }
 }
 
-/// The anchor in use, as the data folder has it.
+/// Reads the anchor in use from the data folder.
 pub fn stored(folder: &Folder) -> Result<Anchor> {
     Anchor::from_bytes(&folder::read(&folder.anchor())?)
         .map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))
 }
 
-/// Until when a new client can begin with `anchor`.
+/// Returns the time until which a new client can start from `anchor`.
 pub fn end(anchor: &Anchor) -> UnixMillis {
     UnixMillis(anchor.header().time().0.saturating_add(anchor.trusting_period_ms()))
 }
@@ -95,12 +97,13 @@ fn middle(anchor: &Anchor) -> UnixMillis {
     UnixMillis(anchor.header().time().0.saturating_add(anchor.trusting_period_ms() / 2))
 }
 
-/// Room for wrong clocks and for nodes that lag: about a week of a year, and more than the longest heartbeat.
+/// Returns the allowance for clock errors and lagging nodes: about a week per year, and longer than the longest
+/// heartbeat.
 fn margin_ms(anchor: &Anchor) -> u64 {
     (anchor.trusting_period_ms() / 52).max(2 * HOUR_MS)
 }
 
-/// The first anchor from `anchor` on whose time `due_ms` the chain has not reached.
+/// Advances from `anchor` to the first anchor whose `due_ms` the chain has not reached.
 fn latest(view: &View, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result<Anchor> {
     let tip = tip(view)?;
     while tip.height() > anchor.header().height() && tip.time().0 >= due_ms(&anchor) {
@@ -109,7 +112,7 @@ fn latest(view: &View, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result
     Ok(anchor)
 }
 
-/// The anchor after `anchor`, whose middle the chain has passed.
+/// Derives the successor of `anchor`. The chain must be past the middle of its period.
 fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
     let (mut low, mut high) = (anchor.header().height().0 + 1, tip(view)?.height().0);
     while low < high {
@@ -122,7 +125,7 @@ fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
     Anchor::new(anchor.name(), anchor.is_demo(), header, set, period_ms).map_err(|cause| damaged().with_source(cause))
 }
 
-/// The trusting period in force at `header`, which comes after `anchor`.
+/// Returns the trusting period in force at `header`, which comes after `anchor`.
 fn period_ms(view: &View, anchor: &Anchor, header: &Header) -> Result<u64> {
     let (index, entries) = (Index::new(view), |header: &Header| header.log().map_or(0, |(size, _)| size.0));
     let changes = index.of_kinds_since(&[number::PARAMETERS], LeafIndex(entries(anchor.header())), usize::MAX)?;
@@ -145,5 +148,5 @@ fn damaged() -> Fault {
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// The rules allow a millisecond; such an anchor would end before anybody has it.
+/// The rules allow a period of one millisecond, but such an anchor would expire before it could be distributed.
 const SHORTEST_PERIOD_MS: u64 = 24 * HOUR_MS;

@@ -1,7 +1,7 @@
-//! Lets plain functions wait for other servers.
+//! Blocking calls to external servers from synchronous code.
 //!
-//! Their connections have a runtime of their own. The node's workers may all be waiting for a lock that the caller holds, and then
-//! nothing there would read an answer.
+//! Their connections use a separate runtime. All of the node's workers may be waiting for a lock that the caller holds,
+//! which would leave none to read the response.
 
 use crate::api::{
     code::Code,
@@ -16,7 +16,7 @@ pub(crate) fn wait<T>(work: impl Future<Output = T>) -> Result<T> {
     Ok(tokio::task::block_in_place(|| runtime.block_on(work)))
 }
 
-/// Runs `work` on a thread for which a node that stops does not wait.
+/// Runs `work` on a thread that does not delay the node's shutdown.
 pub(crate) async fn detached<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
     runtime()?.spawn_blocking(work).await.map_err(|_| Fault::new(Code::NodeStopped))?
 }

@@ -1,4 +1,4 @@
-//! Signing events for members whose keys the node has: the next number, a fresh salt, a signature.
+//! Signs events for the members whose keys the node holds, assigning each a counter and a fresh salt.
 
 pub use crate::ledger::config::{APPROVED_LANES, DOCUMENT_LANES};
 
@@ -27,7 +27,7 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard},
 };
 
-/// Signs events for members.
+/// The signer of members' events.
 #[derive(Debug)]
 pub struct Author {
     chain_id: Digest,
@@ -37,56 +37,56 @@ pub struct Author {
     numbers: Mutex<HashMap<(MemberId, KeyNumber), Numbers>>,
 }
 
-/// Which numbers of one lane are free.
+/// The counter allocation state of one lane.
 #[derive(Debug, Default)]
 struct Numbers {
     highest: u64,
-    /// Given back after a refusal. They are used first, so that what was refused can never enter.
+    /// Counters released after a refusal. They are reused first, so that the refused event can never be committed.
     free: BTreeSet<u64>,
 }
 
-/// What an event says besides its body.
+/// An event's member, role and kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Intent {
-    /// Who acts.
+    /// The acting member.
     pub member: MemberId,
-    /// As what.
+    /// The role that it acts in.
     pub role: Role,
-    /// What is done.
+    /// The event kind.
     pub kind: EventKind,
 }
 
-/// The numbers by which an event counts once.
+/// The key, lane and counter that ensure an event is applied only once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "as the event's head has them")]
+#[expect(clippy::exhaustive_structs, reason = "mirrors the fields of the event head")]
 pub struct Numbered {
-    /// With which of the member's keys.
+    /// The number of the member's key.
     pub key: KeyNumber,
-    /// In which of the key's lanes.
+    /// The key's lane.
     pub lane: u16,
-    /// The number in the lane.
+    /// The counter within the lane.
     pub counter: u64,
 }
 
 impl Numbered {
-    /// The numbers of an event with this head.
+    /// Reads the key, lane and counter from an event's head.
     pub const fn of(head: &EventHead) -> Self {
         Self { key: head.key_number, lane: head.lane, counter: head.counter }
     }
 }
 
 impl Author {
-    /// Signs with `keys`, in `lane` of each.
+    /// Creates an author that signs with `keys`, using `lane` of each.
     pub fn new(chain_id: Digest, lane: u16, clock: Clock, keys: Vec<MemberKey>) -> Self {
         Self { chain_id, lane, clock, keys: RwLock::new(keys), numbers: Mutex::default() }
     }
 
-    /// The members that it signs for.
+    /// Returns the members that it can sign for.
     pub fn members(&self) -> BTreeSet<MemberId> {
         self.keys().iter().map(|key| key.member).collect()
     }
 
-    /// Signs with `key` too, once the ledger knows it.
+    /// Adds a key, which is used once the ledger knows it.
     pub fn add(&self, key: MemberKey) {
         let mut keys = self.keys.write().unwrap_or_else(PoisonError::into_inner);
         keys.retain(|known| (known.member, known.number) != (key.member, key.number));
@@ -94,7 +94,7 @@ impl Author {
         keys.sort_by_key(|key| (key.member, key.number));
     }
 
-    /// The newest key of `member` that the ledger, read by `leaf`, knows, has not revoked and lets count already.
+    /// Returns the newest key of `member` that is registered, unrevoked and already valid. `leaf` reads the ledger.
     pub fn key(&self, member: MemberId, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<MemberKey> {
         let (paths, now) = (Paths::new(&self.chain_id), self.clock.now());
         let mut first_to_come = None;
@@ -109,7 +109,7 @@ impl Author {
                 first_to_come = Some(key.clone());
             }
         }
-        // A key that a block has just made counts from the block's time on, which may be ahead of this clock.
+        // A newly registered key is valid from its block's time, which may be ahead of this clock.
         first_to_come.ok_or_else(|| Fault::new(Code::NodeMemberNoKey).with("member", member.0))
     }
 
@@ -120,8 +120,8 @@ impl Author {
         self.sign_with(&key, Numbered { key: key.number, lane: self.lane, counter }, None, intent, body)
     }
 
-    /// Signs the next event of the lane that is kept for documents, as `leaf` has it. Whoever signs so in turn has
-    /// the lane to itself.
+    /// Signs the next event in the lane reserved for documents, using the counter that `leaf` reports. Callers must
+    /// take turns, since this assumes exclusive use of the lane.
     pub fn sign_next(
         &self,
         intent: Intent,
@@ -133,12 +133,12 @@ impl Author {
         self.sign_with(&key, at, None, intent, body)
     }
 
-    /// The next numbers of the lane that is kept for what validators approve, as `leaf` has it.
+    /// Returns the next key, lane and counter in the lane reserved for approved events, according to `leaf`.
     pub fn next_to_approve(&self, member: MemberId, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<Numbered> {
         self.next_in(&self.key(member, leaf)?, self.lane | APPROVED_LANES, leaf)
     }
 
-    /// Signs an event under numbers, and with an end, that were named before.
+    /// Signs an event with a key, lane, counter and expiry time that were fixed earlier.
     pub fn sign_at(&self, at: Numbered, not_after: UnixMillis, intent: Intent, body: Vec<u8>) -> Result<Event> {
         let key = self.keys().iter().find(|key| (key.member, key.number) == (intent.member, at.key)).cloned();
         let key = key.ok_or_else(|| Fault::new(Code::NodeMemberNoKey).with("member", intent.member.0))?;
@@ -181,7 +181,7 @@ impl Author {
             .map_err(|cause| Fault::new(Code::NodeEvent).with("cause", cause.code()).with_source(cause))
     }
 
-    /// Gives back the number of an event that was refused or never sent: the next one takes it.
+    /// Releases the counter of an event that was refused or never sent, so that the next event reuses it.
     pub fn give_back(&self, head: &EventHead) {
         if let Some(numbers) = self.lock().get_mut(&(head.member, head.key_number))
             && head.lane == self.lane
@@ -216,7 +216,7 @@ impl Author {
     }
 }
 
-/// Whether an event with this number can still enter.
+/// Returns true if an event with this counter can still be committed.
 fn is_free(counter: &Counter, number: u64) -> bool {
     let Some(below) = counter.highest.checked_sub(number) else { return true };
     let place = usize::try_from(below / 8).ok().and_then(|from_last| counter.used.len().checked_sub(from_last + 1));
@@ -224,7 +224,7 @@ fn is_free(counter: &Counter, number: u64) -> bool {
     bits.is_some_and(|bits| bits >> (below % 8) & 1 == 0)
 }
 
-/// How long a signed event may wait for a block.
+/// Maximum time that a signed event may wait for a block.
 const LIFETIME_MS: u64 = DAY_MS;
 
 const DAY_MS: u64 = 86_400_000;

@@ -1,4 +1,4 @@
-//! The events of a block, as one string of bytes.
+//! The encoding of a block's events.
 //!
 //! ```text
 //! body = count u32 ‖ count × (length u32 ‖ event message)
@@ -12,21 +12,21 @@ use medproof_core::{
     event::{Event, MAX_BODY_BYTES},
 };
 
-/// The most bytes of a block's body.
+/// Maximum size of a block's body.
 pub const MAX_BLOCK_BYTES: usize = 8 << 20;
 
-/// The most bytes of events that this node puts into a block.
+/// Maximum size of the events in a block that this node proposes.
 pub(crate) const MAX_PROPOSED_BYTES: usize = 6 << 20;
 
-/// The most events in a block.
+/// Maximum number of events in a block.
 pub const MAX_BLOCK_EVENTS: usize = 10_000;
 
-/// Joins events to a block's body.
+/// Encodes events as a block body.
 pub fn join(events: &[Event]) -> Vec<u8> {
     join_bytes(&events.iter().map(Message::to_bytes).collect::<Vec<_>>())
 }
 
-/// Joins event messages to a block's body.
+/// Joins encoded events into a block body.
 pub fn join_bytes(events: &[Vec<u8>]) -> Vec<u8> {
     let mut body = (events.len() as u32).to_be_bytes().to_vec();
     for bytes in events {
@@ -36,7 +36,7 @@ pub fn join_bytes(events: &[Vec<u8>]) -> Vec<u8> {
     body
 }
 
-/// The events in a block's body.
+/// Decodes the events in a block body.
 pub fn split(body: &[u8]) -> Result<Vec<Event>, DecodeError> {
     if body.len() > MAX_BLOCK_BYTES {
         return Err(DecodeError::Bounds);
@@ -61,8 +61,8 @@ pub fn split(body: &[u8]) -> Result<Vec<Event>, DecodeError> {
     Ok(events)
 }
 
-/// Length, prelude, head, length of the body, signature.
+/// The size of an event with an empty body: length, prelude, head, body length and signature.
 const SMALLEST_EVENT_BYTES: usize = 4 + 7 + 133 + 4 + 64;
 
-/// An event with the longest body.
+/// The size of an event with the largest body.
 const MAX_EVENT_BYTES: usize = SMALLEST_EVENT_BYTES + MAX_BODY_BYTES;

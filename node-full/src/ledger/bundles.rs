@@ -1,4 +1,4 @@
-//! Bundles: a proof with the names and the custody chains that its leaves bear out.
+//! Bundles: a proof together with the names and custody chains that its leaves commit to.
 
 use crate::{
     api::{code::Code, fault::Result},
@@ -21,9 +21,10 @@ use medproof_core::{
 };
 use medproof_store::View;
 
-/// The bundle about one scan, for a client whose newest header is at `have`.
+/// Builds the bundle for one scan, for a client whose newest header is at `have`.
 ///
-/// A timeline that is longer than the format allows, or whose database is away, is left out; the verdict does not need it.
+/// The timeline is omitted if it exceeds the format's limits or its database is unavailable. The verdict does not need
+/// it.
 pub fn bundle(view: &View, scan: &str, have: Option<Height>) -> Result<Bundle> {
     let (index, keys) = (Index::new(view), questions(scan)?);
     let proof = proofs::prove(view, std::slice::from_ref(&keys), have)?.to_bytes();
@@ -37,9 +38,9 @@ pub fn bundle(view: &View, scan: &str, have: Option<Height>) -> Result<Bundle> {
     Ok(Bundle { proof, product: info.flatten(), issuer: issuer.flatten(), chains: chains.unwrap_or_default() })
 }
 
-/// The bundle about the member that states `domain` as its own; `None` if no member does.
+/// Builds the bundle for the member that claims `domain`. Returns `None` if no member does.
 ///
-/// Of several, one that may give medicines to patients. The client judges whichever it is.
+/// If several do, prefers one that may dispense to patients. The client makes its own judgement either way.
 pub fn seller(view: &View, domain: &str, have: Option<Height>) -> Result<Option<Bundle>> {
     let index = Index::new(view);
     let mut best = None;
@@ -66,7 +67,7 @@ fn may_dispense(leaf: &Member) -> bool {
     leaf.known_state() == Some(MemberState::Admitted) && roles.iter().any(|role| leaf.has_role(*role))
 }
 
-/// Where the leaf of the first registered pack or unit among `keys` lies.
+/// Returns the leaf path of the first registered pack or unit among `keys`.
 pub fn item_path(index: &Index<'_>, keys: &[Key]) -> Result<Option<Path>> {
     for key in keys {
         match key {
@@ -86,7 +87,7 @@ pub fn item_path(index: &Index<'_>, keys: &[Key]) -> Result<Option<Path>> {
     Ok(None)
 }
 
-/// What a bundle tells about.
+/// The product, issuer and item that a bundle describes.
 #[derive(Default)]
 struct Subject {
     product: Option<ProductCode>,
@@ -129,7 +130,7 @@ fn issuer(index: &Index<'_>, product: &ProductCode, lot: &Lot) -> Result<Option<
     })
 }
 
-/// The chain of the item at `item` and those of all units that it was in; none if that is too much.
+/// Returns the custody chains of `item` and of every unit that contained it, or none if they exceed the limits.
 fn chains(index: &Index<'_>, item: Path) -> Result<Vec<(Path, Chain)>> {
     let (mut found, mut chains): (Vec<Path>, Vec<(Path, Chain)>) = (vec![item], Vec::new());
     while let Some(path) = found.get(chains.len()).copied() {
@@ -149,6 +150,6 @@ fn chains(index: &Index<'_>, item: Path) -> Result<Vec<(Path, Chain)>> {
     Ok(chains)
 }
 
-/// The most chains of a bundle, and steps of a chain, as the format bounds them.
+/// The format's limits on chains per bundle and steps per chain.
 const MAX_CHAINS: usize = 255;
 const MAX_STEPS: usize = 10_000;

@@ -1,7 +1,7 @@
-//! The time that the node takes for now.
+//! The node's clock.
 //!
-//! A demonstration chain may be given a time of its own: it runs through the past, up to the wall
-//! clock, and follows that from then on. Every other chain has the wall clock.
+//! A demo chain can use simulated time, which runs through the past until it reaches the wall clock and then follows
+//! it. All other chains use the wall clock.
 
 use medproof_core::{header::UnixMillis, identity::Day};
 use std::{
@@ -12,38 +12,38 @@ use std::{
     time::{SystemTime, UNIX_EPOCH},
 };
 
-/// Where the node reads the time; clones read the same.
+/// The node's time source. Clones share the same time.
 #[derive(Clone, Debug, Default)]
 pub struct Clock {
-    /// 0 for the wall clock.
+    /// The simulated time; 0 means the wall clock.
     injected_ms: Option<Arc<AtomicU64>>,
-    /// How far it is ahead of the wall clock.
+    /// The offset from the wall clock.
     shift_ms: i64,
 }
 
 impl Clock {
-    /// The wall clock.
+    /// Returns the wall clock.
     pub const fn wall() -> Self {
         Self::shifted(0)
     }
 
-    /// A clock that is wrong by `shift_ms`, for a demonstration chain.
+    /// Returns a clock offset by `shift_ms`, for a demo chain.
     pub const fn shifted(shift_ms: i64) -> Self {
         Self { injected_ms: None, shift_ms }
     }
 
-    /// A clock that stands at `start` until it is set, for a demonstration chain.
+    /// Returns a clock that stays at `start` until it is set, for a demo chain.
     pub fn injected(start: UnixMillis) -> Self {
         Self { injected_ms: Some(Arc::new(AtomicU64::new(start.0))), shift_ms: 0 }
     }
 
-    /// Now, in ms since 1970.
+    /// Returns the current time, in ms since 1970.
     pub fn now(&self) -> UnixMillis {
         let injected = self.injected_ms.as_ref().map_or(0, |ms| ms.load(Ordering::Acquire));
         UnixMillis(if injected == 0 { wall_now().0.saturating_add_signed(self.shift_ms) } else { injected })
     }
 
-    /// Sets an injected clock; a time that is not before the wall clock's makes it follow that.
+    /// Sets an injected clock. A time that is not in the past switches it to the wall clock.
     pub fn set(&self, time: UnixMillis) {
         if let Some(ms) = &self.injected_ms {
             let is_past = time.0 < wall_now().0;
@@ -51,24 +51,24 @@ impl Clock {
         }
     }
 
-    /// Lets an injected clock follow the wall clock from here on.
+    /// Switches an injected clock to the wall clock.
     pub fn follow_wall(&self) {
         self.set(UnixMillis(u64::MAX));
     }
 }
 
-/// A moment as RFC 3339 has it.
+/// Formats a timestamp as RFC 3339.
 pub fn written(time: UnixMillis) -> String {
     let ms = i64::try_from(time.0).unwrap_or(i64::MAX);
     jiff::Timestamp::from_millisecond(ms).map(|time| time.to_string()).unwrap_or_default()
 }
 
-/// The day of a moment.
+/// Returns the UTC day of a timestamp.
 pub const fn day_of(time: UnixMillis) -> Day {
     Day((time.0 / DAY_MS) as u32)
 }
 
-/// A day as `YYYY-MM-DD`.
+/// Formats a day as `YYYY-MM-DD`.
 pub fn written_day(day: Day) -> String {
     let date =
         jiff::Span::new().try_days(i64::from(day.0)).and_then(|days| jiff::civil::date(1970, 1, 1).checked_add(days));

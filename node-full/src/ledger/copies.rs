@@ -1,4 +1,4 @@
-//! When the ledger was copied last, so that whoever runs the node sees that it is time again.
+//! Ledger backups, and the time of the last one, so that operators can see when the next is due.
 
 use super::{clock::Clock, folder::folder_of, rows::Rows};
 use crate::api::{
@@ -10,7 +10,7 @@ use medproof_store::{Manifest, Row, Store, StoreKey};
 use rustix::fs::Access;
 use std::path::Path;
 
-/// Copies the ledger to the new folder `to`, and notes when it was done.
+/// Copies the ledger to the new folder `to`, and records the time.
 pub fn make(
     store: &Store,
     to: &Path,
@@ -20,14 +20,15 @@ pub fn make(
 ) -> Result<Manifest> {
     require_place(to)?;
     let manifest = store.backup_to(to, key, progress)?;
-    // The copy is whole, whether the note is kept or not.
+    // The backup is complete even if its time cannot be recorded.
     if let Err(fault) = note(store, clock.now()) {
         tracing::warn!(code = fault.code().as_str(), "the time of the backup was not kept");
     }
     Ok(manifest)
 }
 
-/// Names the folder above `to` if it is missing or closed to this process. The store would blame the ledger or the disk.
+/// Fails with a clear error if the parent of `to` is missing or not writable. The store's error would blame the ledger
+/// or the disk.
 fn require_place(to: &Path) -> Result {
     let above = folder_of(to);
     rustix::fs::access(above.join("."), Access::WRITE_OK).map_err(|cause| {
@@ -35,13 +36,13 @@ fn require_place(to: &Path) -> Result {
     })
 }
 
-/// Notes that a copy was finished at `time`. The copy itself does not say so: who restores it has none yet.
+/// Records that a backup finished at `time`. The backup itself lacks this record, so a restored node does not count it.
 pub fn note(store: &Store, time: UnixMillis) -> Result {
     store.put_rows(&[Row { table: TABLE, key: KEY.to_vec(), value: Some(time.0.to_be_bytes().to_vec()) }])?;
     Ok(())
 }
 
-/// When the last copy was finished; nothing where there is none.
+/// Returns the time of the last backup, if any.
 pub(crate) fn last(rows: &dyn Rows) -> Result<Option<UnixMillis>> {
     let bytes = rows.get(TABLE, KEY)?;
     Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| UnixMillis(u64::from_be_bytes(bytes))))

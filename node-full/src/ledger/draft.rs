@@ -1,11 +1,11 @@
-//! Events that are signed one on top of another before any of them is in a block.
+//! Sequences of events that build on each other and are signed before any of them is in a block.
 //!
 //! ```text
 //! state on disk ─► executor ─► leaves as they will be ─┬─► the next event, signed ─► executor …
 //!                              rows as they will be ───┘
 //! ```
 //!
-//! A draft says what the rules will say, if nothing comes between: the block is executed anew.
+//! A draft predicts the rules' result if no other event intervenes. The block is still executed from scratch.
 
 use crate::{
     api::{
@@ -38,7 +38,7 @@ pub(crate) struct Draft<'a> {
     len_bytes: usize,
 }
 
-/// The index's rows; they are made when somebody asks for one, since most documents never do.
+/// The draft's index rows. They are computed lazily, because most documents never need them.
 struct Rows<'a> {
     projection: Projection<'a>,
     next: LeafIndex,
@@ -46,7 +46,7 @@ struct Rows<'a> {
 }
 
 impl<'a> Draft<'a> {
-    /// A draft on `view`, whose leaves `state` reads.
+    /// Starts a draft on `view`, reading leaves through `state`.
     pub(crate) fn new(node: &'a Node, view: &'a View, state: &'a ViewState<'a>, member: MemberId) -> Result<Self> {
         let now = UnixMillis(node.clock().now().0.max(tip(view)?.time().0 + 1));
         let rows = Rows { projection: Projection::new(view), next: LeafIndex(view.log_size().0), waiting: Vec::new() };
@@ -61,12 +61,12 @@ impl<'a> Draft<'a> {
         })
     }
 
-    /// The index as the events so far leave it.
+    /// Returns the index with the draft's events applied.
     pub(crate) fn index(&self) -> Index<'_> {
         Index::over(self.view, self)
     }
 
-    /// Signs an event and adds it, or says why the rules refuse it; then the draft is as before. Answers its place.
+    /// Signs and appends an event, and returns its position. If the rules refuse it, the draft is unchanged.
     pub(crate) fn add(&mut self, role: Role, body: &Body) -> Result<usize> {
         let intent = Intent { member: self.member, role, kind: body.kind() };
         let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| Above::leaf(self, path))?;
@@ -81,18 +81,18 @@ impl<'a> Draft<'a> {
         Ok(self.events.len() - 1)
     }
 
-    /// Whether `more_bytes` of bodies in `more_events` still fit into the block.
+    /// Returns true if `more_events` events with `more_bytes` of bodies still fit in the block.
     pub(crate) const fn has_room(&self, more_events: usize, more_bytes: usize) -> bool {
         let events = self.events.len() + more_events;
         events <= MAX_BLOCK_EVENTS && self.len_bytes + more_bytes + more_events * ENVELOPE_BYTES <= MAX_PROPOSED_BYTES
     }
 
-    /// How many leaves the events so far have read or written.
+    /// Returns the number of leaves that the events have read or written so far.
     pub(crate) fn touched(&self) -> usize {
         self.executor.borrow().touched()
     }
 
-    /// The events, to go into a block together.
+    /// Converts the draft to a bundle, whose events enter a block together.
     pub(crate) fn into_bundle(self) -> Bundle {
         Bundle::new(self.events)
     }
@@ -116,5 +116,5 @@ impl Above for Draft<'_> {
     }
 }
 
-/// What an event takes in a block besides its body: lengths, prelude, head, signature.
+/// The space that an event takes in a block apart from its body: lengths, prelude, head and signature.
 const ENVELOPE_BYTES: usize = 256;

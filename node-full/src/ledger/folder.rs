@@ -1,4 +1,4 @@
-//! The data folder: what lies where, and who may read it.
+//! The data folder's layout and file permissions.
 
 use crate::api::{
     code::Code,
@@ -16,72 +16,72 @@ use std::{
 pub struct Folder(PathBuf);
 
 impl Folder {
-    /// The folder at `path`, there or not.
+    /// Refers to the folder at `path`, which need not exist.
     pub fn new(path: impl Into<PathBuf>) -> Self {
         Self(path.into())
     }
 
-    /// Where it is.
+    /// Returns the folder's path.
     pub fn path(&self) -> &Path {
         &self.0
     }
 
-    /// The configuration.
+    /// Returns the path of the configuration file.
     pub fn config(&self) -> PathBuf {
         self.0.join("config.toml")
     }
 
-    /// The beginning of the chain.
+    /// Returns the path of the genesis file.
     pub fn genesis(&self) -> PathBuf {
         self.0.join("genesis.bin")
     }
 
-    /// The node's copy of the file that the members pass round.
+    /// Returns the path of the node's copy of the shared network file.
     pub fn network(&self) -> PathBuf {
         self.0.join("network.toml")
     }
 
-    /// Whose the other nodes are, as they last reported.
+    /// Returns the path of the file that records each peer's last reported member.
     pub fn peers(&self) -> PathBuf {
         self.0.join("peers.json")
     }
 
-    /// What light clients are shipped with.
+    /// Returns the path of the anchor to ship with light clients.
     pub fn anchor(&self) -> PathBuf {
         self.0.join("anchor.mpanchor")
     }
 
-    /// Secret keys, of which backups have none.
+    /// Returns the folder of secret keys, which backups never include.
     pub fn keys(&self) -> PathBuf {
         self.0.join("keys")
     }
 
-    /// Keys of all members of a demonstration chain.
+    /// Returns the folder with the keys of all members of a demo chain.
     pub fn demo_keys(&self) -> PathBuf {
         self.0.join("demo-keys")
     }
 
-    /// Blocks, state, indexes and documents.
+    /// Returns the path of the store, which holds blocks, state, indexes and documents.
     pub fn store(&self) -> PathBuf {
         self.0.join("ledger.redb")
     }
 
-    /// What was signed last, and the engine's own log; never in a backup.
+    /// Returns the folder with the last signed vote and the engine's log, which backups never include.
     pub fn signing(&self) -> PathBuf {
         self.0.join("signing")
     }
 
-    /// The newest header that this node has seen; never in a backup.
+    /// Returns the path of the newest header that this node has seen, which backups never include.
     pub fn newest(&self) -> PathBuf {
         self.0.join("newest.header")
     }
 
-    /// Where the running node listens.
+    /// Returns the path of the file with the running node's addresses.
     pub fn run_file(&self) -> PathBuf {
         self.0.join("run.json")
     }
 
-    /// Makes the folder and those in it, for nobody but their owner.
+    /// Creates the folder and its subfolders, accessible only to their owner.
     pub fn create(&self) -> Result {
         for folder in [self.0.clone(), self.keys(), self.signing()] {
             let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
@@ -91,14 +91,15 @@ impl Folder {
     }
 }
 
-/// An empty folder for one piece of work, on the disk of the data folder. It goes when it is dropped, or with the next try.
+/// A temporary folder on the same disk as the data folder. It is removed on drop, or by the next attempt at the same
+/// task.
 pub struct Scratch {
     path: PathBuf,
     _lock: File,
 }
 
 impl Scratch {
-    /// Refuses while another process does the work of this name.
+    /// Creates the folder for the task `work`. Fails while another process runs that task.
     pub fn new(folder: &Folder, work: &str) -> Result<Self> {
         let path = folder.0.join(format!("{work}.unfinished"));
         let locked = || -> io::Result<File> {
@@ -112,7 +113,7 @@ impl Scratch {
         Ok(Self { _lock: locked().map_err(|cause| Fault::file(&path, &cause))?, path })
     }
 
-    /// A name in it.
+    /// Returns the path of `name` in the folder.
     pub fn file(&self, name: &str) -> PathBuf {
         self.path.join(name)
     }
@@ -124,17 +125,17 @@ impl Drop for Scratch {
     }
 }
 
-/// Puts one file in the place of another, durably.
+/// Durably renames `from` over `to`.
 pub(super) fn replace(from: &Path, to: &Path) -> Result {
     fs::rename(from, to).and_then(|()| File::open(folder_of(to))?.sync_all()).map_err(|cause| Fault::file(to, &cause))
 }
 
-/// Writes a file that only its owner reads, in one step: whole or not at all.
+/// Atomically writes a file that only its owner can read.
 pub fn write_private(path: &Path, contents: &[u8]) -> Result {
     write_whole(path, contents, 0o600)
 }
 
-/// Writes a file that everybody may read, in one step.
+/// Atomically writes a world-readable file.
 pub fn write_public(path: &Path, contents: &[u8]) -> Result {
     write_whole(path, contents, 0o644)
 }
@@ -157,24 +158,24 @@ pub fn read(path: &Path) -> Result<Vec<u8>> {
     fs::read(path).map_err(|cause| Fault::file(path, &cause))
 }
 
-/// Reads a TOML file. A fault names the line.
+/// Reads a TOML file. Errors include the line number.
 pub fn read_toml<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
     let text = String::from_utf8(read(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
     toml::from_str(&text).map_err(|cause| {
-        // What the whole file lacks is in no line.
+        // An error about the file as a whole, such as a missing field, has no line.
         let before = cause.span().filter(|span| span.end > 0).and_then(|span| text.get(..span.start));
         let line = before.map(|before| format!("line {}: ", before.split('\n').count()));
         Fault::contents(path, line.unwrap_or_default() + cause.message()).with_source(cause)
     })
 }
 
-/// The user that this process runs as.
+/// Returns the user id of this process.
 fn own_user() -> Option<u32> {
     fs::metadata("/proc/self").ok().map(|about| about.uid())
 }
 
-/// Writes a file that only its owner reads, unless there is one: answers whether it did. Of several who write at a time,
-/// one does.
+/// Writes an owner-only file unless it exists, and returns true if it did. Of several concurrent writers, exactly one
+/// succeeds.
 pub fn write_once(path: &Path, contents: &[u8]) -> Result<bool> {
     let written = || {
         let beside = written_beside(path, contents, 0o600)?;
@@ -194,7 +195,7 @@ fn write_whole(path: &Path, contents: &[u8], mode: u32) -> Result {
     replace(&written_beside(path, contents, mode).map_err(|cause| Fault::file(path, &cause))?, path)
 }
 
-/// Writes a new file beside `path`, under a name that nobody else takes.
+/// Writes a uniquely named temporary file next to `path`.
 fn written_beside(path: &Path, contents: &[u8], mode: u32) -> io::Result<PathBuf> {
     let mut chance = [0; 8];
     getrandom::fill(&mut chance)?;
@@ -206,7 +207,7 @@ fn written_beside(path: &Path, contents: &[u8], mode: u32) -> io::Result<PathBuf
     Ok(beside)
 }
 
-/// The folder that a file lies in; of a bare name, the one that the program runs in.
+/// Returns a file's parent folder, or the current directory for a bare name.
 pub(super) fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| *folder != Path::new("")).unwrap_or(Path::new("."))
 }

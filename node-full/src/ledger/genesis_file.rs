@@ -1,4 +1,4 @@
-//! `genesis.toml`, which people write and compare, and the genesis that it stands for.
+//! `genesis.toml`, the human-readable form of a genesis.
 
 pub use crate::api::role::Role;
 
@@ -29,7 +29,7 @@ use medproof_rules::RULES_VERSION;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
-/// The beginning of a chain, as people write it down.
+/// The contents of `genesis.toml`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct GenesisFile {
@@ -40,16 +40,16 @@ pub struct GenesisFile {
     pub demo: bool,
     /// The time of the first header, RFC 3339.
     pub time: jiff::Timestamp,
-    /// After this many ms without events an empty block is made.
+    /// The idle time, in ms, after which an empty block is produced.
     #[serde(default = "default_heartbeat")]
     pub heartbeat_ms: u32,
-    /// For how many days a dispense may be undone.
+    /// The number of days during which a dispensing can be undone.
     #[serde(default = "default_undo_days")]
     pub undo_days: u8,
-    /// For how many days a light client relies on a header that it trusts.
+    /// The number of days for which a light client relies on a trusted header.
     #[serde(default = "default_trusting_days")]
     pub trusting_period_days: u32,
-    /// The version of the rules with which the chain begins; files from before it was written here mean 0.
+    /// The initial rules version. Defaults to 0 for older files without the field.
     #[serde(default)]
     pub rules_version: u32,
     /// The first validators.
@@ -60,7 +60,7 @@ pub struct GenesisFile {
     pub members: Vec<MemberEntry>,
 }
 
-/// A validator from the beginning.
+/// A validator in the genesis.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct FirstValidator {
@@ -71,7 +71,7 @@ pub struct FirstValidator {
     pub power: u32,
 }
 
-/// A member from the beginning.
+/// A member in the genesis.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct MemberEntry {
@@ -93,12 +93,12 @@ pub struct MemberEntry {
     pub domains: Vec<String>,
     /// Its first public key, hexadecimal.
     pub key: String,
-    /// That key's signature over its registration, hexadecimal.
+    /// The key's signature over its registration, hexadecimal.
     pub signature: String,
 }
 
 impl MemberEntry {
-    /// The entry of a member with this key, named alike in both languages.
+    /// Builds the entry for a member with this key, using `name` for both languages.
     pub fn new(key: &MemberKey, roles: &[Role], name: &str) -> Self {
         Self {
             number: key.member.0,
@@ -112,7 +112,7 @@ impl MemberEntry {
         }
     }
 
-    /// What its leaf commits to.
+    /// Returns the details that the member's leaf commits to.
     pub fn info(&self) -> MemberInfo {
         MemberInfo {
             name_zh: self.name_zh.clone(),
@@ -134,7 +134,7 @@ impl MemberEntry {
 }
 
 impl GenesisFile {
-    /// A chain that begins at `time` with nobody in it.
+    /// Creates a genesis file that starts at `time`, with no members or validators.
     pub fn new(name: &str, time: jiff::Timestamp) -> Self {
         Self {
             name: name.to_owned(),
@@ -154,12 +154,12 @@ impl GenesisFile {
         folder::read_toml(path)
     }
 
-    /// As TOML.
+    /// Serializes the file as TOML.
     pub fn to_toml(&self) -> Result<String> {
         toml::to_string(self).map_err(|cause| Fault::new(Code::NodeGenesis).caused_by(cause))
     }
 
-    /// The genesis; keys and their signatures are checked.
+    /// Builds the genesis, checking the keys and their signatures.
     pub fn genesis(&self) -> Result<Genesis> {
         if self.rules_version > RULES_VERSION {
             return Err(
@@ -196,13 +196,13 @@ impl GenesisFile {
     }
 }
 
-/// The genesis of the chain in `folder`.
+/// Reads the genesis of the chain in `folder`.
 pub fn stored(folder: &folder::Folder) -> Result<Genesis> {
     let path = folder.genesis();
     Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))
 }
 
-/// The first state of a chain.
+/// Builds a chain's initial state.
 pub fn first_state(genesis: &Genesis) -> Result<MemoryTree> {
     let mut tree = MemoryTree::new();
     let leaves = genesis.leaves().into_iter().map(|(path, leaf)| (path, Some(leaf.to_value()))).collect();
@@ -211,7 +211,7 @@ pub fn first_state(genesis: &Genesis) -> Result<MemoryTree> {
     Ok(tree)
 }
 
-/// The anchor at the chain's first header.
+/// Builds the anchor at the chain's first header.
 pub fn first_anchor(genesis: &Genesis) -> Result<Anchor> {
     let header = Header::from(&genesis.header(first_state(genesis)?.root()));
     let period = genesis.parameters.trusting_period_ms;
@@ -266,7 +266,7 @@ mod tests {
         assert_eq!(genesis.time, UnixMillis(1_767_225_600_000));
         assert_eq!(genesis.members[0].roles, 0b1_1111);
         assert_eq!(genesis.members[0].info_hash, file.members[0].info().hash());
-        // A file from before it named the rules makes the chain that it always made.
+        // A file without `rules_version` must still produce the same chain.
         let older = text.replace(&format!("rules_version = {RULES_VERSION}\n"), "");
         assert_eq!(toml::from_str::<GenesisFile>(&older).expect("read").genesis().expect("a genesis").rules_version, 0);
         let anchor = first_anchor(&genesis).expect("an anchor");

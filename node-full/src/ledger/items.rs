@@ -1,4 +1,4 @@
-//! Naming packs and units in an event: which are there, who holds them, and the salts that show it.
+//! Resolves the packs and units of an event, and finds the salts that prove who holds them.
 
 use crate::{
     api::{
@@ -18,10 +18,10 @@ use medproof_rules::{
 };
 use std::collections::HashSet;
 
-/// A unit, with what opens its holder where it has one.
+/// A unit with the salt that opens its holder commitment, if it has one.
 pub type UnitAndSalt = (Parent, Option<EventSalt>);
 
-/// What an event names.
+/// A pack or unit that an event refers to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Subject {
     /// A pack.
@@ -30,16 +30,16 @@ pub enum Subject {
     Unit(Sscc),
 }
 
-/// Subjects that an event can name, and why it cannot name the others.
+/// The result of resolving subjects for an event.
 #[derive(Debug)]
 pub struct Named {
-    /// What goes into the event's body.
+    /// The items for the event's body.
     pub items: Items,
-    /// For each subject: its place among the items' packs or units, or why it is not among them.
+    /// For each subject, its canonical identity or the reason why it was left out.
     pub found: Vec<Result<Canonical>>,
 }
 
-/// A subject by its canonical identity.
+/// The canonical identity of a subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Canonical {
     /// A pack.
@@ -58,7 +58,7 @@ impl From<Canonical> for Subject {
 }
 
 impl Canonical {
-    /// Where its leaf is.
+    /// Returns the path of its leaf.
     pub fn path(&self, paths: &Paths<'_>) -> Path {
         match self {
             Self::Pack(pack) => paths.pack(pack),
@@ -67,7 +67,7 @@ impl Canonical {
     }
 }
 
-/// What an act is done to, in the order of its body.
+/// Returns the items that an act affects, in body order.
 pub fn of(act: &Act) -> Vec<Canonical> {
     if let Act::DispensePartly(partly) = act {
         return partly.portions.iter().map(|portion| Canonical::Pack(portion.pack.clone())).collect();
@@ -77,10 +77,9 @@ pub fn of(act: &Act) -> Vec<Canonical> {
     units.chain(items.packs.iter().map(|item| Canonical::Pack(item.pack.clone()))).collect()
 }
 
-/// Looks subjects up and adds the salts that `capacity` asks for.
+/// Resolves subjects and adds the salts that `capacity` requires.
 ///
-/// What is not registered, or named twice, is left out with its reason; a wrong holder is not: the
-/// rules say so.
+/// Unregistered and duplicate subjects are left out, with a reason. A wrong holder is left for the rules to refuse.
 pub fn name(index: &Index<'_>, capacity: Capacity, subjects: &[Subject]) -> Result<Named> {
     let mut named = Named { items: Items::new(capacity), found: Vec::with_capacity(subjects.len()) };
     let mut seen = HashSet::with_capacity(subjects.len());
@@ -94,15 +93,15 @@ pub fn name(index: &Index<'_>, capacity: Capacity, subjects: &[Subject]) -> Resu
     Ok(named)
 }
 
-/// A unit with the salt that opens who holds it.
+/// Returns a unit with the salt that opens its holder commitment.
 pub fn unit_item(index: &Index<'_>, capacity: Capacity, sscc: Sscc) -> Result<UnitItem> {
     let mut items = Items::new(capacity);
     name_unit(index, capacity, sscc, &mut items, &mut HashSet::new())??;
     items.units.pop().ok_or_else(|| Fault::new(Rule::UnitAbsent))
 }
 
-/// The unit that packing into `sscc` goes on with or makes, with the salt of who holds it: the live generation, or the
-/// next one where the last was unpacked.
+/// Returns the unit to pack into for `sscc`, with its holder's salt: the live generation, or the next one if the last
+/// was dissolved.
 pub fn unit_to_pack(index: &Index<'_>, sscc: Sscc) -> Result<UnitAndSalt> {
     match index.unit(sscc)? {
         Some(live) if !is_dissolved(index, live)? => {
@@ -114,7 +113,7 @@ pub fn unit_to_pack(index: &Index<'_>, sscc: Sscc) -> Result<UnitAndSalt> {
     }
 }
 
-/// The same items without salts: what comes out of a unit is opened by the unit.
+/// Removes the items' salts. Items taken out of a unit are opened through the unit.
 #[must_use]
 pub fn without_salts(mut items: Items) -> Items {
     items.units.iter_mut().for_each(|item| item.salt = None);
@@ -170,7 +169,7 @@ fn name_unit(
     Ok(Ok(Canonical::Unit(unit)))
 }
 
-/// The salt that a capacity shows: of who holds the item, or of who made the change that can be undone.
+/// Returns the salt that a capacity must reveal: the holder's, or that of the change that can be undone.
 fn salt(
     capacity: Capacity,
     held: impl FnOnce() -> Result<Whereabouts>,
@@ -178,7 +177,7 @@ fn salt(
 ) -> Result<Option<EventSalt>> {
     match capacity {
         Capacity::Holder => Ok(Some(held()?.salt)),
-        // Without anything to undo the rules say so; a salt has to stand there all the same.
+        // With nothing to undo the rules refuse the event, but the body still needs a salt.
         Capacity::Shipper => Ok(Some(undo()?.map_or(NOTHING, |(_, salt)| salt))),
         _ => Ok(None),
     }

@@ -1,4 +1,4 @@
-//! A data folder takes on the chain of a network file.
+//! Sets up a data folder for the chain in a network file.
 
 use crate::{
     api::{
@@ -14,7 +14,8 @@ use crate::{
 };
 use std::path::Path;
 
-/// Begins the chain of the file at `path` in `data`, unless it has begun, and keeps the file there for its peers.
+/// Initialises `data` with the chain in the network file at `path`, unless it already is, and saves a copy of the file
+/// for its peer list.
 pub fn adopt(data: &Folder, path: &Path) -> Result {
     let (file, fault) = (NetworkFile::load(path)?, |code| Fault::new(code).with("path", path.display()));
     if file.missing() > 0 {
@@ -30,7 +31,8 @@ pub fn adopt(data: &Folder, path: &Path) -> Result {
     file.save(&data.network())
 }
 
-/// Whether the file names this node, and still has the keys that it added as a founder: it has passed through other hands.
+/// Returns true if the file lists this node and still has the keys that it added as a founder. Other members have
+/// edited the file since.
 fn has_own_keys(data: &Folder, file: &NetworkFile) -> Result<bool> {
     let (keys, genesis) = (member_keys(&data.keys())?, &file.genesis);
     let is_listed = file.node(peer_name(data)?).is_some();

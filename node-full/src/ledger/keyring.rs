@@ -1,4 +1,4 @@
-//! Secret keys: one file each, hexadecimal, readable by their owner alone.
+//! Secret keys, each stored as a hexadecimal file that only its owner can read.
 
 use crate::{
     api::{
@@ -18,38 +18,38 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// A member's key with its number; what signs the member's events.
+/// A member's numbered key for signing events.
 #[derive(Clone)]
 pub struct MemberKey {
-    /// Whose it is.
+    /// The member that owns it.
     pub member: MemberId,
-    /// Which of the member's keys it is.
+    /// The key's number.
     pub number: KeyNumber,
     key: SigningKey,
 }
 
 impl MemberKey {
-    /// A member's key from its secret.
+    /// Builds a member's key from its secret.
     pub fn new(member: MemberId, number: KeyNumber, secret: &[u8; 32]) -> Self {
         Self { member, number, key: SigningKey::from_bytes(secret) }
     }
 
-    /// The secret.
+    /// Returns the secret.
     pub fn secret(&self) -> [u8; 32] {
         self.key.to_bytes()
     }
 
-    /// The public key.
+    /// Returns the public key.
     pub fn public(&self) -> PublicKey {
         public_key(&self.key)
     }
 
-    /// The key's signature over `message`.
+    /// Signs `message`.
     pub fn sign(&self, message: &[u8]) -> Signature {
         Signature(self.key.sign(message).to_bytes())
     }
 
-    /// The key's signature over its own registration; inside genesis the chain id is zero.
+    /// Signs the key's own registration. In a genesis, the chain id is zero.
     pub fn register(&self, chain_id: &Digest) -> Signature {
         self.sign(&registration_message(chain_id, self.member, self.number, &self.public()))
     }
@@ -61,19 +61,20 @@ impl std::fmt::Debug for MemberKey {
     }
 }
 
-/// The public half of a signing key.
+/// Returns the public key of a signing key.
 pub fn public_key(key: &SigningKey) -> PublicKey {
     PublicKey(key.verifying_key().to_bytes())
 }
 
-/// 32 bytes from the operating system.
+/// Returns 32 random bytes from the operating system.
 pub fn random() -> Result<[u8; 32]> {
     let mut bytes = [0; 32];
     getrandom::fill(&mut bytes).map_err(|cause| Fault::new(Code::NodeRandom).caused_by(cause))?;
     Ok(bytes)
 }
 
-/// So many letters and digits for people to read and type, at most 32: five bits of chance each.
+/// Generates `count` (at most 32) random letters and digits that are easy to read and type. Each has five bits of
+/// entropy.
 pub(crate) fn readable(count: usize) -> Result<String> {
     // No `i`, `l`, `o` or `u`, as in Crockford's base32.
     const SIGNS: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
@@ -81,12 +82,12 @@ pub(crate) fn readable(count: usize) -> Result<String> {
     Ok(random()?.iter().take(count).filter_map(sign).collect())
 }
 
-/// The file of a member's key in `keys`.
+/// Returns the path of a member's key file in `keys`.
 pub fn member_file(keys: &Path, member: MemberId, number: KeyNumber) -> PathBuf {
     keys.join(format!("member-{}-{}.key", member.0, number.0))
 }
 
-/// All member keys in `keys`, by member and number.
+/// Loads all member keys in `keys`, sorted by member and number.
 pub fn member_keys(keys: &Path) -> Result<Vec<MemberKey>> {
     let mut found = Vec::new();
     for entry in fs::read_dir(keys).map_err(|cause| Fault::file(keys, &cause))? {
@@ -99,7 +100,7 @@ pub fn member_keys(keys: &Path) -> Result<Vec<MemberKey>> {
     Ok(found)
 }
 
-/// The secret in a key file.
+/// Reads the secret from a key file.
 pub fn read_secret(path: &Path) -> Result<[u8; 32]> {
     let text = folder::read_private(path)?;
     let text = String::from_utf8_lossy(&text);
@@ -113,8 +114,8 @@ pub fn write_secret(path: &Path, secret: &[u8; 32]) -> Result {
         .ok_or_else(|| Fault::new(Code::NodeKeyExists).with("path", path.display()))
 }
 
-/// The secret in the file `name` of the node's keys, made if there is none. Of two who make it at a time, both get the
-/// one that is kept.
+/// Returns the secret in the node's key file `name`, generating it if it does not exist. Concurrent callers all get the
+/// same secret.
 pub fn secret_or_new(folder: &Folder, name: &str) -> Result<[u8; 32]> {
     let path = folder.keys().join(name);
     if !path.exists() {
@@ -123,17 +124,17 @@ pub fn secret_or_new(folder: &Folder, name: &str) -> Result<[u8; 32]> {
     read_secret(&path)
 }
 
-/// Lower-case hexadecimal digits.
+/// Encodes bytes as lower-case hexadecimal.
 pub fn to_hex(bytes: &[u8]) -> String {
     hex::encode(bytes)
 }
 
-/// Bytes from exactly as many pairs of hexadecimal digits.
+/// Decodes exactly `N` bytes from hexadecimal.
 pub fn from_hex<const N: usize>(text: &str) -> Option<[u8; N]> {
     bytes_from_hex(text)?.try_into().ok()
 }
 
-/// Bytes from pairs of hexadecimal digits.
+/// Decodes bytes from hexadecimal.
 pub fn bytes_from_hex(text: &str) -> Option<Vec<u8>> {
     hex::decode(text).ok()
 }

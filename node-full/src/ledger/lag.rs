@@ -1,4 +1,4 @@
-//! How far the copy on another server is, for the log, `status` and the metrics.
+//! Replication lag of an external server, for the log, `status` and the metrics.
 
 use crate::api::fault::{Fault, Result};
 use medproof_core::header::Height;
@@ -7,7 +7,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// What the last round with one server showed.
+/// The result of the latest replication round with one server.
 pub(crate) struct Lag {
     /// Its section in the configuration.
     pub(crate) name: &'static str,
@@ -22,12 +22,12 @@ struct Round {
 }
 
 impl Lag {
-    /// For a server with `pause` between two rounds.
+    /// Creates a tracker for a server with `pause` between rounds.
     pub(crate) fn new(name: &'static str, pause: Duration) -> Self {
         Self { name, pause, last: Mutex::new(Round { at: Instant::now(), height: Height(0), fault: None }) }
     }
 
-    /// Notes the height that the server has, or what went wrong. A lasting fault is logged once.
+    /// Records the server's height or an error. A persistent error is logged only once.
     pub(crate) fn note(&self, end: &Result<Height>) {
         let mut last = self.last();
         match end {
@@ -44,7 +44,7 @@ impl Lag {
         self.last().height
     }
 
-    /// Whether the last round failed, or the present one does not end.
+    /// Returns true if the last round failed or the current one is overdue.
     pub(crate) fn is_late(&self) -> bool {
         let last = self.last();
         last.fault.is_some() || last.at.elapsed() > self.pause + PATIENCE

@@ -1,4 +1,4 @@
-//! The chain as this node has it: its files and keys, events on their way into blocks, what blocks say, and proofs of it.
+//! This node's copy of the chain: its files and keys, pending events, blocks, the index and proofs.
 //!
 //! ```text
 //! author ─► pool ─► chain ─► consensus ─► chain ─► store, index ─► proofs, bundles

@@ -1,4 +1,4 @@
-//! `network.toml`, which the members pass round: the genesis of their chain, and where each node is. It holds no secret.
+//! `network.toml`, which the members share: their chain's genesis and each node's address. It contains no secrets.
 
 use crate::{
     api::{
@@ -19,9 +19,9 @@ use std::path::Path;
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct NetworkFile {
-    /// How many founders there will be. No node starts before all have joined, or it would begin another chain.
+    /// The expected number of founders. No node starts until all have joined, or it would start a different chain.
     pub founders: u16,
-    /// The beginning of the chain.
+    /// The chain's genesis.
     pub genesis: GenesisFile,
     /// The founders' nodes, and later ones.
     #[serde(rename = "node")]
@@ -48,7 +48,7 @@ impl NetworkFile {
         Ok(file)
     }
 
-    /// The copy in a data folder, if it has one.
+    /// Loads the copy in a data folder, if there is one.
     pub fn kept(folder: &Folder) -> Result<Option<Self>> {
         folder.network().exists().then(|| Self::load(&folder.network())).transpose()
     }
@@ -58,17 +58,17 @@ impl NetworkFile {
         folder::write_public(path, toml::to_string(self).map_err(|cause| Fault::invalid_file(path, cause))?.as_bytes())
     }
 
-    /// How many founders have yet to join.
+    /// Returns the number of founders that have yet to join.
     pub fn missing(&self) -> usize {
         usize::from(self.founders).saturating_sub(self.genesis.validators.len())
     }
 
-    /// The entry of the node `name`.
+    /// Returns the entry of the node `name`.
     pub fn node(&self, name: NodeName) -> Option<&NodeEntry> {
         self.nodes.iter().find(|node| node.name() == Some(name))
     }
 
-    /// Refuses if `folder` has begun another chain than this file, which lies at `path`.
+    /// Fails if `folder` already has a different chain. `path` is this file's path, for the error.
     pub fn require_chain_of(&self, folder: &Folder, path: &Path) -> Result {
         if folder.genesis().exists()
             && super::genesis_file::stored(folder)?.chain_id() != self.genesis.genesis()?.chain_id()
@@ -80,12 +80,12 @@ impl NetworkFile {
 }
 
 impl NodeEntry {
-    /// Its name and address.
+    /// Parses the node's name and address.
     pub fn peer(&self) -> Result<Peer> {
         self.peer.parse().map_err(silence::of_error)
     }
 
-    /// Its name.
+    /// Returns the node's name.
     pub fn name(&self) -> Option<NodeName> {
         self.peer().ok()?.name()
     }

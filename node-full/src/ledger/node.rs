@@ -1,4 +1,4 @@
-//! A node: its folder, its chain, its keys.
+//! A node with its data folder, chain and keys.
 
 use crate::{
     api::{
@@ -52,7 +52,7 @@ use std::{
 };
 use tokio::{task::block_in_place, time::timeout};
 
-/// A node that is open: its files are read, its chain can be asked. [`Self::start`] makes it take part.
+/// An open node, whose chain can be queried. [`Self::start`] joins consensus.
 pub struct Node {
     folder: Folder,
     config: Config,
@@ -69,7 +69,7 @@ pub struct Node {
     link: Mutex<Option<Link>>,
 }
 
-/// Makes the data folder of a chain of one member and one validator: this node.
+/// Creates the data folder of a new chain with one member, and this node as its only validator.
 pub fn init(folder: &Folder, name: &str, time: jiff::Timestamp) -> Result {
     require_new(folder)?;
     let (key, _) = founding_keys(folder, MemberId(1))?;
@@ -78,8 +78,7 @@ pub fn init(folder: &Folder, name: &str, time: jiff::Timestamp) -> Result {
     init_with(folder, file)
 }
 
-/// The first key of `member`, and the node's public validator key, hexadecimal: made, or found where they were made
-/// before.
+/// Returns the first key of `member` and the node's public validator key in hexadecimal, generating them if needed.
 pub fn founding_keys(folder: &Folder, member: MemberId) -> Result<(MemberKey, String)> {
     require_new(folder)?;
     folder.create()?;
@@ -96,8 +95,7 @@ fn require_new(folder: &Folder) -> Result {
     Ok(())
 }
 
-/// Makes the data folder of a chain that begins as `file` says, with this node as its only validator
-/// if the file names none.
+/// Creates the data folder for the genesis in `file`. If the file lists no validators, this node becomes the only one.
 pub fn init_with(folder: &Folder, mut file: GenesisFile) -> Result {
     require_new(folder)?;
     folder.create()?;
@@ -118,18 +116,19 @@ pub fn init_with(folder: &Folder, mut file: GenesisFile) -> Result {
     folder::write_public(&folder.anchor(), &first_anchor(&genesis)?.to_bytes())?;
     if !folder.config().exists() {
         let mut config = Config::default();
-        // Whose key lies here: that is the member for whom this node signs.
+        // Sign for the founding member whose key is in this folder.
         let is_founder = |key: &&MemberKey| file.members.iter().any(|entry| entry.number == key.member.0);
         if let Some(key) = keyring::member_keys(&folder.keys())?.iter().find(is_founder) {
             config.member.number = key.member.0;
         }
         config.save(folder)?;
     }
-    // Last, since it says that the folder is complete.
+    // Write the genesis last, because it marks the folder as complete.
     folder::write_public(&folder.genesis(), &genesis.to_bytes())
 }
 
-/// Removes the ledger of an `init` that was cut off, so that it can be done again. One that holds anything stays.
+/// Removes the ledger left by an interrupted `init`, so that it can be rerun. A ledger with any blocks after genesis is
+/// left alone.
 fn remove_unfinished(folder: &Folder, key: &StoreKey) -> Result {
     if !folder.store().exists() {
         return Ok(());
@@ -141,13 +140,13 @@ fn remove_unfinished(folder: &Folder, key: &StoreKey) -> Result {
     fs::remove_file(folder.store()).map_err(|cause| Fault::file(&folder.store(), &cause))
 }
 
-/// What became of an event that somebody waited for.
+/// The state of a submitted event when the wait for it ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "it is there or it is not")]
+#[expect(clippy::exhaustive_enums, reason = "an event is either committed or pending")]
 pub enum Acted {
-    /// It is in a block that is on disk.
+    /// The event is in a block on disk.
     Accepted(Receipt),
-    /// It is on its way.
+    /// The event is still pending.
     Waiting(Event),
 }
 
@@ -158,7 +157,8 @@ impl Node {
         Self::open_at(folder, config, clock, newest)
     }
 
-    /// The same with a ledger that has at least the header `newest`. Only who brings a ledger up to date may name none.
+    /// Opens the node, requiring its ledger to contain the header `newest`. Only code that is catching a ledger up may
+    /// pass `None`.
     pub(crate) fn open_at(folder: Folder, config: Config, clock: Clock, newest: Option<Mark>) -> Result<Self> {
         let genesis = genesis_file::stored(&folder)?;
         let options = Options { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
@@ -203,8 +203,8 @@ impl Node {
         })
     }
 
-    /// Takes part in consensus until the handle is stopped or dropped. A validator that may not sign follows the
-    /// others; alone it is refused.
+    /// Joins consensus until the handle is stopped or dropped. A validator that may not sign follows the others, or
+    /// fails if it is the only one.
     pub async fn start(&self) -> Result<Handle> {
         let validator = validator_key(&self.folder)?;
         let public = keyring::public_key(&validator.key);
@@ -217,7 +217,7 @@ impl Node {
         let Some(silent) = silence::of_role(&handle.role()) else { return Ok(handle) };
         let set = chain::signing_set(&self.view())?;
         if set.validators().iter().all(|validator| validator.key == public) {
-            // Nobody else makes blocks: a node that only waits would look like one that works.
+            // No other node produces blocks, so this one would look healthy while doing nothing.
             handle.stop().await.map_err(silence::of_error)?;
             return Err(silent);
         }
@@ -225,77 +225,77 @@ impl Node {
         Ok(handle)
     }
 
-    /// Its data folder.
+    /// Returns the data folder.
     pub const fn folder(&self) -> &Folder {
         &self.folder
     }
 
-    /// Its configuration.
+    /// Returns the configuration.
     pub const fn config(&self) -> &Config {
         &self.config
     }
 
-    /// The beginning of its chain.
+    /// Returns the chain's genesis.
     pub const fn genesis(&self) -> &Genesis {
         &self.genesis
     }
 
-    /// The anchor at the beginning of its chain. It names the chain; clients need one of [`Self::anchors`].
+    /// Returns the chain's first anchor, which identifies it. Clients need one of [`Self::anchors`].
     pub const fn anchor(&self) -> &Anchor {
         &self.anchor
     }
 
-    /// The anchors with which a client can begin now.
+    /// Returns the anchors that a new client can currently start from.
     pub const fn anchors(&self) -> &Anchors {
         &self.anchors
     }
 
-    /// What it takes for now.
+    /// Returns the node's clock.
     pub const fn clock(&self) -> &Clock {
         &self.clock
     }
 
-    /// Its chain.
+    /// Returns the ledger.
     pub const fn ledger(&self) -> &Arc<Ledger> {
         &self.ledger
     }
 
-    /// Its PostgreSQL database, if it has one.
+    /// Returns the PostgreSQL database, if configured.
     pub const fn database(&self) -> Option<&Arc<Database>> {
         self.database.as_ref()
     }
 
-    /// Its object storage, if it has one.
+    /// Returns the object storage, if configured.
     pub const fn archive(&self) -> Option<&Arc<Archive>> {
         self.archive.as_ref()
     }
 
-    /// How far these two are.
+    /// Returns the replication lag of the database and the object storage.
     pub(crate) fn lags(&self) -> impl Iterator<Item = &Lag> {
         self.database.iter().map(|database| &database.lag).chain(self.archive.iter().map(|archive| &archive.lag))
     }
 
-    /// Who signs its events.
+    /// Returns the signer of this node's events.
     pub const fn author(&self) -> &Author {
         &self.author
     }
 
-    /// Whether no other node hears of its events.
+    /// Returns true if the node has no peers.
     pub fn is_alone(&self) -> bool {
         self.peers.is_empty()
     }
 
-    /// Its way to consensus, once it was started.
+    /// Returns the link to the consensus engine, once the node has started.
     pub fn link(&self) -> Option<Link> {
         self.link.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// What is on disk now.
+    /// Returns a view of the committed state.
     pub fn view(&self) -> View {
         self.ledger.view()
     }
 
-    /// Gives an event to the chain, and answers when it is in a block that is on disk.
+    /// Submits an event and waits until it is in a block on disk.
     pub async fn submit(&self, event: Event) -> Result<Receipt> {
         match self.hand_in(Bundle::new(vec![event])).await? {
             Outcome::Accepted(receipts) => receipts.into_iter().next().ok_or_else(|| Fault::new(Code::NodeStopped)),
@@ -303,37 +303,38 @@ impl Node {
         }
     }
 
-    /// Says what the rules say to an event with `body` on the newest state. Nothing is sent, and a block may change the
-    /// answer.
+    /// Dry-runs an event with `body` against the newest state. Nothing is sent, and a later block may change the
+    /// result.
     pub fn check(&self, member: MemberId, role: Role, body: &Body) -> Result {
         let view = self.view();
-        // A number that is free on this state, however many events are on their way.
+        // Use a counter that is free in this state, however many events are pending.
         let intent = Intent { member, role, kind: body.kind() };
         let event = self.author.sign_next(intent, body.to_bytes(), &|path| Index::new(&view).leaf(path))?;
         self.refusal(&event)?.map_or(Ok(()), Err)
     }
 
-    /// Why the rules refuse an event on the newest state, if they do.
+    /// Returns the reason why the rules refuse an event in the newest state, if they do.
     pub fn refusal(&self, event: &Event) -> Result<Option<Fault>> {
         let refusal = self.ledger.refusal(&Bundle::new(vec![event.clone()]))?;
         Ok(refusal.map(|(_, fault)| fault))
     }
 
-    /// Gives events that belong together to the chain and to the other validators, and answers when their fate is
-    /// known: all of them are in a block that is on disk, or none.
+    /// Submits a bundle to the pool and the other validators, and waits for the outcome: either all of its events are
+    /// in a block on disk, or none is.
     pub async fn hand_in(&self, bundle: Bundle) -> Result<Outcome> {
         let mut outcome = self.ledger.pool().add(bundle.clone())?;
         let stopped = |_| Fault::new(Code::NodeStopped);
         let Some(link) = self.link().filter(|_| !self.is_alone()) else { return outcome.await.map_err(stopped) };
         let message = bytes::Bytes::from(block::join(bundle.events()));
-        // A message may be lost, and a node that does not propose has nothing but messages.
+        // Keep rebroadcasting: messages can be lost, and they are a non-proposing node's only way to submit.
         let (mut pause, height) = (FIRST_PAUSE, chain::tip(&self.view())?.height());
         loop {
             link.spread(message.clone()).await;
             if let Ok(outcome) = timeout(pause, &mut outcome).await {
                 return outcome.map_err(stopped);
             }
-            // Those who propose tell nobody what they refuse. Where blocks come and none takes it, the newest state says.
+            // Proposers do not report refusals. If new blocks keep omitting the bundle, check it against the newest
+            // state.
             if pause > PATIENT_PAUSE && chain::tip(&self.view())?.height() > height {
                 block_in_place(|| self.ledger.reconsider(&bundle))?;
             }
@@ -341,7 +342,7 @@ impl Node {
         }
     }
 
-    /// Signs an event for `member` in `role` and gives it to the chain.
+    /// Signs and submits an event for `member` in `role`, and waits until it is committed.
     pub async fn act(&self, member: MemberId, role: Role, body: &Body) -> Result<Receipt> {
         match self.act_within(member, role, body, Duration::MAX, &|_| Ok(())).await? {
             Acted::Accepted(receipt) => Ok(receipt),
@@ -349,12 +350,12 @@ impl Node {
         }
     }
 
-    /// The same, and waits no longer than `patience`: the event stays on its way, and is answered; so it does where what
-    /// waits for a quorum takes all the room. What the newest state refuses is refused at once.
+    /// Like [`Self::act`], but waits at most `patience` and then returns the event as pending. It is also returned as
+    /// pending if the pool is full. An event that the newest state refuses fails immediately.
     ///
-    /// A number that turns out to be used, by an event of this node from before it was restarted, is passed over. One
-    /// that is too far ahead counts once those before it do: the same event is handed in again, since signed anew it
-    /// might count twice. `first` is told of each event that is signed, before anybody else is.
+    /// A counter that this node already used before a restart is skipped. If the counter is too far ahead, the same
+    /// event is resubmitted until the earlier ones are committed, because a re-signed event might take effect twice.
+    /// `first` is called with each signed event before it is submitted.
     pub async fn act_within(
         &self,
         member: MemberId,
@@ -382,7 +383,8 @@ impl Node {
                     if is_ahead(&fault) {
                         tokio::time::sleep(AHEAD_PAUSE).await;
                     }
-                    // Other validators may have taken it meanwhile, or one like it from before this node fell.
+                    // Other validators may have committed it in the meantime, or an equivalent event from before this
+                    // node crashed.
                     if let Some(receipt) = self.receipt_of_deed(&event)? {
                         return Ok(Acted::Accepted(receipt));
                     }
@@ -401,7 +403,8 @@ impl Node {
         }
     }
 
-    /// Where the event stands, or one of the same call that says the same byte for byte, if the ledger has one.
+    /// Returns the receipt of the event, or of one with an identical body from the same request, if the ledger has
+    /// either.
     fn receipt_of_deed(&self, event: &Event) -> Result<Option<Receipt>> {
         if let Some(receipt) = self.receipt_of(event)? {
             return Ok(Some(receipt));
@@ -414,7 +417,7 @@ impl Node {
         twin.map_or(Ok(None), |twin| self.receipt_of(&twin))
     }
 
-    /// Where the event stands, if the ledger has it.
+    /// Returns the event's receipt if the ledger has it.
     pub fn receipt_of(&self, event: &Event) -> Result<Option<Receipt>> {
         let (view, id) = (self.view(), event.head().id());
         let Some(index) = Index::new(&view).event_index(&id)? else { return Ok(None) };
@@ -424,7 +427,7 @@ impl Node {
         Ok(Some(Receipt { id, height, time, index }))
     }
 
-    /// What the rules say to each of these bodies by itself on the newest state. Nothing is sent.
+    /// Dry-runs each body separately against the newest state. Nothing is sent.
     pub fn check_each(&self, member: MemberId, role: Role, bodies: &[Body]) -> Result<Vec<Result>> {
         let check = |body| match self.check(member, role, body) {
             Err(fault) if !fault.is_of_rules() => Err(fault),
@@ -433,7 +436,7 @@ impl Node {
         bodies.iter().map(check).collect()
     }
 
-    /// [`Self::act`] of a single deed without idempotency value or documents.
+    /// Calls [`Self::act`] for a single act without a request digest or documents.
     pub async fn deed(&self, member: MemberId, role: Role, act: Act) -> Result<Receipt> {
         self.act(member, role, &Body::new(Digest::ZERO, act)).await
     }
@@ -445,10 +448,10 @@ impl Node {
         self.author.sign(intent, body.to_bytes(), &|path| Index::new(&view).leaf(path))
     }
 
-    /// The number of the key with which the node signs for `member`, and the member's next key.
+    /// Returns the number of the current signing key of `member`, and the member's next key.
     ///
-    /// That one is made, or found where it was made before and never registered. It is kept in the node's folder and
-    /// signs as soon as the ledger knows it.
+    /// The next key is generated unless an unregistered one already exists. It is stored in the node's folder and used
+    /// as soon as the ledger knows it.
     pub fn next_key(&self, member: MemberId) -> Result<(KeyNumber, MemberKey)> {
         let view = self.view();
         let index = Index::new(&view);
@@ -464,7 +467,7 @@ impl Node {
         Ok((old, new))
     }
 
-    /// The roles of a member on the ledger.
+    /// Returns a member's roles on the ledger.
     pub fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
         let view = self.view();
         let index = Index::new(&view);
@@ -475,24 +478,24 @@ impl Node {
     }
 }
 
-/// The key of the store in `folder`.
+/// Reads the key of the store in `folder`.
 pub fn store_key(folder: &Folder) -> Result<StoreKey> {
     Ok(StoreKey::new(keyring::read_secret(&folder.keys().join(STORE_KEY))?))
 }
 
-/// The key with which the node in `folder` votes.
+/// Reads the validator key of the node in `folder`.
 pub fn validator_key(folder: &Folder) -> Result<ValidatorKey> {
     let key = ed25519_dalek::SigningKey::from_bytes(&keyring::read_secret(&folder.keys().join(VALIDATOR_KEY))?);
     Ok(ValidatorKey { key, used_marker: folder.keys().join(USED_MARKER) })
 }
 
-/// The name by which other nodes reach the node in `folder`. Makes its key if there is none.
+/// Returns the peer name of the node in `folder`, generating its node key if needed.
 pub fn peer_name(folder: &Folder) -> Result<NodeName> {
     let key = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, NODE_KEY)?);
     Ok(NodeName(key.verifying_key().to_bytes()))
 }
 
-/// The nodes that the one in `folder` connects with: those of its configuration, and the others of its network file.
+/// Returns the peers of the node in `folder`: those in its configuration, plus the other nodes in its network file.
 pub fn peers(folder: &Folder, config: &Config) -> Result<Vec<Peer>> {
     let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(silence::of_error));
     let mut peers = parsed.collect::<Result<Vec<Peer>>>()?;
@@ -505,11 +508,11 @@ pub fn peers(folder: &Folder, config: &Config) -> Result<Vec<Peer>> {
     Ok(peers)
 }
 
-/// Makes a new validator key for the node in `folder`, which is stopped: in place of one that was used and may not sign
-/// any more. What was the old key's is kept beside, under its name.
+/// Replaces the validator key of the stopped node in `folder`, for when the old key may no longer sign. The old key's
+/// files are renamed with a suffix that identifies it.
 ///
-/// Refused where the present key signs, for the chain would lack its vote until the new one is taken in; and where it is
-/// the only validator, for nobody is left who could take in another.
+/// Fails if the current key still signs, because the chain would lack its vote until the new one is admitted. Also
+/// fails if it is the only validator, because none would be left to admit the new key.
 pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
     let store = Store::open(&folder.store(), &store_key(folder)?, &Options::default())?;
     let standing = chain::standing(&store.view())?;
@@ -528,7 +531,7 @@ pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
         }
         name = public.0;
     }
-    // The key first: cut off behind it, nothing signs, and the next try goes on.
+    // Move the key first: after a crash here nothing can sign, and a retry resumes.
     let name = keyring::to_hex(name.first_chunk::<4>().unwrap_or(&[0; 4]));
     for place in [path.clone(), folder.keys().join(USED_MARKER), folder.signing()] {
         set_aside(&place, &name)?;
@@ -540,10 +543,10 @@ pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
     Ok(keyring::public_key(&new.key))
 }
 
-/// Why the validator in `folder` will not sign again, if it will not.
+/// Returns the reason why the validator in `folder` can never sign again, if there is one.
 fn why_silent(folder: &Folder, validator: &ValidatorKey, standing: &Standing) -> Result<Option<Fault>> {
     match outlook(&folder.signing(), validator, standing) {
-        // It follows for now, and then signs.
+        // It only follows for now, and signs again later.
         Ok(ConsensusRole::LostLog(_)) => Ok(None),
         Ok(role) => Ok(silence::of_role(&role)),
         Err(cause @ Error::Signing(SigningError::Unreadable(_) | SigningError::Foreign)) => {
@@ -553,7 +556,7 @@ fn why_silent(folder: &Folder, validator: &ValidatorKey, standing: &Standing) ->
     }
 }
 
-/// Renames what lies at `path`, if anything does, with `name` at its end.
+/// Renames `path` by appending `.name`, if it exists.
 fn set_aside(path: &Path, name: &str) -> Result {
     if !path.exists() {
         return Ok(());
@@ -567,26 +570,26 @@ fn member_row(member: MemberId, info: &MemberInfo) -> Row {
     Row { table: tables::MEMBER, key: member.0.to_be_bytes().to_vec(), value: Some(info.to_wire()) }
 }
 
-/// Whether an event was refused because of its number alone.
+/// Returns true if an event was refused only because of its counter.
 pub(crate) fn is_about_number(fault: &Fault) -> bool {
     is_ahead(fault) || [Rule::EventNumberUsed, Rule::EventNumberOld].map(Code::Rule).contains(&fault.code())
 }
 
-/// Whether an event was refused because those before it are not there yet.
+/// Returns true if an event was refused because its predecessors are not committed yet.
 pub(crate) fn is_ahead(fault: &Fault) -> bool {
     fault.code() == Code::Rule(Rule::EventNumberAhead)
 }
 
-/// After so long an event that was too far ahead is handed in again.
+/// The delay before resubmitting an event whose counter was too far ahead.
 const AHEAD_PAUSE: Duration = Duration::from_millis(200);
 
-/// How long an event that was spread has for an answer before it is spread once more; each time twice as long.
+/// The initial interval between broadcasts of a pending event; it doubles each time.
 const FIRST_PAUSE: Duration = Duration::from_secs(2);
-/// After a pause longer than this the newest state is asked what became of it.
+/// Once the interval exceeds this, the event is also checked against the newest state.
 const PATIENT_PAUSE: Duration = Duration::from_secs(3);
 const LAST_PAUSE: Duration = Duration::from_secs(60);
 
-/// How often an event is signed anew because of its number.
+/// Maximum number of retries after counter errors.
 const MOST_TRIES: u32 = 300;
 
 const VALIDATOR_KEY: &str = "validator.key";

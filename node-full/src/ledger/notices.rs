@@ -20,8 +20,8 @@ use medproof_core::{
 use medproof_rules::body::number;
 use medproof_store::View;
 
-/// The notice about a lot or a whole product, for a client whose newest header is at `have`; `None` where it is not recalled or
-/// withdrawn.
+/// Builds the notice for a lot or a whole product, for a client whose newest header is at `have`. Returns `None` unless
+/// it is recalled or withdrawn.
 pub fn notice(view: &View, code: ProductCode, lot: Option<Lot>, have: Option<Height>) -> Result<Option<Notice>> {
     let index = Index::new(view);
     let Some((product, leaf)) = index.product(&code)? else { return Ok(None) };
@@ -44,7 +44,7 @@ pub fn notice(view: &View, code: ProductCode, lot: Option<Lot>, have: Option<Hei
     }))
 }
 
-/// The newest event that brought the lot or product into `state`.
+/// Returns the newest event that put the lot or product into `state`.
 fn ordered(
     index: &Index<'_>,
     product: &ProductCode,

@@ -1,4 +1,4 @@
-//! Calls to other servers: over TLS, or on this machine, and no further than to the server that was named.
+//! Outgoing HTTP requests: TLS or loopback only, and no redirects.
 
 use crate::{
     api::fault::{Fault, Result},
@@ -13,8 +13,8 @@ use ureq::{
 };
 use url::{Host, Url};
 
-/// Builds an HTTP client that follows no redirect and calls only [safe](is_safe) URLs. It uses the proxy of the environment,
-/// except for loopback hosts. `authorities` is a PEM file with CA certificates; the default is the machine's own.
+/// Builds an HTTP client that follows no redirects and requests only [safe](is_safe) URLs. It uses the environment's
+/// proxy, except for loopback hosts. `authorities` is a PEM file with CA certificates, and defaults to the system's.
 pub(crate) fn agent(authorities: Option<&Path>, timeout: Duration) -> Result<Agent> {
     agent_with_proxy(authorities, timeout, Proxy::try_from_env())
 }
@@ -27,7 +27,8 @@ fn agent_with_proxy(authorities: Option<&Path>, timeout: Duration, proxy: Option
     Ok(agent.proxy(proxy).middleware(route).build().into())
 }
 
-/// Refuses unsafe URLs before connecting. Sends loopback calls directly: a proxy would read them, and reach its own machine.
+/// Rejects unsafe URLs before connecting. Loopback requests bypass the proxy, which could read them and would connect
+/// to its own host.
 fn route(request: Request<SendBody<'_>>, next: MiddlewareNext<'_>) -> std::result::Result<Response<Body>, ureq::Error> {
     let host = request.uri().host().unwrap_or_default().to_owned();
     if !is_safe(&request.uri().to_string()) {
@@ -60,7 +61,7 @@ fn system_certificates() -> Vec<Certificate<'static>> {
     loaded.certs.iter().map(|der| Certificate::from_der(der).to_owned()).collect()
 }
 
-/// The password or secret key in a file that only its owner may read.
+/// Reads a password or secret key from an owner-only file.
 pub(super) fn secret(path: &Path) -> Result<String> {
     let text = String::from_utf8(folder::read_private(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
     Ok(text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())
@@ -73,8 +74,8 @@ pub(crate) fn is_safe(address: &str) -> bool {
 
 /// Parses a [safe](is_safe) URL as the HTTP client will.
 ///
-/// The client's parser is lenient, and browsers follow some of these URLs too. So a URL counts only if the WHATWG parser finds
-/// the same scheme, host and port in it.
+/// The client's parser is lenient, and browsers follow some of these URLs too, so a URL is accepted only if the WHATWG
+/// parser finds the same scheme, host and port.
 pub(crate) fn safe_uri(address: &str) -> Option<Uri> {
     let (url, uri) = (Url::parse(address).ok()?, address.parse::<Uri>().ok()?);
     let (authority, host) = (uri.authority()?, uri.host()?);
@@ -215,7 +216,7 @@ mod tests {
         let (agent, proxy_requests) = proxied();
         for host in ["127.0.0.1", "localhost"] {
             let (address, requests) = server(204);
-            // Settings of a single request, as the witness and S3 clients have them, must not bring the proxy back.
+            // Per-request settings, as the witness and S3 clients use, must not re-enable the proxy.
             let request = agent.get(format!("http://{host}:{}/a", address.port())).config().http_status_as_error(false);
             assert_eq!(request.build().call().expect("an answer").status(), 204);
             assert_eq!(requests.try_recv().as_deref(), Ok("GET /a HTTP/1.1"));

@@ -1,4 +1,4 @@
-//! What this node knows of the others, and what follows from it: who votes, whose clock is off, whether there is a quorum.
+//! Tracks the other nodes' reports, and derives who votes, whose clock is off and whether there is a quorum.
 
 use super::{
     keyring::to_hex,
@@ -23,27 +23,27 @@ pub(crate) struct Peers {
 #[derive(Debug, Default)]
 struct Peer {
     owner: Owner,
-    /// Whether the configuration names it. Of others this node hears through its peers.
+    /// Whether the configuration lists it. Other nodes are known only through gossip.
     is_listed: bool,
     is_connected: bool,
     newest: Option<(Instant, Report)>,
     /// Its clock minus ours in its last report.
     sample_ms: Option<i64>,
-    /// The last sample that agreed with the one before. Reports that come late, as after a pause, do not agree.
+    /// The last sample that agreed with its predecessor. This filters out delayed reports, such as those after a pause.
     clock_ms: i64,
 }
 
-/// All nodes at one moment.
+/// A snapshot of all nodes' status.
 #[derive(Debug)]
 pub(crate) struct Survey {
-    /// This node comes first.
+    /// All nodes, starting with this one.
     pub(crate) nodes: Vec<Surveyed>,
     pub(crate) has_quorum: bool,
-    /// How far the chain is.
+    /// The chain's height.
     pub(crate) height: u64,
 }
 
-/// One node, or a validator whose node is unknown.
+/// The status of one node, or of a validator whose node is unknown.
 #[derive(Debug)]
 pub(crate) struct Surveyed {
     pub(crate) name: Option<NodeName>,
@@ -52,24 +52,24 @@ pub(crate) struct Surveyed {
     pub(crate) condition: Condition,
     /// Its report, if that is fresh.
     pub(crate) report: Option<Report>,
-    /// With a report: its clock minus the validators' median.
+    /// Its clock minus the validators' median; only meaningful with a report.
     pub(crate) clock_ms: i64,
 }
 
 impl Peers {
-    /// Notes a node of the configuration.
+    /// Records a node from the configuration.
     pub(crate) fn list(&mut self, name: NodeName) {
         self.known.entry(name).or_default().is_listed = true;
     }
 
-    /// Notes whose node `name` is, unless it has said so itself.
+    /// Records the owner of node `name`, unless the node has reported it itself.
     pub(crate) fn introduce(&mut self, name: NodeName, owner: Owner) {
         if let Some(peer) = self.entry(name).filter(|peer| peer.newest.is_none()) {
             peer.owner = owner;
         }
     }
 
-    /// Whose nodes they are, by their names in hexadecimal.
+    /// Returns the nodes' owners, keyed by hexadecimal node name.
     pub(crate) fn owners(&self) -> BTreeMap<String, Owner> {
         self.known
             .iter()
@@ -78,7 +78,7 @@ impl Peers {
             .collect()
     }
 
-    /// Notes a report that arrived `at` a moment when this node's clock said `time`.
+    /// Records a report that arrived at the instant `at`, when this node's clock read `time`.
     pub(crate) fn hear(&mut self, name: NodeName, owner: Owner, report: Report, (at, time): (Instant, UnixMillis)) {
         let Some(peer) = self.entry(name) else { return };
         let sample_ms = report.time_ms.wrapping_sub(time.0).cast_signed();
@@ -88,7 +88,7 @@ impl Peers {
         (peer.owner, peer.newest) = (owner, Some((at, report)));
     }
 
-    /// Notes, once a second, who is connected and how far the chain is.
+    /// Records the connected peers and the chain's height. Called once a second.
     pub(crate) fn tick(&mut self, connected: &[NodeName], height: u64) {
         connected.iter().for_each(|name| self.list(*name));
         self.known.iter_mut().for_each(|(name, peer)| peer.is_connected = connected.contains(name));
@@ -98,7 +98,7 @@ impl Peers {
         }
     }
 
-    /// How this node and the others are, where `set` signs the next block.
+    /// Computes the status of all nodes, given the `set` that signs the next block.
     pub(crate) fn survey(
         &self,
         (name, owner, report): (NodeName, Owner, Report),
@@ -118,7 +118,7 @@ impl Peers {
                 .filter(|node| node.power > 0)
                 .filter_map(|node| Some((node.clock_ms, node.report.as_ref()?.height)))
         };
-        // Between two medians a node believes the one that is nearer to its own clock.
+        // If there are two medians, use the one closer to this node's clock.
         let clock_ms =
             medians(reporting().map(|(clock_ms, _)| clock_ms)).min_by_key(|ms| ms.unsigned_abs()).unwrap_or(0);
         let height = medians(reporting().map(|(_, height)| height)).fold(own_height, u64::max);
@@ -131,7 +131,7 @@ impl Peers {
         Survey { has_quorum: set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum()), nodes, height }
     }
 
-    /// The validators that none of `nodes` claims. They may be among those that have never reported.
+    /// Returns the validators that none of `nodes` claims. They may be among the nodes that have never reported.
     fn without_node(&self, powers: &BTreeMap<String, u32>, nodes: &[Surveyed]) -> Vec<Surveyed> {
         let may_be_there =
             nodes.iter().any(|node| node.condition == Condition::Unreported && node.owner.validator.is_none());
@@ -156,7 +156,7 @@ impl Peer {
         self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < SILENCE).map(|(_, report)| report)
     }
 
-    /// With the condition that it has without a fresh report.
+    /// Builds the node's status, with the condition that applies if it has no fresh report.
     fn surveyed(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> Surveyed {
         Surveyed {
             name: Some(name),
@@ -174,7 +174,7 @@ impl Peer {
 }
 
 impl Survey {
-    /// Whether this node has connections, and reports have stopped on all of them.
+    /// Returns true if this node has connections but reports have stopped on all of them.
     pub(crate) fn hears_nobody(&self) -> bool {
         let others = || self.nodes.iter().skip(1).filter(|node| node.condition != Condition::Unreachable);
         others().next().is_some() && others().all(|node| node.condition == Condition::Silent)
@@ -182,7 +182,8 @@ impl Survey {
 }
 
 impl Surveyed {
-    /// Whether it counts towards the quorum. One that is behind catches up when the chain waits for it.
+    /// Returns true if the node counts towards the quorum. A lagging node does, because it catches up while the chain
+    /// waits.
     pub(crate) fn votes(&self) -> bool {
         let signs = |report: &Report| report.signing == Signing::Yes && self.clock_ms.unsigned_abs() <= CLOCK_BOUND_MS;
         self.power > 0 && self.report.as_ref().map_or(self.condition == Condition::Unreported, signs)
@@ -203,7 +204,7 @@ impl Surveyed {
     }
 }
 
-/// The value in the middle, or the two.
+/// Returns the middle value, or both middle values for an even count.
 fn medians<T: Ord>(values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
     let mut values: Vec<T> = values.collect();
     values.sort();
@@ -211,20 +212,21 @@ fn medians<T: Ord>(values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
     values.into_iter().skip(count.saturating_sub(1) / 2).take(2 - count % 2)
 }
 
-/// How far a first proposal's time may be from a validator's clock.
+/// Maximum difference between a first proposal's time and a validator's clock.
 pub(crate) const CLOCK_BOUND_MS: u64 = 10_000;
 
 /// Two clocks that are off by this much in opposite directions reach the bound.
 const CLOCK_WARNING_MS: i64 = CLOCK_BOUND_MS.cast_signed() / 2;
 const JITTER_MS: u64 = 250;
 
-/// For how long a report is fresh.
+/// Maximum age of a fresh report.
 pub(crate) const SILENCE: Duration = Duration::from_secs(5);
 
-/// A node is behind if it lacks a block after this many seconds. More than [`SILENCE`], or a dead one would seem behind first.
+/// The number of seconds after which a node that lacks a block is behind. It exceeds [`SILENCE`], or a dead node would
+/// first appear to be behind.
 const BEHIND_TICKS: usize = 8;
 
-/// A peer can invent nodes; those of the configuration always have room.
+/// Maximum number of tracked nodes, since a peer can invent them. Configured nodes are always tracked.
 const MAX_NODES: usize = 512;
 
 #[cfg(test)]
@@ -242,7 +244,7 @@ mod tests {
         (NodeName([number; 32]), Owner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
     }
 
-    /// Node 0 of four validators has heard `reports`, and looks `later`.
+    /// Returns the status that node 0 of four validators computes `later` after receiving `reports`.
     fn seen(reports: &[(NodeName, Owner, Report)], connected: &[u8], later: Duration) -> (Vec<Condition>, bool) {
         let (mut peers, start) = (Peers::default(), Instant::now());
         for (name, owner, report) in reports.iter().cloned() {

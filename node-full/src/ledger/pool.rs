@@ -1,8 +1,8 @@
-//! Events that wait for a block, and who waits for them.
+//! The pool of events waiting for a block, and their waiters.
 //!
-//! Events wait in bundles: those of a bundle go into one block together, or none of them does. Most bundles are one
-//! event. A bundle leaves the pool when all its events are in a decided block, or when it is refused: with a block
-//! that was decided, or against the newest state where no block is made of refusals alone.
+//! Events wait in bundles, which enter a block entirely or not at all. Most bundles hold one event. A bundle leaves the
+//! pool when all its events are in a decided block, or when it is refused. A refusal takes effect when a block is
+//! decided, or is checked against the newest state if there are no events to build a block from.
 
 use crate::{
     api::{
@@ -24,16 +24,16 @@ use std::{
 };
 use tokio::sync::{Notify, oneshot};
 
-/// What became of a bundle.
+/// The outcome of a bundle.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// Its events are in blocks that the quorum signed, and on disk: where each stands, in the bundle's order.
+    /// All its events are in certified blocks on disk. Holds their receipts, in bundle order.
     Accepted(Vec<Receipt>),
-    /// The rules refuse the event at this place of the bundle; none of them is in a block.
+    /// The rules refused the event at this index; none of the events is in a block.
     Refused(usize, Fault),
 }
 
-/// Where an accepted event stands.
+/// The position of a committed event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Receipt {
     /// The event's id.
@@ -42,11 +42,11 @@ pub struct Receipt {
     pub height: Height,
     /// The block's time.
     pub time: UnixMillis,
-    /// The event's place in the log.
+    /// The event's log index.
     pub index: LeafIndex,
 }
 
-/// Events that belong together, under a name that follows from them.
+/// Events that must enter a block together, identified by the hash of their ids.
 #[derive(Clone, Debug)]
 pub struct Bundle {
     name: Digest,
@@ -54,7 +54,7 @@ pub struct Bundle {
     len_bytes: usize,
 }
 
-/// Bundles that wait for a block, first come, first served.
+/// The bundles waiting for a block, in arrival order.
 #[derive(Debug, Default)]
 pub struct Pool {
     waiting: Mutex<Waiting>,
@@ -63,10 +63,10 @@ pub struct Pool {
 
 #[derive(Debug, Default)]
 struct Waiting {
-    /// Names in the order in which they came; those that have left are passed over.
+    /// Bundle names in arrival order. Those that have left the pool are skipped.
     order: VecDeque<Digest>,
     entries: HashMap<Digest, Entry>,
-    /// The bundles that an event is in, by its id.
+    /// The bundles that contain each event, by event id.
     of_event: HashMap<Digest, Vec<Digest>>,
     len_bytes: usize,
 }
@@ -79,7 +79,7 @@ struct Entry {
 }
 
 impl Bundle {
-    /// Events that go into one block together; they are kept in this order.
+    /// Creates a bundle, preserving the order of `events`.
     pub fn new(events: Vec<Event>) -> Self {
         let len_bytes =
             events.iter().map(|event| event.body().len() + event.head().to_wire().len() + EVENT_OVERHEAD_BYTES);
@@ -87,22 +87,23 @@ impl Bundle {
         Self { name: sha256(&ids), len_bytes: len_bytes.sum(), events: events.into() }
     }
 
-    /// Its name.
+    /// Returns the bundle's name.
     pub const fn name(&self) -> &Digest {
         &self.name
     }
 
-    /// Its events.
+    /// Returns the bundle's events.
     pub fn events(&self) -> &[Event] {
         &self.events
     }
 }
 
 impl Pool {
-    /// Adds a bundle; the answer comes when its fate is known. The same bundle twice has one fate.
+    /// Adds a bundle and returns a receiver for its outcome. Adding the same bundle twice gives both callers the same
+    /// outcome.
     ///
-    /// Refuses with `node.busy` when the pool is full, and with `node.capture.block` what fits into no block: it would
-    /// keep from being proposed whatever came after it.
+    /// Fails with `node.busy` if the pool is full, and with `node.capture.block` if the bundle is too large for any
+    /// block, since it would block everything queued after it.
     pub fn add(&self, bundle: Bundle) -> Result<oneshot::Receiver<Outcome>> {
         if bundle.len_bytes > MAX_PROPOSED_BYTES || bundle.events.len() > MAX_BLOCK_EVENTS {
             return Err(Fault::new(Code::NodeCaptureBlock));
@@ -132,12 +133,12 @@ impl Pool {
         Ok(outcome)
     }
 
-    /// Whether the bundle waits already.
+    /// Returns true if the bundle is already in the pool.
     pub fn holds(&self, bundle: &Bundle) -> bool {
         self.lock().entries.contains_key(&bundle.name)
     }
 
-    /// The event with this id, if it waits by itself.
+    /// Returns the event with this id if it is pending in a bundle of its own.
     pub fn event(&self, id: &Digest) -> Option<Event> {
         let waiting = self.lock();
         let bundles = waiting.of_event.get(id)?.iter().filter_map(|name| waiting.entries.get(name));
@@ -146,7 +147,8 @@ impl Pool {
         alone.next().cloned()
     }
 
-    /// The first bundles, up to `most_bytes` and `most_events`, but for those that are larger by themselves.
+    /// Returns the oldest bundles that fit in `most_bytes` and `most_events`, skipping any that exceed the limits
+    /// alone.
     pub fn first(&self, most_bytes: usize, most_events: usize) -> Vec<Bundle> {
         let waiting = self.lock();
         let (mut len_bytes, mut events) = (0, 0);
@@ -161,7 +163,7 @@ impl Pool {
         fitting.map(|entry| entry.bundle.clone()).collect()
     }
 
-    /// Takes note that an event is in a block; those who wait for a bundle are told when all its events are.
+    /// Records that an event is in a block. A bundle's waiters are notified once all its events are.
     pub fn accept(&self, receipt: Receipt) {
         let mut waiting = self.lock();
         for name in waiting.of_event.get(&receipt.id).cloned().unwrap_or_default() {
@@ -175,26 +177,26 @@ impl Pool {
         }
     }
 
-    /// Tells those who wait for the bundle `name` that the rules refuse its event at `place`, and forgets it.
+    /// Removes the bundle `name`, and notifies its waiters that the rules refused the event at `place`.
     pub fn refuse(&self, name: &Digest, place: usize, refusal: Fault) {
         let entry = self.lock().remove(name);
         for answer in entry.into_iter().flat_map(|entry| entry.answers) {
-            // Nobody waits any more: the outcome stands all the same.
+            // The waiter may be gone, which does not change the outcome.
             let _ = answer.send(Outcome::Refused(place, refusal.clone()));
         }
     }
 
-    /// Number of events that wait.
+    /// Returns the number of pending events.
     pub fn len(&self) -> usize {
         self.lock().of_event.len()
     }
 
-    /// Whether no event waits.
+    /// Returns true if no event is pending.
     pub fn is_empty(&self) -> bool {
         self.lock().entries.is_empty()
     }
 
-    /// Resolves when an event waits.
+    /// Waits until the pool is not empty.
     pub async fn some(&self) {
         loop {
             let arrived = self.arrived.notified();
@@ -236,19 +238,19 @@ impl Entry {
             self.bundle.events.iter().zip(0..).map(|(event, place)| (event.head().id(), place)).collect();
         self.receipts.sort_by_key(|receipt| places.get(&receipt.id).copied());
         for answer in self.answers {
-            // Nobody waits any more: the outcome stands all the same.
+            // The waiter may be gone, which does not change the outcome.
             let _ = answer.send(Outcome::Accepted(self.receipts.clone()));
         }
     }
 }
 
-/// The most bytes that wait.
+/// Maximum total size of pending bundles.
 const MAX_POOL_BYTES: usize = 64 << 20;
 
-/// The most events that wait, and a bundle more.
+/// Maximum number of pending events; the last bundle may exceed it.
 const MAX_POOL_EVENTS: usize = 40_000;
 
-/// What a block needs for an event besides head and body.
+/// The space that an event takes in a block apart from its head and body.
 const EVENT_OVERHEAD_BYTES: usize = 4 + 7 + 4 + 64;
 
 #[cfg(test)]
@@ -327,7 +329,7 @@ mod tests {
         let pool = Pool::default();
         let whole = pool.add(bundle(&[1, 2, 3])).expect("room");
         let single = pool.add(bundle(&[4])).expect("room");
-        // What is larger than a block by itself keeps nothing out of it.
+        // A bundle that exceeds the limit alone does not block later ones.
         assert_eq!(counters(&pool.first(usize::MAX, 2)), [[4]]);
         assert_eq!(counters(&pool.first(usize::MAX, 3)), [[1, 2, 3]]);
         // Another validator may have put them into blocks of its own, in any order.

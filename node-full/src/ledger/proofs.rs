@@ -1,4 +1,4 @@
-//! Answering questions with proofs: what a client asks, proved against the newest header.
+//! Builds proofs for client queries against the newest header.
 
 use crate::{
     api::{
@@ -26,10 +26,10 @@ use medproof_store::{StoreError, View};
 use std::collections::BTreeSet;
 use typed_arena::Arena;
 
-/// What the text of a scan asks for: the keys of its reading.
+/// Parses a scan and returns the keys to prove.
 ///
-/// Of several readings that of the scan as it stands, if there is one: clients read it so that know no others, and those that
-/// do ask for [each by itself](medproof_core::plain::scan_codes).
+/// For an ambiguous scan, uses the unrepaired reading if there is one, because that is the only reading older clients
+/// know. Newer clients request [each reading separately](medproof_core::plain::scan_codes).
 pub fn questions(scan: &str) -> Result<Vec<Key>> {
     match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => Ok(scan_keys(&reading)),
@@ -42,12 +42,12 @@ pub fn questions(scan: &str) -> Result<Vec<Key>> {
     }
 }
 
-/// Refuses more scans than one call takes. Callers check this before they parse any of them.
+/// Rejects a request with too many scans. Call this before parsing any of them.
 pub(crate) fn check_scan_count(count: usize) -> Result {
     if count > MAX_KEYS { Err(Fault::new(Code::ProofKeys).with("most", MAX_KEYS)) } else { Ok(()) }
 }
 
-/// The proof about `questions`, the keys of each scan, for a client whose newest header is at `have`.
+/// Builds the proof for `questions` (the keys of each scan) for a client whose newest header is at `have`.
 pub fn prove(view: &View, questions: &[Vec<Key>], have: Option<Height>) -> Result<Proof> {
     let keys: BTreeSet<Key> = questions.iter().flatten().cloned().collect();
     if keys.is_empty() || keys.len() > MAX_KEYS {
@@ -65,7 +65,7 @@ pub fn prove(view: &View, questions: &[Vec<Key>], have: Option<Height>) -> Resul
     Proof::new(keys.into_iter().collect(), hand_overs, header, certificate, state).map_err(malformed)
 }
 
-/// What the newest state has about the keys of one reading.
+/// Looks up the keys of one reading in the newest state.
 pub(crate) fn facts(view: &View, keys: &[Key]) -> Result<Facts> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
     let mut asked = Asked::new(view, &values);
@@ -73,10 +73,10 @@ pub(crate) fn facts(view: &View, keys: &[Key]) -> Result<Facts> {
     asked.check(derived)
 }
 
-/// All packs of `product`, a canonical code, whose paths begin with `prefix`.
+/// Builds a proof of all packs of `product` (a canonical code) whose paths start with `prefix`.
 ///
-/// Refused for a product whose serials can be guessed, and for more packs than are needed to hide one: the fault says how
-/// many bits to use.
+/// Fails if the product's serials are guessable, or if the bucket has more packs than are needed to hide one. In that
+/// case the error gives the number of bits to use.
 pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<Height>) -> Result<Bucket> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
     let mut asked = Asked::new(view, &values);
@@ -101,8 +101,8 @@ pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<H
     })
 }
 
-/// What a client whose newest header is at `from`, and whose log has `size` entries, needs to reach
-/// the newest header.
+/// Builds the update that brings a client to the newest header. The client's newest header is at `from` and its log has
+/// `size` entries.
 pub fn update(view: &View, from: Height, size: Option<TreeSize>) -> Result<Update> {
     let (header, certificate) = newest(view)?;
     let size = match size {
@@ -119,12 +119,12 @@ pub fn update(view: &View, from: Height, size: Option<TreeSize>) -> Result<Updat
     Ok(Update { hand_overs: hand_overs(view, Some(from))?, header, certificate, consistency })
 }
 
-/// The changes of the set after `have`; none for a client that did not say where it is.
+/// Returns the validator set changes after `have`, or none if the client sent no height.
 fn hand_overs(view: &View, have: Option<Height>) -> Result<Vec<HandOver>> {
     have.map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))
 }
 
-/// The newest header with its certificate, which the first block brings.
+/// Returns the newest header and its certificate. Fails before the first block.
 fn newest(view: &View) -> Result<(Header, Certificate)> {
     let header = tip(view)?.clone();
     let certificate = view.certificate(header.height())?;
@@ -135,11 +135,12 @@ fn too_large(fitting_bits: u8) -> Fault {
     Fault::new(Code::ProofBucketSize).with("bits", fitting_bits.clamp(MIN_BITS, MAX_BITS))
 }
 
-/// How long a prefix must be for about [`HIDING_PACKS`]: whoever is told so asks once more, however large the product is.
+/// Estimates the prefix length that selects about [`HIDING_PACKS`] packs, so a client needs only one retry however
+/// large the product is.
 fn fitting_bits(view: &View, prefix: &Prefix) -> Result<u8> {
     let mut bits = prefix.len_bits();
     while bits < MAX_BITS {
-        // Paths are hashes: one part of the prefix has about as many packs as any other.
+        // Paths are hashes, so packs are spread evenly under the prefix.
         let part = Prefix::new(prefix.first(), bits);
         if let Some(proof) = view.prove_bucket(&part, &[])? {
             let halvings = packs_in(&proof, &part).div_ceil(HIDING_PACKS).next_power_of_two().ilog2();
@@ -154,15 +155,15 @@ fn packs_in(bucket: &BucketProof, prefix: &Prefix) -> usize {
     bucket.as_state_proof().leaves().filter(|(path, _)| prefix.contains(path)).count()
 }
 
-/// Among how many packs the one that somebody asks about is hidden, at least half as many and at most twice: each is about
-/// 370 bytes to load.
+/// Target number of packs among which the queried one is hidden. A bucket has between half and twice this number. Each
+/// pack adds about 370 bytes.
 const HIDING_PACKS: usize = 64;
 
 fn malformed(cause: DecodeError) -> Fault {
     Fault::new(Code::ProofSize).with("cause", cause.code())
 }
 
-/// The store as what leaves are derived from: remembers which paths were asked.
+/// A leaf source that reads from the store and records every path it reads.
 struct Asked<'a> {
     view: &'a View,
     values: &'a Arena<Vec<u8>>,
@@ -175,7 +176,7 @@ impl<'a> Asked<'a> {
         Self { view, values, paths: BTreeSet::new(), failed: None }
     }
 
-    /// A failed read first, then what is wrong with the leaves.
+    /// Returns a store error if a read failed, and otherwise the result of the derivation.
     fn check<T>(&mut self, derived: std::result::Result<T, ProofGap>) -> Result<T> {
         if let Some(cause) = self.failed.take() {
             return Err(cause.into());

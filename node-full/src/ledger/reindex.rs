@@ -1,4 +1,4 @@
-//! Fits the index in the ledger's file to the node's role at PostgreSQL, which an operator may change.
+//! Adapts the local index to the node's PostgreSQL role, which the operator can change.
 
 use super::{
     chain::{self, Ledger},
@@ -15,7 +15,7 @@ use crate::api::{
 use medproof_core::{genesis::Genesis, header::Height};
 use medproof_store::{Options, Row, RowRange, Store, StoreKey};
 
-/// A reader drops its index of items. Any other node that lacks one executes all blocks again.
+/// Drops the item index on a reader. On any other node, rebuilds a missing item index by replaying all blocks.
 pub(super) fn fit(store: &Store, role: Option<ServerRole>, folder: &Folder, genesis: &Genesis) -> Result {
     let has_rows = |table| store.view().rows(table, &RowRange::prefix(&[], 1)).map(|rows| !rows.is_empty());
     if role != Some(ServerRole::Write) && has_rows(feed::TABLE)? {
@@ -28,7 +28,7 @@ pub(super) fn fit(store: &Store, role: Option<ServerRole>, folder: &Folder, gene
     }
 }
 
-/// Empties the tables of items, and notes that.
+/// Clears the item tables and records that they are empty.
 pub(super) fn drop_items(store: &Store) -> Result {
     store.replace_rows(
         &tables::OF_ITEMS,
@@ -49,7 +49,7 @@ fn replay(store: &Store, folder: &Folder, genesis: &Genesis) -> Result {
             chain::decided(&view, Height(height))?.ok_or_else(|| Fault::new(Code::NodeBlock).with("height", height))?;
         second.apply(&decided.block, decided.certificate)?;
     }
-    // An earlier try may have left rows.
+    // An earlier attempt may have left rows behind.
     drop_items(store)?;
     store.copy_rows(&second.view(), |table| tables::OF_ITEMS.contains(&table))?;
     store.replace_rows(&[tables::WITHOUT_ITEMS], &[])?;

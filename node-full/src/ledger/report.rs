@@ -1,12 +1,12 @@
-//! What each node tells the others of itself, once a second. No vote and no verdict depends on it.
+//! The status report that each node sends to its peers once a second. No vote or verdict depends on it.
 //!
 //! ```text
 //! report = "MPST" ‖ JSON
 //! claim  = a signature over "medproof node claim" ‖ chain id 32 ‖ node name 32
 //! ```
 //!
-//! The network proves which node a report comes from; the claims prove whose node that is. Older programs read the first
-//! four bytes as too many events, and drop the message.
+//! The network authenticates the sending node, and the claims prove who owns it. Older versions read the first four
+//! bytes as an oversized event count and drop the message.
 
 use super::{
     index::Index,
@@ -32,33 +32,33 @@ pub(crate) struct Signed {
     member: Option<(u32, u16, String)>,
 }
 
-/// How a node is, by its own account.
+/// A node's self-reported status.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub(crate) struct Report {
     pub(crate) height: u64,
-    /// Its clock, Unix ms.
+    /// The node's clock, in Unix ms.
     pub(crate) time_ms: u64,
     pub(crate) signing: Signing,
     pub(crate) version: String,
     pub(crate) rules_version: u32,
 }
 
-/// Whether its validator key may sign.
+/// Signing state of the node's validator key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Signing {
     Yes,
-    /// As soon as it is past its old votes.
+    /// The key will sign once the chain has passed its earlier votes.
     Later,
     #[serde(other)]
     No,
 }
 
-/// Whose node it is.
+/// The owner of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub(crate) struct Owner {
     pub(crate) member: Option<u32>,
-    /// Its validator key, hexadecimal, in force or not.
+    /// The validator key in hex, whether or not it is in the active set.
     pub(crate) validator: Option<String>,
 }
 
@@ -75,16 +75,16 @@ impl Signed {
         [MAGIC, &serde_json::to_vec(self).unwrap_or_default()].concat()
     }
 
-    /// `None` for every other message.
+    /// Parses a report. Returns `None` for any other message.
     pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let signed: Self =
             serde_json::from_slice(bytes.strip_prefix(MAGIC).filter(|json| json.len() <= MAX_BYTES)?).ok()?;
-        // It reaches terminals and logs.
+        // Validate the version, because it is printed to terminals and logs.
         let version = &signed.report.version;
         (version.len() <= 32 && version.bytes().all(|byte| byte.is_ascii_graphic())).then_some(signed)
     }
 
-    /// The validator and the member that signed `claim`.
+    /// Returns the validator and the member that signed `claim`.
     pub(crate) fn owner(&self, claim: &[u8], index: &Index<'_>) -> Owner {
         let member = self.member.as_ref().filter(|(member, number, signature)| {
             let leaf = index.leaf(&index.paths().key(MemberId(*member), KeyNumber(*number)));
@@ -99,7 +99,7 @@ impl Signed {
     }
 }
 
-/// What a key signs to say that `node` is its node.
+/// Builds the message that a key signs to claim ownership of `node`.
 pub(crate) fn claim(chain_id: &Digest, node: NodeName) -> Vec<u8> {
     [&b"medproof node claim"[..], &chain_id.0, &node.0].concat()
 }

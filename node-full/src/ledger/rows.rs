@@ -1,13 +1,13 @@
-//! Rows that the node keeps outside blocks: audit log, answers that may be asked for again, reports.
+//! Node-local rows stored outside blocks: the audit log, cached responses and reports.
 
 use crate::api::fault::Result;
 
-/// A key with its value.
+/// A key-value pair.
 pub type Pair = (Vec<u8>, Vec<u8>);
 
-/// A row to be written, or removed where it has no value.
+/// A row to write, or to delete if it has no value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "a row is these things")]
+#[expect(clippy::exhaustive_structs, reason = "a row has exactly these fields")]
 pub struct Change {
     /// The table.
     pub table: &'static str,
@@ -17,23 +17,23 @@ pub struct Change {
     pub value: Option<Vec<u8>>,
 }
 
-/// Where rows are kept, durably.
+/// Durable storage for rows.
 pub trait Rows: Send + Sync + 'static {
-    /// The value at `key`.
+    /// Returns the value at `key`.
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
 
-    /// The first rows from `key` on.
+    /// Returns the first rows at or after `key`, up to the limit.
     fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>>;
 
-    /// The same, as far as their keys begin with `prefix`.
+    /// Like [`Self::from`], but stops at the first key that does not start with `prefix`.
     fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], most: usize) -> Result<Vec<Pair>> {
         Ok(self.from(table, key, most)?.into_iter().take_while(|(key, _)| key.starts_with(prefix)).collect())
     }
 
-    /// The last rows, or the last ones before the key `end`, the last one first.
+    /// Returns the last rows in descending order, or the last ones before `end` if it is given.
     fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>>;
 
-    /// Writes all of `changes`, or nothing.
+    /// Writes `changes` atomically.
     fn put(&self, changes: Vec<Change>) -> Result;
 }
 

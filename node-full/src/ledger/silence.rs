@@ -1,10 +1,10 @@
-//! Why this node's validator does not sign, or consensus ends, as people are told.
+//! User-facing errors that explain why the validator is not signing or why consensus stopped.
 
 use crate::api::{code::Code, fault::Fault};
 use medproof_consensus::{Error, Role, SigningError};
 use medproof_store::StoreError;
 
-/// Why a node in this role does not vote, if it has a validator key.
+/// Returns the reason why a node with a validator key does not vote in this role.
 pub fn of_role(role: &Role) -> Option<Fault> {
     match role {
         Role::LostSigningState => Some(Fault::new(Code::NodeSigningLost)),
@@ -16,7 +16,7 @@ pub fn of_role(role: &Role) -> Option<Fault> {
     }
 }
 
-/// Why consensus ended or did not begin: the store's own words where it was the store.
+/// Converts an error that stopped consensus or prevented its start. Store errors are passed through.
 pub fn of_error(error: Error) -> Fault {
     match &error {
         Error::Signing(SigningError::Spent) => Fault::new(Code::NodeSigningSpent),

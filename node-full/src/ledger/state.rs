@@ -1,4 +1,4 @@
-//! The store as the rules read it.
+//! Adapts the store to the state interface of the rules.
 
 use crate::api::{
     code::Code,
@@ -17,12 +17,12 @@ impl State for ViewState<'_> {
     }
 }
 
-/// The newest header of a chain that has begun.
+/// Returns the newest header. Fails if the chain has no genesis yet.
 pub fn tip(view: &View) -> Result<&Header> {
     view.tip().ok_or_else(|| Fault::new(Code::NodeState).with("leaf", "genesis"))
 }
 
-/// The chain's id; zero before its beginning.
+/// Returns the chain ID, or zero before genesis.
 pub fn chain_id(view: &View) -> &Digest {
     view.tip().map_or(&Digest::ZERO, Header::chain_id)
 }

@@ -1,4 +1,4 @@
-//! The staff member behind each dispensing and each undo.
+//! Records which staff member made each dispensing and each undo.
 //!
 //! The ledger names only the member. The node stores who made the request before it signs the event, under the request id
 //! that the event's body carries.
@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) struct Actor {
     pub(crate) subject: String,
     pub(crate) purpose: Option<Purpose>,
-    /// True for an undo with an amount: the patient had the medicine and brought it back. Other undos correct a mistake.
+    /// True for an undo with an amount, where the patient returned the medicine. Other undos correct a mistake.
     pub(crate) is_return: bool,
 }
 

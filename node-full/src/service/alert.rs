@@ -1,13 +1,13 @@
-//! The alert inbox: what somebody has to look at, and what became of it.
+//! The alert inbox: items that need review, and their outcomes.
 //!
 //! | table | key | value |
 //! |---|---|---|
 //! | alert | id | [`Alert`] |
-//! | alert-open | cause ‖ 0 ‖ id, until somebody said what became of it | nothing |
-//! | alert-same | SHA-256(cause ‖ 0 ‖ code ‖ 0 ‖ details), of what everybody may hand in | time, ms, u64 ‖ id, of the newest |
+//! | alert-open | cause ‖ 0 ‖ id, until the alert is resolved | nothing |
+//! | alert-same | SHA-256(cause ‖ 0 ‖ code ‖ 0 ‖ details), for deduplication | time, ms, u64 ‖ id, of the newest |
 //!
-//! Refusals and what waited in vain belong to the member whose staff it was about; what everybody may hand in, to all
-//! whom the node serves.
+//! Alerts about refusals and failed queued actions belong to the member whose staff was involved. Public submissions
+//! are visible to every member that the node serves.
 
 pub(crate) use crate::api::alert::{Alert, What};
 
@@ -27,7 +27,7 @@ use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 
 impl Alert {
-    /// A new alert.
+    /// Creates an alert.
     pub(crate) fn new(cause: &str, code: &str, now: UnixMillis, details: Value) -> Result<Self> {
         let chance: [u8; 32] = keyring::random()?;
         let chance = keyring::to_hex(chance.get(..8).unwrap_or_default());
@@ -44,19 +44,19 @@ impl Alert {
         })
     }
 
-    /// The same alert, of one member.
+    /// Restricts the alert to one member.
     #[must_use]
     pub(crate) fn of(self, member: MemberId) -> Self {
         Self { member: Some(member.0), ..self }
     }
 
-    /// Whether it concerns a member.
+    /// Returns true if `member` may see the alert.
     pub(crate) fn is_seen_by(&self, member: MemberId) -> bool {
         self.member.is_none_or(|own| own == member.0)
     }
 
-    /// The same alert, of which somebody says what became. Refused if too many said so before, and to whoever opened a
-    /// patient's data in an emergency: somebody else has to look at that.
+    /// Records an outcome. Fails if the outcome has been changed too often, or if a user tries to review their own
+    /// emergency access to patient data.
     pub(crate) fn settled(mut self, what: What, by: &str, now: UnixMillis) -> Result<Self> {
         if self.cause == "emergency" && self.details.get("subject").is_some_and(|subject| subject == by) {
             return Err(Fault::new(Code::AccessOwnEmergency));
@@ -69,7 +69,7 @@ impl Alert {
         Ok(self)
     }
 
-    /// The rows that keep it, or none if there was the same within the last hour.
+    /// Returns the rows that store the alert, or none if an identical one was raised within the last hour.
     pub(crate) fn once(&self, rows: &dyn Rows) -> Result<Vec<Change>> {
         let same = self.digest();
         let known = rows.get(SAME, &same)?;
@@ -82,13 +82,13 @@ impl Alert {
         Ok(changes)
     }
 
-    /// The row by which the same is known again.
+    /// Builds the row used to detect duplicates.
     fn newest(&self, same: &[u8; 32]) -> Change {
         let value = [&self.time_ms.to_be_bytes()[..], self.id.as_bytes()].concat();
         Change { table: SAME, key: same.to_vec(), value: Some(value) }
     }
 
-    /// The rows that keep it.
+    /// Returns the rows that store the alert.
     pub(crate) fn changes(&self) -> Result<Vec<Change>> {
         let value = serde_json::to_vec(self).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
         let is_open = self.outcome.is_none();
@@ -98,13 +98,13 @@ impl Alert {
         ])
     }
 
-    /// What is the same where the same was handed in.
+    /// Returns a digest that is equal for duplicate alerts.
     fn digest(&self) -> [u8; 32] {
         Sha256::digest(format!("{}\0{}\0{}", self.cause, self.code, self.details)).into()
     }
 }
 
-/// The names of the alerts of which nobody said yet what became of them, the newest first.
+/// Returns the IDs of unresolved alerts, newest first.
 pub(crate) fn open(rows: &dyn Rows) -> Result<Vec<Vec<u8>>> {
     let open = rows.from(OPEN, &[], usize::MAX)?;
     let name = |key: &[u8]| key.splitn(2, |byte| *byte == 0).nth(1).map(<[u8]>::to_vec);
@@ -113,9 +113,9 @@ pub(crate) fn open(rows: &dyn Rows) -> Result<Vec<Vec<u8>>> {
     Ok(names)
 }
 
-/// Puts what anybody may hand in into the inbox; answers its id, or that of the same from a moment ago. Later the same is
-/// another alert: a code that was copied is reported by more than one. Refused while too much of the kind waits for
-/// somebody to look at it: whoever floods the node fills no disk.
+/// Adds a public submission to the inbox and returns its ID, or the ID of a recent duplicate. A later duplicate becomes
+/// a new alert, because several people may report the same copied code. Fails while too many alerts with this cause are
+/// unresolved, so that flooding cannot fill the disk.
 pub(crate) fn hand_in(rows: &dyn Rows, alert: &Alert) -> Result<String> {
     let same = alert.digest();
     let known = rows.get(SAME, &same)?;
@@ -144,15 +144,15 @@ pub(crate) const TABLE: &str = "alert";
 const OPEN: &str = "alert-open";
 const SAME: &str = "alert-same";
 
-/// So often somebody may think otherwise of an alert.
+/// Maximum number of earlier outcomes per alert.
 const MOST_EARLIER: usize = 100;
 
 const AN_HOUR_MS: u64 = 3_600_000;
 
-/// For so long the same is a second press of a button.
+/// Identical submissions within this window are treated as one.
 const A_MOMENT_MS: u64 = 10 * 60_000;
 
-/// The most alerts of one kind by people without a token that nobody has looked at.
+/// Maximum number of unresolved public submissions per cause.
 const MOST_HANDED_IN: usize = 5_000;
 
 #[cfg(test)]
@@ -179,7 +179,7 @@ mod tests {
             rows.put(alert.changes().expect("rows")).expect("kept");
         }
         assert_eq!(hand_in(&report(1, 3_000)), Err(Code::NodeBusy));
-        // Forks are counted by themselves, and what was looked at is not counted.
+        // Forks have their own limit, and resolved alerts do not count.
         let fork = Alert::new("fork", "trust.fork", UnixMillis(1), Value::Null).expect("an alert");
         assert!(hand_in(&fork).is_ok());
         let settled = Outcome { what: What::Technical, by: "qa".into(), time_ms: 4_000 };

@@ -1,12 +1,12 @@
-//! Changes that the validators approve by hand, as they go from one to the next.
+//! Approval requests: changes that are passed between validators for manual signing.
 //!
 //! ```text
-//! a member's node ─► request ─► each validator, beside its key: reads it, signs it ─► the member's node ─► event
+//! a member's node ─► request ─► each validator reviews and signs it locally ─► the member's node ─► event
 //! ```
 //!
-//! A request names the number of the event that it asks for, and that number counts once: of two requests that a member
-//! makes before one of them is sent, the ledger takes the first that arrives. It names the event's end as well, a week on:
-//! nobody keeps what was approved for a day on which the validators would not approve it.
+//! A request contains the number of the event to be approved, and each number can be used only once. If a member
+//! creates two requests before sending either, the ledger accepts the first to arrive. A request also expires within a
+//! week, so an approval cannot be held back and used when the validators would no longer agree.
 
 use crate::{
     api::{
@@ -41,56 +41,57 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// A change, the set that is to approve it, and who has. As JSON it is a file that people send each other.
+/// A change, the validator set that must approve it, and the signatures so far. Users exchange it as a JSON file.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ApprovalRequest")]
 pub struct Request {
-    /// The chain's id, hexadecimal as all bytes here.
+    /// The chain ID. All byte strings in this file are hexadecimal.
     chain: String,
     member: u32,
     role: Role,
     key: u16,
     lane: u16,
     counter: u64,
-    /// Until when the event counts.
+    /// The event's expiry time, in Unix ms.
     not_after_ms: u64,
     kind: u16,
     /// The event's body, without an approval.
     body: String,
-    /// The validators in force.
+    /// The active validator set.
     validators: String,
     /// Signatures over the approval's message, by key.
     signatures: BTreeMap<String, String>,
 }
 
-/// A request as it was read.
+/// A decoded approval request.
 #[derive(Clone, Debug)]
 pub struct Asked {
     /// The event's body, without an approval.
     pub body: Body,
-    /// The validators in force.
+    /// The active validator set.
     pub set: ValidatorSet,
-    /// What validators sign.
+    /// The message that validators sign.
     pub message: Vec<u8>,
 }
 
-/// How far a request is.
+/// The signing progress of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a view")]
 pub struct Standing {
-    /// The power of those in force who signed.
+    /// The voting power of the active validators that have signed.
     pub signed_power: u64,
-    /// The power of all of them.
+    /// The total voting power of the active validators.
     pub total_power: u64,
-    /// New validators that have not signed.
+    /// Number of new validators that have not signed.
     pub new_missing: usize,
-    /// Whether it can be sent.
+    /// Whether the request has enough signatures to be sent.
     pub is_complete: bool,
 }
 
 impl Request {
-    /// Asks `set` to approve what `body` says, as the event with these numbers, sent within a week from `now`.
+    /// Creates a request for `set` to approve `body` as the event numbered `at`. It must be sent within a week of
+    /// `now`.
     pub fn new(
         chain_id: &Digest,
         intent: Intent,
@@ -114,32 +115,32 @@ impl Request {
         }
     }
 
-    /// Whose event it is.
+    /// Returns the member that sends the event.
     pub const fn member(&self) -> MemberId {
         MemberId(self.member)
     }
 
-    /// In which role.
+    /// Returns the role in which the member sends it.
     pub const fn role(&self) -> Role {
         self.role
     }
 
-    /// The numbers of the event.
+    /// Returns the event's key number, lane and counter.
     pub const fn at(&self) -> Numbered {
         Numbered { key: KeyNumber(self.key), lane: self.lane, counter: self.counter }
     }
 
-    /// Until when the event counts.
+    /// Returns the event's expiry time.
     pub const fn not_after(&self) -> UnixMillis {
         UnixMillis(self.not_after_ms)
     }
 
-    /// Refuses a request whose time is over.
+    /// Fails if the request has expired.
     pub fn require_in_time(&self, now: UnixMillis) -> Result {
         if now <= self.not_after() { Ok(()) } else { Err(Fault::new(Code::ApprovalLate)) }
     }
 
-    /// Reads what is asked for, on the chain with this id.
+    /// Decodes the request and checks that it is for this chain.
     pub fn read(&self, chain_id: &Digest) -> Result<Asked> {
         if from_hex(&self.chain) != Some(chain_id.0) {
             return Err(Fault::new(Code::ApprovalChain));
@@ -156,10 +157,10 @@ impl Request {
         Ok(Asked { body, set, message })
     }
 
-    /// Adds the signature of a validator, in force or new.
+    /// Adds the signature of an active or new validator.
     pub fn sign(&mut self, asked: &Asked, key: &SigningKey, now: UnixMillis) -> Result {
         self.require_in_time(now)?;
-        // The rules take an event in the last week before its end: with a later one it could be held back until then.
+        // The rules accept an event in the week before it expires, so a later expiry would let the sender hold it back.
         if self.not_after_ms > now.0.saturating_add(WEEK_MS) {
             return Err(unreadable("not_after_ms"));
         }
@@ -171,7 +172,7 @@ impl Request {
         Ok(())
     }
 
-    /// This request with the signatures of another copy.
+    /// Merges the signatures from another copy of this request.
     pub fn joined(mut self, other: Self) -> Result<Self> {
         let bare = |request: &Self| Self { signatures: BTreeMap::new(), ..request.clone() };
         if bare(&self) != bare(&other) {
@@ -181,14 +182,14 @@ impl Request {
         Ok(self)
     }
 
-    /// How far it is; every signature is checked.
+    /// Verifies all signatures and returns the signing progress.
     pub fn standing(&self, asked: &Asked) -> Result<Standing> {
         for (key, signature) in &self.signatures {
             let is_good =
                 from_hex(key).map(PublicKey).zip(from_hex(signature).map(Signature)).is_some_and(|(key, signature)| {
                     asked.signers().any(|signer| *signer == key) && key.verify(&asked.message, &signature)
                 });
-            // Found again by its digits, so they have one form.
+            // Signatures are looked up by their key's hex string, so require lower case.
             if !is_good || *key != key.to_lowercase() {
                 return Err(Fault::new(Code::ApprovalSignature).with("key", key));
             }
@@ -200,7 +201,7 @@ impl Request {
         Ok(Standing { signed_power, total_power: asked.set.total_power(), new_missing, is_complete })
     }
 
-    /// The event's body with the approval in it.
+    /// Returns the event body with the approval attached.
     pub fn approved(&self, asked: &Asked) -> Result<Body> {
         let standing = self.standing(asked)?;
         if !standing.is_complete {
@@ -216,7 +217,7 @@ impl Request {
         with_approval(&asked.body, &asked.set, &signed, new)
     }
 
-    /// What is asked for, as people read it.
+    /// Returns a human-readable summary of the request.
     pub fn view(&self, asked: &Asked) -> Value {
         let kind = kind::find(EventKind(self.kind)).map_or("other", |kind| kind.name);
         json!({
@@ -238,7 +239,7 @@ impl Request {
         self.signatures.get(&to_hex(&key.0)).and_then(|text| from_hex(text)).map(Signature)
     }
 
-    /// The part of the event's head that is approved.
+    /// Builds the part of the event head that the approval covers.
     const fn head(&self, chain_id: Digest) -> EventHead {
         EventHead {
             chain_id,
@@ -258,24 +259,24 @@ impl Request {
 }
 
 impl Asked {
-    /// Whether it is the key of a validator that is to be taken in.
+    /// Returns true if `key` belongs to a validator that this request adds.
     pub fn is_new(&self, key: &PublicKey) -> bool {
         self.new_keys().any(|new| new == key)
     }
 
-    /// The keys of a new set that the set in force lacks, in order.
+    /// Returns the keys that the new set adds, in order.
     fn new_keys(&self) -> impl Iterator<Item = &PublicKey> {
         new_keys(&self.body, &self.set)
     }
 
-    /// Whose signatures count.
+    /// Returns the keys whose signatures count.
     fn signers(&self) -> impl Iterator<Item = &PublicKey> {
         self.set.validators().iter().map(|validator| &validator.key).chain(self.new_keys())
     }
 }
 
-/// `body` with an approval by `set` that nobody has signed. That is the last thing that the rules refuse of it, so what else
-/// they refuse can be told before anybody signs.
+/// Attaches an unsigned approval by `set` to `body`. The rules check signatures last, so this reveals any other problem
+/// before signing starts.
 pub fn unsigned(body: &Body, set: &ValidatorSet) -> Result<Body> {
     let new = new_keys(body, set).map(|_| Signature([0; 64])).collect();
     with_approval(body, set, &[], new)
@@ -294,7 +295,7 @@ fn with_approval(body: &Body, set: &ValidatorSet, signed: &[(u16, Signature)], n
     Ok(body)
 }
 
-/// The keys of a new set that the set in force lacks, in order.
+/// Returns the keys that the new set adds, in order.
 fn new_keys<'k>(body: &'k Body, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
     let change = match &body.act {
         Act::Validators(change) => Some(change),
@@ -303,13 +304,13 @@ fn new_keys<'k>(body: &'k Body, in_force: &'k ValidatorSet) -> impl Iterator<Ite
     change.into_iter().flat_map(|change| change.new_keys(in_force))
 }
 
-/// Validators as people and programs read them.
+/// Converts validators to their API representation.
 pub fn validators_view(validators: &[Validator]) -> Vec<ValidatorView> {
     let view = |validator: &Validator| ValidatorView { key: to_hex(&validator.key.0), power: validator.power };
     validators.iter().map(view).collect()
 }
 
-/// What the body says, field by field: read from the bytes that are signed, and from nothing beside them.
+/// Describes the body field by field, using only the bytes that are signed.
 fn says(asked: &Asked) -> Value {
     let standing = |fields: &MemberStanding| json!({ "member": fields.member.0, "reason": fields.reason as u8 });
     match &asked.body.act {
@@ -344,18 +345,18 @@ fn unreadable(what: &str) -> Fault {
     Fault::new(Code::ApprovalUnreadable).with("cause", what)
 }
 
-/// The last whole hour within a week from `now`, so that the same call, made again, answers the same request.
+/// Returns the last whole hour within a week of `now`, so that a retry produces the same request.
 const fn end_ms(now: UnixMillis) -> u64 {
     let latest = now.0.saturating_add(WEEK_MS - CLOCKS_MS);
     latest - latest % HOUR_MS
 }
 
-/// How far ahead the rules let an event's end be.
+/// The furthest ahead that the rules allow an event to expire.
 const WEEK_MS: u64 = 7 * 24 * HOUR_MS;
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// By how much the clocks of two nodes may differ.
+/// Allowed clock skew between nodes.
 const CLOCKS_MS: u64 = 60_000;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The node's part in approvals: it asks the validators, and sends what they approved.
+//! Creates approval requests and submits the approved events.
 
 use super::{
     access::{Caller, Staff},
@@ -20,10 +20,10 @@ use crate::{
 use medproof_core::{event::MemberRole, hash::Digest, identity::MemberId, validators::ValidatorSet};
 use medproof_rules::{Rule, body::Body, kind};
 
-/// A request to approve that `member` does in `role` what `body` says.
+/// Creates an approval request for `member` to send `body` in `role`.
 pub(crate) fn request(services: &Services, member: MemberId, role: Role, mut body: Body) -> Result<Request, Problem> {
     if body.idempotency == Digest::ZERO {
-        // By it what is sent twice is known, whether the caller gave a key or not.
+        // Always set a request ID, so that duplicates are detected even without an idempotency key.
         body.idempotency = Digest(random()?);
     }
     let (node, intent) = (&services.node, Intent { member, role, kind: body.kind() });
@@ -34,9 +34,9 @@ pub(crate) fn request(services: &Services, member: MemberId, role: Role, mut bod
     Ok(Request::new(&node.genesis().chain_id(), intent, at, node.clock().now(), &body, &set))
 }
 
-/// Says now, and not after everybody has signed, what the rules refuse besides, and what needs no approval.
+/// Fails early if the rules would reject the change for another reason, or if it needs no approval.
 ///
-/// Asked with an approval, for without one they hear nothing from a member that is suspended.
+/// The check uses an unsigned approval, because without one the rules reject everything from a suspended member.
 fn require_approvable(services: &Services, intent: Intent, body: &Body, set: &ValidatorSet) -> Result<(), Problem> {
     let check = |body: &Body| services.node.check(intent.member, intent.role, body);
     let told = |fault| Problem::from(fault).of_kind(intent.kind);
@@ -47,7 +47,7 @@ fn require_approvable(services: &Services, intent: Intent, body: &Body, set: &Va
     }
 }
 
-/// Signs and sends what the validators approved. Sent again it answers as the first time.
+/// Signs and submits an approved event. A retry returns the original receipt.
 pub(crate) async fn send(services: &Services, caller: &Caller, request: &Request) -> Result<Receipt, Problem> {
     let (node, member) = (&services.node, caller.member);
     if request.member() != member {
@@ -69,20 +69,22 @@ pub(crate) async fn send(services: &Services, caller: &Caller, request: &Request
     let event = node.author().sign_at(request.at(), request.not_after(), intent, body.to_bytes())?;
     match node.submit(event).await {
         Ok(receipt) => Ok(receipt),
-        // Two who send it at a time send one event.
+        // A concurrent request may have submitted the same event.
         Err(fault) => sent(services, request, &body)?.ok_or_else(|| refused(fault).of_kind(body.kind())),
     }
 }
 
-/// Why the rules refuse what was approved: where the ledger has gone on since, no signature that is missing would help.
+/// Converts the rejection of an approved event. If the ledger has moved on, reports the request as outdated, since more
+/// signatures would not help.
 fn refused(fault: Fault) -> Problem {
     if OUTDATED.map(Code::Rule).contains(&fault.code()) { Problem::new(Code::ApprovalOutdated) } else { fault.into() }
 }
 
-/// Other validators sign now, the member's key does not count any more, or another request of the member's came first.
+/// Rules that mean a request is outdated: the validator set changed, the member's key is no longer valid, or another
+/// request used the number.
 const OUTDATED: [Rule; 4] = [Rule::GovernanceSet, Rule::EventKey, Rule::EventNumberUsed, Rule::EventNumberOld];
 
-/// The event that a request asked for, if the ledger has it.
+/// Returns the receipt of the requested event if it is already on the ledger.
 fn sent(services: &Services, request: &Request, body: &Body) -> Result<Option<Receipt>, Problem> {
     let index = Index::new(&services.node.view()).of_call(request.member(), &body.idempotency)?;
     let Some((event, receipt)) = index.map(|index| placed(services, index)).transpose()? else { return Ok(None) };

@@ -1,4 +1,4 @@
-//! The audit log's newest hash, put on the ledger once a day.
+//! Anchors the newest audit log hash on the ledger once a day.
 
 use super::audit::Audit;
 use crate::{
@@ -15,7 +15,7 @@ use medproof_rules::{
     body::{Act, AuditAnchor},
 };
 
-/// Puts the newest hash on the ledger; nothing where no entry came since the last time.
+/// Anchors the newest hash on the ledger. Does nothing if there are no new entries.
 pub(crate) async fn anchor(node: &Node, audit: &Audit, rows: &dyn Rows) -> Result<Option<Receipt>> {
     audit.flush(node.clock().now())?;
     let (head, (_, first)) = (audit.head(), last(rows)?);
@@ -28,12 +28,12 @@ pub(crate) async fn anchor(node: &Node, audit: &Audit, rows: &dyn Rows) -> Resul
     Ok(Some(receipt))
 }
 
-/// Whether a day has passed since the last time.
+/// Returns true if a day has passed since the last anchoring.
 pub(crate) fn is_due(rows: &dyn Rows, now: UnixMillis) -> bool {
     last(rows).is_ok_and(|(time_ms, _)| time_ms + A_DAY_MS <= now.0)
 }
 
-/// When it was done last, and how many entries the log had then.
+/// Returns the time of the last anchoring and the number of entries at that time.
 fn last(rows: &dyn Rows) -> Result<(u64, u64)> {
     let row = rows.get(TABLE, &[])?;
     let numbers = row.and_then(|row| Some((row.get(..8)?.try_into().ok()?, row.get(8..)?.try_into().ok()?)));

@@ -1,4 +1,4 @@
-//! A call by which somebody has their member do something: signed and sent once, however often it is made.
+//! Requests made on behalf of a member. Each is signed and submitted only once, however often it is retried.
 
 use super::{access::Caller, role, services::Services};
 use crate::{
@@ -14,18 +14,18 @@ use medproof_core::{
 use medproof_rules::body::{Act, Body, Capacity};
 use std::time::Duration;
 
-/// Who has their member do something.
+/// An authenticated request made on behalf of a member.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Call<'a> {
     pub(crate) caller: &'a Caller,
-    /// The member role that the caller named, if one was.
+    /// The member role that the caller requested, if any.
     pub(crate) role: Option<&'a str>,
-    /// What the event's body carries of the call; all zero without an idempotency key.
+    /// The request ID stored in the event body. All zero if there is no idempotency key.
     pub(crate) id: Digest,
 }
 
 impl Call<'_> {
-    /// The member role in which an event of `kind` is sent.
+    /// Chooses the member role for sending an event of `kind`.
     pub(crate) fn role(
         &self,
         services: &Services,
@@ -51,7 +51,7 @@ impl Call<'_> {
         self.send_as(services, body, |kind| self.role(services, kind, capacity)).await
     }
 
-    /// [`Self::send`], in the role that `role` gives for the kind of event.
+    /// Like [`Self::send`], but uses `role` to choose the member role.
     pub(crate) async fn send_as(
         &self,
         services: &Services,
@@ -64,7 +64,7 @@ impl Call<'_> {
         }
         let role = role(kind)?;
         let sent = services.sent.send(&services.node, (self.caller.member, role), &body, patience(services)).await;
-        // An earlier try, from before a restart, may have got there meanwhile.
+        // An attempt from before a restart may have been committed in the meantime.
         if sent.is_err()
             && let Some((_, receipt)) = self.sent_before(services)?
         {
@@ -76,15 +76,15 @@ impl Call<'_> {
         })
     }
 
-    /// The event of the same call, if it is on the ledger already: the node fell between the block and its answer, or the
-    /// call was made at another node of the member first.
+    /// Returns this request's event if it is already on the ledger. That happens if the node crashed between committing
+    /// and responding, or if another of the member's nodes handled the request first.
     pub(crate) fn sent_before(&self, services: &Services) -> Result<Option<(Event, Receipt)>, Problem> {
         let index = Index::new(&services.node.view()).of_call(self.caller.member, &self.id)?;
         index.map(|index| placed(services, index)).transpose()
     }
 }
 
-/// The event at a place in the log, and the receipt for it.
+/// Returns the event at a log index, with its receipt.
 pub(crate) fn placed(services: &Services, index: LeafIndex) -> Result<(Event, Receipt), Problem> {
     let view = services.node.view();
     let fault = |cause| Problem::from(Fault::from(cause));
@@ -100,10 +100,10 @@ pub(crate) fn recorded(receipt: &Receipt) -> Recorded {
     Recorded { event: to_hex(&receipt.id.0), height: receipt.height.0, index: receipt.index.0, time_ms: receipt.time.0 }
 }
 
-/// How long a call waits for the ledger.
+/// Returns how long a request waits for the ledger.
 pub(crate) fn patience(services: &Services) -> Duration {
     services.node.config().api.timeouts.change_s.duration()
 }
 
-/// When it is worth asking again.
+/// The suggested retry delay, in seconds.
 pub(crate) const RETRY_S: u64 = 10;

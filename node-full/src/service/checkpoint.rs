@@ -1,6 +1,6 @@
-//! The log's head as a signed note (C2SP tlog-checkpoint), and what witnesses add to it (C2SP tlog-cosignature).
+//! The log head as a signed note (C2SP tlog-checkpoint), with witness cosignatures (C2SP tlog-cosignature).
 //!
-//! The node signs the note with a key of its own, which is no validator's.
+//! The node signs the note with a dedicated key, not a validator key.
 
 use crate::{
     api::fault::Result,
@@ -27,7 +27,7 @@ pub(crate) struct Checkpoint {
     pub(crate) signatures: String,
 }
 
-/// A key as verifiers of notes write it: `name+hash+base64(algorithm ‖ key)`.
+/// A verifier key in signed-note format: `name+hash+base64(algorithm ‖ key)`.
 #[derive(Debug)]
 pub(crate) struct VerifierKey {
     pub(crate) name: String,
@@ -36,7 +36,7 @@ pub(crate) struct VerifierKey {
 }
 
 impl Checkpoint {
-    /// The head of the log in `view`, signed by `node`.
+    /// Builds a checkpoint of the log in `view`, signed by `node`.
     pub(crate) fn of(node: &Node, view: &View) -> Result<Self> {
         let verifier = VerifierKey::of(node)?;
         let text =
@@ -51,7 +51,7 @@ impl Checkpoint {
 }
 
 impl VerifierKey {
-    /// The key of `node`'s checkpoints.
+    /// Returns the key that verifies `node`'s checkpoints.
     pub(crate) fn of(node: &Node) -> Result<Self> {
         Ok(Self {
             name: format!("medproof/{}", to_hex(&node.ledger().chain_id().0)),
@@ -69,7 +69,7 @@ impl VerifierKey {
         (read.to_string() == text).then_some(Self { algorithm: COSIGNATURE, ..read })
     }
 
-    /// Whether `line` is this witness's cosignature over a checkpoint's `text`.
+    /// Returns true if `line` is this witness's cosignature over a checkpoint's `text`.
     pub(crate) fn has_cosigned(&self, text: &str, line: &str) -> bool {
         let verified = || {
             let bytes = STANDARD.decode(line.strip_prefix(&self.line_start())?).ok()?;
@@ -84,7 +84,7 @@ impl VerifierKey {
         format!("\u{2014} {} ", self.name)
     }
 
-    /// The first four bytes of SHA-256(name ‖ newline ‖ algorithm ‖ key), C2SP signed-note.
+    /// Returns the first four bytes of SHA-256(name ‖ newline ‖ algorithm ‖ key), as in C2SP signed-note.
     fn hash(&self) -> [u8; 4] {
         let [a, b, c, d, ..] = sha256(&[self.name.as_bytes(), &[b'\n', self.algorithm], &self.key.0].concat()).0;
         [a, b, c, d]
@@ -116,7 +116,7 @@ const COSIGNATURE: u8 = 4;
 mod tests {
     use super::*;
 
-    /// `text` with each character replaced or left out, and cut off at each.
+    /// Returns variants of `text` with each character replaced or removed, and truncated at each position.
     fn damaged(text: &str) -> Vec<String> {
         let at = |(at, old): (usize, char)| {
             let (before, after) = (&text[..at], &text[at + old.len_utf8()..]);

@@ -1,4 +1,4 @@
-//! Commitments to patients' records, on their way to the ledger.
+//! Submits commitments to patient records to the ledger.
 
 use super::records::{Due, Records};
 use crate::{
@@ -15,9 +15,9 @@ use medproof_rules::{
 };
 use std::collections::BTreeSet;
 
-/// Sends the commitments that are due at `now` to the ledger, one after another. What is refused stays, and is tried again.
+/// Submits the commitments that are due at `now`, one at a time. Rejected ones stay queued and are retried.
 ///
-/// Each is waited for until its fate is known: signed anew before that, the event would leave numbers that nobody uses.
+/// Waits for each outcome, because signing an event again before then would leave gaps in the event numbers.
 pub(crate) async fn commit(node: &Node, records: &Records, now: UnixMillis) -> Result {
     let (mut last, mut silent): (Option<Due>, _) = (None, BTreeSet::new());
     loop {
@@ -32,7 +32,7 @@ pub(crate) async fn commit(node: &Node, records: &Records, now: UnixMillis) -> R
                 continue;
             }
             if let Err(fault) = commit_one(node, records, due).await {
-                // Suspended, or without a key: the member's others would fare alike.
+                // The member is suspended or has no key, so its other commitments would fail too.
                 tracing::warn!(%fault, member = member.0, "commitments to records wait");
                 silent.insert(member);
             }
@@ -44,10 +44,10 @@ async fn commit_one(node: &Node, records: &Records, due: Due) -> Result {
     let roles = node.roles(due.member)?;
     let role = roles.into_iter().find(|role| matches!(role, Role::Hospital | Role::Pharmacy));
     let role = role.ok_or_else(|| Fault::new(Rule::EventSender))?;
-    // The event names no call: a call's hash would be one of what the patient's record says.
+    // The event has no request ID, because that would be a hash of the patient's record.
     let act = Act::RecordCommit(RecordCommit { record: due.record, commitment: due.commitment });
     match node.deed(due.member, role, act).await {
-        // It got there before this node fell.
+        // The event was committed before this node crashed.
         Err(fault) if fault.code() != Code::Rule(Rule::RecordPresent) => Err(fault),
         _ => records.committed(due),
     }

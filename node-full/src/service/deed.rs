@@ -1,4 +1,4 @@
-//! What is done to packs and units: an act, from its kind, its items, and what else a call or a document says.
+//! Builds an action on packs and units from its kind, its items, and the parameters of a request or document.
 
 use crate::api::fault::Fault;
 use medproof_core::{event::EventKind, identity::MemberId};
@@ -10,34 +10,34 @@ use medproof_rules::{
     },
 };
 
-/// What somebody says of a deed besides its kind and its items. It is asked for what the kind needs.
+/// The parameters of an action other than its kind and items. Only those that the kind needs are read.
 pub(crate) trait Said {
-    /// Why it does not say what is needed.
+    /// The error for a missing or invalid parameter.
     type Error: From<Fault>;
 
-    /// Where it is done.
+    /// Returns the site where the action takes place.
     fn site(&self) -> Result<Site, Self::Error>;
 
-    /// Who is to have the items next.
+    /// Returns the member that will receive the items.
     fn consignee(&self) -> Result<MemberId, Self::Error>;
 
-    /// The trade that a movement belongs to.
+    /// Returns the trade that a movement belongs to.
     fn trade(&self) -> Result<Option<TradeId>, Self::Error>;
 
-    /// Why it is done; `from_number` knows the reasons of the kind.
+    /// Returns the reason, decoded by the kind's `from_number`.
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error>;
 
-    /// Where the items are exported to.
+    /// Returns the destination country of an export.
     fn country(&self) -> Result<Country, Self::Error>;
 
-    /// What is undone.
+    /// Returns the kind of event to undo.
     fn undone(&self) -> Result<EventKind, Self::Error>;
 
-    /// For how many minutes more the items may be too warm or too cold.
+    /// Returns how many more minutes the items may spend outside their temperature range.
     fn allowance_minutes(&self) -> Result<u16, Self::Error>;
 }
 
-/// Does `kind` to `items`; `portions` says how much is taken from each pack where that is not all.
+/// Builds the action of `kind` on `items`. For partial dispensing, `portions` gives the amount taken from each pack.
 pub(crate) fn act<S: Said>(
     kind: EventKind,
     items: Items,

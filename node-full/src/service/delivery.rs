@@ -1,8 +1,8 @@
-//! A delivery against what the ledger says was sent: what is missing, what is over, what does not agree.
+//! Compares a delivery with the shipment on the ledger, and reports missing, surplus and mismatched packs.
 //!
-//! What was sent is what the movements name that belong to the despatch advice and made the caller's member the
-//! holder; a closed case counts with everything in it. So the answer needs no document of the sender, and is the same
-//! for both parties. It is asked before the cases are unpacked.
+//! The shipment consists of the items in the despatch advice's movements that made the caller's member the holder. A
+//! closed case counts with all its contents. The result therefore needs no document from the sender and is the same for
+//! both parties. Run the check before unpacking the cases.
 
 use super::{
     scanned::{disagreement, item_view, read},
@@ -30,37 +30,37 @@ use medproof_rules::{
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
-/// How what arrived compares with what was sent.
+/// The result of comparing a delivery with its shipment.
 pub(crate) struct Comparison {
-    /// Who sent it; more than one if several did.
+    /// The members that sent the shipment.
     pub(crate) from: BTreeSet<MemberId>,
-    /// How many packs were sent, and how many of them are among the scans.
+    /// Number of packs sent. `arrived` counts those that were scanned.
     pub(crate) advised: usize,
     pub(crate) arrived: usize,
-    /// How many of those say what the ledger has.
+    /// Number of arrived packs that match the ledger.
     pub(crate) agreed: usize,
     pub(crate) missing: Vec<Map<String, Value>>,
     pub(crate) over: Vec<Finding>,
     pub(crate) misaligned: Vec<Finding>,
 }
 
-/// A scan that is over, or does not agree.
+/// A surplus or mismatched scan.
 pub(crate) struct Finding {
-    /// Its place among the scans.
+    /// The index of the scan.
     pub(crate) place: usize,
     pub(crate) problem: Problem,
-    /// What is known of the pack or unit.
+    /// Known details of the pack or unit.
     pub(crate) item: Map<String, Value>,
 }
 
-/// What was sent under one despatch advice, and is still the caller's to receive or to keep.
+/// The packs sent under one despatch advice that the caller holds or has yet to receive.
 struct Sent {
-    /// Who sent it; more than one if several did.
+    /// The members that sent the shipment.
     from: BTreeSet<MemberId>,
     packs: BTreeSet<PackId>,
 }
 
-/// What was found among the scans.
+/// The running results for the scans.
 #[derive(Default)]
 struct Count {
     agreed: BTreeSet<PackId>,
@@ -106,7 +106,7 @@ fn finding_view(Finding { place, problem, item }: Finding, language: Language) -
     view
 }
 
-/// Compares `scans` with what `member` was sent under a despatch advice.
+/// Compares `scans` with the shipment to `member` under a despatch advice.
 fn check(index: &Index<'_>, member: MemberId, advice: TradeId, scans: &[String]) -> Result<Comparison, Problem> {
     let sent = Sent::find(index, advice, member)?;
     let mut count = Count::default();
@@ -143,7 +143,7 @@ impl Sent {
         if !is_known {
             return Err(parameter("advice"));
         }
-        // What the sender took back since, or what was passed on, is not expected any more.
+        // Packs that were cancelled or passed on since then are no longer expected.
         let mut own = BTreeSet::new();
         for pack in packs {
             if holder(index, &pack)? == Some(member) {
@@ -206,7 +206,7 @@ impl Count {
     }
 }
 
-/// The packs that an event names, those in its units included.
+/// Collects the packs in `items`, including those inside units.
 fn named(index: &Index<'_>, items: &Items, packs: &mut BTreeSet<PackId>) -> Result<(), Problem> {
     packs.extend(items.packs.iter().map(|item| item.pack.clone()));
     for item in &items.units {

@@ -1,4 +1,4 @@
-//! Documents of trades: kept by the node, with the salt that opens their commitment on the ledger.
+//! Trade documents, stored by the node with the salt that opens their ledger commitment.
 
 use crate::{
     api::fault::Result,
@@ -11,7 +11,7 @@ use medproof_core::hash::Digest;
 use medproof_rules::body;
 use serde_json::Value;
 
-/// Keeps a document, and gives the commitment that an event names.
+/// Stores a document and returns its commitment.
 pub fn keep(rows: &dyn Rows, document: &Value) -> Result<Digest> {
     let (salt, text): ([u8; 32], _) = (keyring::random()?, document.to_string());
     let commitment = body::document(&salt, text.as_bytes());
@@ -20,7 +20,7 @@ pub fn keep(rows: &dyn Rows, document: &Value) -> Result<Digest> {
     Ok(commitment)
 }
 
-/// The document behind a commitment, if this node has it.
+/// Returns the document for a commitment, if this node has it.
 pub fn find(rows: &dyn Rows, commitment: &Digest) -> Result<Option<Value>> {
     let row = rows.get(TABLE, &commitment.0)?;
     Ok(row.as_deref().and_then(|row| row.get(SALT_BYTES..)).and_then(|text| serde_json::from_slice(text).ok()))

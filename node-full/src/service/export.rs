@@ -1,4 +1,4 @@
-//! Lists that go out: medicines, lots and stock, with headings that an import knows again.
+//! Exports medicines, lots and stock, with headings that the import recognizes.
 
 use super::import;
 use crate::{
@@ -19,13 +19,13 @@ use medproof_core::{
 use medproof_lists::{Format, Value, product_text};
 use std::collections::BTreeMap;
 
-/// A list that can be asked for.
+/// An exportable list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Export {
-    /// Medicines with their particulars.
+    /// Medicines with their details.
     Medicines,
-    /// Lots with their expiry.
+    /// Lots with their expiry dates.
     Lots,
     /// A member's own packs, by lot.
     Stock,
@@ -35,17 +35,17 @@ pub enum Export {
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "a table has these parts")]
 pub struct Table {
-    /// What stands above each column.
+    /// The column headings.
     pub headings: Vec<&'static str>,
     /// The rows.
     pub rows: Vec<Vec<Value>>,
 }
 
 impl Export {
-    /// All of them.
+    /// All exportable lists.
     pub const ALL: [Self; 3] = [Self::Medicines, Self::Lots, Self::Stock];
 
-    /// Its name in paths and commands.
+    /// Returns the name used in paths and commands.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Medicines => "medicines",
@@ -54,7 +54,7 @@ impl Export {
         }
     }
 
-    /// The list as the ledger has it now; stock is that of `member`.
+    /// Builds the list from the current state. The stock list is for `member`.
     pub fn table(self, index: &Index<'_>, member: MemberId, language: Language) -> Result<Table> {
         let products: BTreeMap<ProductCode, ProductInfo> = index.products()?.into_iter().collect();
         let rows = match self {

@@ -1,4 +1,4 @@
-//! What people without a token hand in: suspected falsifications, and evidence of a fork.
+//! Unauthenticated submissions: reports of suspected falsification, and evidence of forks.
 
 use super::{
     alert::{self, Alert},
@@ -24,10 +24,10 @@ use medproof_core::{
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
-/// Takes a report into the alert inbox.
+/// Adds a report to the alert inbox.
 pub(crate) fn report(services: &Services, mut report: Report, now: UnixMillis) -> Result<HandedIn, Problem> {
     require_codes_alone(&report)?;
-    // A scan with a patient's data is refused here; one that cannot be read is a report all the same.
+    // Reject scans that contain patient data, but accept unreadable ones.
     match proofs::questions(&report.code) {
         Err(fault) if fault.code() == Code::Scan(ScanError::PatientData) => return Err(fault.into()),
         Err(fault) if fault.code() != Code::ScanAmbiguous => {
@@ -39,14 +39,14 @@ pub(crate) fn report(services: &Services, mut report: Report, now: UnixMillis) -
     Ok(HandedIn { id: file_alert(services, &alert)?, height: None })
 }
 
-/// Takes two certified headers of one height: the worst that can happen to a chain.
+/// Verifies evidence of a fork (two certified headers at the same height) and raises an alert.
 pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result<HandedIn, Problem> {
     let fork = Fork::from_bytes(bytes).map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause.code()))?;
     fork.verify().map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause.code()))?;
     let (view, height) = (services.node.view(), fork.height());
     let own = view.header(height).map_err(Fault::from)?;
     let [(header, _), _] = fork.sides();
-    // Above what this node knows only the set that signs next can have signed.
+    // Above this node's tip, only the next validator set can have signed.
     let next = chain::tip(&view)?.next_set_hash();
     let set_hash = own.as_ref().map_or(next, |own| own.set_hash());
     let is_ours = header.chain_id() == services.node.ledger().chain_id() && set_hash == fork.set().hash();
@@ -59,7 +59,7 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
     Ok(HandedIn { id: file_alert(services, &alert)?, height: Some(height.0) })
 }
 
-/// Refuses free text where a code belongs, and more than any page sends.
+/// Rejects free text in code fields, and lists longer than any page sends.
 fn require_codes_alone(report: &Report) -> Result<(), Problem> {
     let refused = |cause| Err(Problem::new(Code::RequestBody).with("cause", cause));
     let is_short = report.reasons.iter().chain(&report.overall).all(|code| code.len() <= 64 && code.is_ascii());
@@ -74,7 +74,7 @@ const fn is_of_fragment(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'=')
 }
 
-/// A link without what no code needs: its fragment, and those parts of its query that no application identifier names.
+/// Strips a link's fragment and all query parameters that are not GS1 application identifiers.
 fn without_words(code: &str) -> String {
     let Some((path, query)) = code.split('#').next().unwrap_or_default().split_once('?') else {
         return if code.contains("://") { code.split('#').next().unwrap_or_default().into() } else { code.into() };

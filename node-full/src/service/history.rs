@@ -1,4 +1,4 @@
-//! The dispensings of a pack and how much of each came back, derived from its events on the ledger.
+//! A pack's dispensings and returns, derived from its events on the ledger.
 
 use super::{access::Caller, actor::Actor};
 use crate::{
@@ -79,9 +79,9 @@ impl History {
         is_last && amount.is_none_or(|amount| amount.get() == dispensing.amount)
     }
 
-    /// Finds the dispensing that `caller` means by an undo that names none: the caller's newest, or else the pack's newest.
+    /// Finds the target of an undo that names no dispensing: the caller's newest, or else the pack's newest.
     ///
-    /// Refuses if that depends on a dispensing whose actor the node does not know.
+    /// Fails if the choice depends on a dispensing whose actor is unknown.
     pub(crate) fn default_target(&self, rows: &dyn Rows, caller: &Caller) -> Result<Option<&Dispensing>> {
         let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
         for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
@@ -152,7 +152,8 @@ impl<'a> HistoryReader<'a> {
         let steps = self.index.custody(&path)?;
         let before_last = if let Some(Prior::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
         let mut history = History { leaf, dispensings: Vec::new(), undoable: None };
-        // Units out of the pack. Reading the registration is left for last, because it is large and may be archived.
+        // Units removed from the pack so far. The registration is read only if needed, because it is large and may be
+        // archived.
         let mut taken = 0_i64;
         for (at, (index, step)) in steps.iter().enumerate() {
             match step.entry().kind {
@@ -181,12 +182,12 @@ impl<'a> HistoryReader<'a> {
                 _ => {}
             }
         }
-        // A hold or a change of holder ends the undo.
+        // A hold or a change of holder makes the undo unavailable.
         history.undoable = history.undoable.filter(|_| before_last.is_some());
         Ok(history)
     }
 
-    /// Returns the units left in a pack after `taken` of those that `registration` put in.
+    /// Returns the quantity in `registration` minus `taken`.
     fn left_after(&mut self, registration: Option<LeafIndex>, taken: i64) -> Result<u16> {
         let event = self.event(registration.ok_or_else(broken)?)?;
         let Act::PackRegister(fields) = &event.act else { return Err(broken()) };

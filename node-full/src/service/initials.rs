@@ -1,15 +1,16 @@
-//! Chinese names as they are typed without Chinese letters: by their initials, or in pinyin.
+//! Romanized search terms for Chinese names: initials and pinyin.
 
 use pinyin::{Pinyin, ToPinyin, ToPinyinMulti};
 use std::collections::BTreeSet;
 
-/// The first letters of a name's syllables, as people type them; other letters in lower case. More than one where the
-/// first character is read in several ways: as a family name 曾 is Zeng, elsewhere mostly Ceng.
+/// Returns the pinyin initials of a name, with other letters in lower case. There are several results if the first
+/// character has several readings: 曾 is Zeng as a family name, but usually Ceng elsewhere.
 pub(crate) fn initials(name: &str) -> BTreeSet<String> {
     typed(name, Pinyin::first_letter)
 }
 
-/// The pinyin of a Chinese name as one word, likewise; `lv` and `lu` for 吕. Nothing for other names.
+/// Returns the pinyin spellings of a Chinese name, each as one word, such as `lv` and `lu` for 吕. Empty for other
+/// names.
 pub(crate) fn sounds(name: &str) -> BTreeSet<String> {
     if name.to_pinyin().flatten().next().is_none() {
         return BTreeSet::new();
@@ -17,7 +18,7 @@ pub(crate) fn sounds(name: &str) -> BTreeSet<String> {
     typed(name, Pinyin::plain).iter().flat_map(|sound| ["v", "u"].map(|typed| sound.replace('ü', typed))).collect()
 }
 
-/// Family name and given name of a Chinese name that is written as one word.
+/// Splits a Chinese name written as one word into family name and given name.
 pub(crate) fn parts(name: &str) -> Option<(&str, &str)> {
     let count = name.chars().count();
     let is_chinese = (2..=4).contains(&count) && name.to_pinyin().all(|sound| sound.is_some());
@@ -38,7 +39,7 @@ fn typed(name: &str, write: fn(Pinyin) -> &'static str) -> BTreeSet<String> {
     others.chain([first]).map(|first| first + &rest).collect()
 }
 
-/// Family names of two characters that are still in use.
+/// Two-character family names that are still in use.
 const DOUBLE: [&str; 24] = [
     "欧阳", "上官", "司马", "司徒", "诸葛", "皇甫", "令狐", "慕容", "尉迟", "长孙", "宇文", "夏侯", "东方", "南宫",
     "公孙", "端木", "澹台", "申屠", "轩辕", "呼延", "赫连", "闻人", "钟离", "鲜于",

@@ -1,4 +1,4 @@
-//! Members' keys: which is the last, and which comes next.
+//! Member key rotation, and protection of a member's last key.
 
 use super::access::Caller;
 use crate::{
@@ -8,10 +8,10 @@ use crate::{
 use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber, leaf::Leaf};
 use medproof_rules::body::{KeyRotate, NewKey};
 
-/// Refuses a member's change to its own last key before it is signed.
+/// Rejects a member's change to its own last key before the event is signed.
 ///
-/// The rules refuse the revocation only from version 3 on. They always let the key be marked as compromised; the node does too,
-/// unless no other member is left to bring the approval of a new key.
+/// The rules reject this revocation only from version 3 on. They always allow marking the key as compromised. The node
+/// allows that too, unless no other member is left to submit the approval of a new key.
 pub(crate) fn protect_last(index: &Index<'_>, member: MemberId, update: &KeyUpdate) -> Result<(), Problem> {
     let number = match update {
         KeyUpdate::Revoke { number } => *number,
@@ -35,7 +35,7 @@ fn is_last(index: &Index<'_>, member: MemberId, number: KeyNumber) -> Result<boo
     Ok(counting == [number])
 }
 
-/// The member's next key, made and kept by this node. Only for the caller's own member: nobody else's key is made here.
+/// Generates and stores the member's next key. Allowed only for the caller's own member.
 pub(crate) fn rotation(node: &Node, caller: &Caller, member: MemberId) -> Result<KeyRotate, Problem> {
     if caller.member != member {
         return Err(Problem::new(Code::AccessMemberOther));

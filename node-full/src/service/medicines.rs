@@ -1,4 +1,4 @@
-//! Finding medicines by what people know of them, and what a change of one means.
+//! Medicine search and product changes.
 
 use super::{
     call::Call,
@@ -116,8 +116,9 @@ fn entry(index: &Index<'_>, product: &ProductCode) -> Result<Medicine, Problem> 
     Ok(Medicine { product: describe(index, product, &leaf)?, lots: lots.collect() })
 }
 
-/// Products whose names, pinyin, strength, codes, holder or ATC code have all `words`, in lower case; those of `lot` alone, if
-/// one is named. Where there are none, those that are written nearly so, and that this is all.
+/// Finds products whose names, pinyin, strength, codes, holder or ATC code contain all of the lower-case `words`. If
+/// `lot` is given, only products with that lot match. Falls back to fuzzy matching if nothing is found, and then
+/// returns true as the second value.
 fn find(index: &Index<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), Fault> {
     let found = with_words(index, words, lot, |text, word| text.contains(word))?;
     if !found.is_empty() || words.iter().all(|word| slips(word) == 0) {
@@ -147,13 +148,13 @@ fn with_words(
     Ok(found)
 }
 
-/// Whether a text has a word but for a few letters.
+/// Returns true if `text` contains `word`, allowing for typos.
 fn is_nearly(text: &str, word: &str) -> bool {
     text.contains(word) || text.split_whitespace().any(|own| strsim::osa_distance(own, word) <= slips(word))
 }
 
-/// How many letters of a word may be wrong, missing or swapped. None of a code, and none of a short word: it would be another.
-/// Two letters lie between amoxicillin and ampicillin.
+/// Returns the edit distance allowed for `word`. Codes and short words must match exactly. The limit is one, because
+/// amoxicillin and ampicillin differ by only two letters.
 fn slips(word: &str) -> usize {
     usize::from(word.chars().count() >= SHORTEST && word.chars().all(char::is_alphabetic))
 }
@@ -178,11 +179,11 @@ fn has_words(
     Ok(words.iter().all(|word| texts.iter().any(|text| has(text, word))))
 }
 
-/// The change of a product to what somebody says of it. Of what may be left out at registration, what is not said stays:
-/// random serials and storage limits that were forgotten would be gone for good.
+/// Builds a product change. Omitted optional fields keep their values, so that random serials and storage limits are
+/// not lost by accident.
 fn changed(index: &Index<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
     let product = names::product(&medicine.product)?;
-    // An alias, or a product that is not there, is for the rules to refuse.
+    // The rules reject an alias or an unknown product.
     let stands = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
     let is_random = stands.is_some_and(|(_, leaf)| leaf.random_serials);
     Ok(Act::ProductChange(ProductChange {

@@ -1,4 +1,4 @@
-//! What the node decides for those who call it, and what it keeps beside the ledger.
+//! The node's business logic, and the data it stores outside the ledger.
 
 pub mod access;
 pub mod accounts;

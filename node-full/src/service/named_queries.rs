@@ -1,4 +1,4 @@
-//! Named queries of EPCIS 2.0: what a member asks again and again about its events.
+//! EPCIS 2.0 named queries: a member's saved queries over its events.
 
 use crate::{
     api::{
@@ -11,22 +11,22 @@ use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-/// A query with its name, as EPCIS 2.0 writes it.
+/// A named query in EPCIS 2.0 format.
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub(crate) struct NamedQuery {
     pub(crate) name: String,
-    /// Parameters of a query with their values.
+    /// The query parameters and their values.
     pub(crate) query: Map<String, Value>,
 }
 
 impl NamedQuery {
-    /// The parameters as they stand in an address; nothing where one has another form.
+    /// Returns the parameters as URL query pairs, or `None` if a value has an unsupported type.
     pub(crate) fn pairs(&self) -> Option<Vec<(String, String)>> {
         self.query.iter().map(|(name, value)| Some((name.clone(), written(value)?))).collect()
     }
 }
 
-/// A value as an address has it: several with a bar between them.
+/// Formats a value for a URL query. Array elements are joined with `|`.
 fn written(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),
@@ -40,14 +40,14 @@ fn written(value: &Value) -> Option<String> {
     }
 }
 
-/// The named queries of `member`, by name.
+/// Lists the named queries of `member`, sorted by name.
 pub(crate) fn all(rows: &dyn Rows, member: MemberId) -> Result<Vec<NamedQuery>> {
     let prefix = member.0.to_be_bytes();
     let own = rows.from(TABLE, &prefix, MOST)?.into_iter().take_while(|(key, _)| key.starts_with(&prefix));
     own.map(|(_, value)| read(&value)).collect()
 }
 
-/// One of them.
+/// Finds a query by name.
 pub(crate) fn find(rows: &dyn Rows, member: MemberId, name: &str) -> Result<Option<NamedQuery>> {
     rows.get(TABLE, &key(member, name))?.as_deref().map(read).transpose()
 }
@@ -61,7 +61,7 @@ pub(crate) fn create(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> R
     }
 }
 
-/// Keeps one.
+/// Saves a query.
 pub(crate) fn keep(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> Result {
     if all(rows, member)?.len() >= MOST {
         return Err(Fault::new(Code::RequestTooLarge));
@@ -70,7 +70,7 @@ pub(crate) fn keep(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> Res
     rows.put(vec![Change { table: TABLE, key: key(member, &query.name), value: Some(value) }])
 }
 
-/// Forgets one.
+/// Deletes a query.
 pub(crate) fn forget(rows: &dyn Rows, member: MemberId, name: &str) -> Result {
     rows.put(vec![Change { table: TABLE, key: key(member, name), value: None }])
 }
@@ -89,5 +89,5 @@ fn damaged() -> Fault {
 
 const TABLE: &str = "epcis-query";
 
-/// The most named queries of one member.
+/// Maximum named queries per member.
 const MOST: usize = 1_000;

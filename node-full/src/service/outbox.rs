@@ -1,20 +1,20 @@
-//! What was given out or set aside while no quorum answered: kept by the node until the ledger has it.
+//! A durable queue for dispensing, quarantine and lock events made while there is no quorum.
 //!
 //! | table | key | value |
 //! |---|---|---|
 //! | outbox | event id 32 | since, ms, u64 ‖ the signed event |
-//! | outbox-pack | path of a pack or unit 32 | the event's kind, u16; once its id, when only dispensing waited |
+//! | outbox-pack | path of a pack or unit 32 | the event's kind, u16; older versions stored the id of a dispensing |
 //!
 //! ```text
-//! waits ─► sent again, the same bytes ─► on the ledger: gone
-//!   ▲                                ├─► its number is taken, or header time has passed its not-after: signed anew
-//!   └────────────────────────────────┘
-//!                                    └─► refused: gone, and handed to whoever has to look at it
+//! queued ─► resent with the same bytes ─► on the ledger: removed
+//!   ▲                                  ├─► number taken, or header time past its not-after: signed again
+//!   └──────────────────────────────────┘
+//!                                      └─► rejected: removed and reported for review
 //! ```
 //!
-//! What waits here is refused to whoever would give it out, a second time or though it was set aside. While a call gives
-//! items out or sets them aside, other calls for them wait until it is known what became of that one: nothing is sent
-//! before. What other validators hear of is kept before they do: a node that falls knows afterwards what is on its way.
+//! An item with a queued event cannot be dispensed, whether it was already dispensed or put on hold. While a request
+//! dispenses or holds items, other requests for those items send nothing until its outcome is known. An event is saved
+//! before other validators see it, so after a crash the node knows what is in flight.
 
 use crate::{
     api::{
@@ -50,38 +50,38 @@ use std::{
 };
 use tokio::{sync::Notify, task::JoinSet, time::timeout};
 
-/// Events that wait for a quorum, on disk.
+/// The on-disk queue of events that are waiting for a quorum.
 pub struct Outbox {
     node: Arc<Node>,
     rows: Arc<dyn Rows>,
-    /// Packs and units that calls give out or set aside now.
+    /// Packs and units that requests have currently locked.
     held: Mutex<HashSet<Path>>,
-    /// Tells that some of them are let go.
+    /// Notified when items are unlocked.
     freed: Notify,
-    /// How high the ledger was when each event that waits was first handed in again.
+    /// The ledger height at which each queued event was first resubmitted.
     handed_in: Mutex<HashMap<Digest, Height>>,
     /// Height of the block that a node without peers was deciding when it stopped.
     interrupted: Option<Height>,
 }
 
-/// What one call gives out or sets aside; others wait for it until this is dropped.
+/// A lock on the items of one request. Other requests for them wait until it is dropped.
 pub struct Held<'a> {
     outbox: &'a Outbox,
     items: Vec<Path>,
 }
 
-/// An event that waits.
+/// A queued event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Waiting {
-    /// Since when.
+    /// The time at which it was queued.
     pub since: UnixMillis,
-    /// The event, as it is signed now.
+    /// The event with its current signature.
     pub event: Event,
 }
 
 impl Outbox {
-    /// The outbox of `node`, kept in `rows`.
+    /// Opens the outbox of `node`, stored in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
         let standing =
             chain::standing(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
@@ -89,11 +89,12 @@ impl Outbox {
         Self { node, rows, held: Mutex::default(), freed: Notify::new(), handed_in: Mutex::default(), interrupted }
     }
 
-    /// Takes `items` for one call, as soon as no other call has one of them. Refused if one of them waits for the
-    /// ledger, with its place.
+    /// Locks `items`, waiting until no other request holds any of them. Fails with the item's index if one has a queued
+    /// event.
     pub async fn hold(&self, items: &[Canonical]) -> Result<Held<'_>> {
         if let Some(height) = self.interrupted {
-            // That block may change these items, and without peers its events are not in the outbox.
+            // The interrupted block may change these items, and on a node without peers its events are not in the
+            // outbox.
             let mut tip = self.node.ledger().tip();
             let _ = timeout(RESUME_TIMEOUT, tip.wait_for(|header| header.height() >= height)).await;
         }
@@ -116,8 +117,8 @@ impl Outbox {
         }
     }
 
-    /// Gives out or sets aside what is held for this call. What the ledger does not have within `patience` waits here from
-    /// then on.
+    /// Submits an action on the locked items. If the ledger does not accept it within `patience`, the event stays
+    /// queued.
     pub async fn enter(
         &self,
         _: &Held<'_>,
@@ -137,7 +138,7 @@ impl Outbox {
         let acted = self.node.act_within(member, role, body, patience, &first).await;
         match &acted {
             Ok(Acted::Waiting(event)) => keep(event)?,
-            // The node is being stopped, say: other validators may have it.
+            // The node may be stopping, for example. Leave the event queued, because other validators may have it.
             Err(fault) if !is_final(fault) => {}
             _ => {
                 kept.into_inner().unwrap_or_else(PoisonError::into_inner).map_or(Ok(()), |event| self.forget(&event))?
@@ -146,13 +147,13 @@ impl Outbox {
         acted
     }
 
-    /// What was done with an item, or with a case or pallet around it, if that waits.
+    /// Returns the kind of the queued event for an item, or for a case or pallet that contains it.
     pub fn waiting(&self, item: &Canonical) -> Result<Option<EventKind>> {
         let view = self.node.view();
         let index = Index::new(&view);
         let mut next = Some(item.path(&index.paths()));
         while let Some(path) = next {
-            // While a call has it, that call's answer says what becomes of it.
+            // While a request holds the item, its response reports the outcome.
             let is_held = self.held().contains(&path);
             if !is_held && let Some(kind) = self.kind_of(&path)? {
                 return Ok(Some(kind));
@@ -167,30 +168,31 @@ impl Outbox {
         Ok(kind.map(|kind| kind.try_into().map_or(number::DISPENSE, |bytes| EventKind(u16::from_be_bytes(bytes)))))
     }
 
-    /// Everything that waits for the ledger, for `member`.
+    /// Returns the queued events of `member`.
     pub fn of_member(&self, member: MemberId) -> Result<Vec<Waiting>> {
         Ok(self.all()?.into_iter().filter(|waiting| waiting.event.head().member == member).collect())
     }
 
-    /// The event of `member` that carries this of a call.
+    /// Returns the queued event of `member` with this request ID.
     pub fn of_call(&self, member: MemberId, call: &Digest) -> Result<Option<Event>> {
         let of_member = self.of_member(member)?.into_iter().map(|waiting| waiting.event);
         Ok(of_member.filter(|_| *call != Digest::ZERO).find(|event| is_of_call(event, call)))
     }
 
-    /// Sends everything once more; answers what the rules refused, which waits no longer.
+    /// Resubmits all queued events. Removes and returns those that the rules rejected.
     ///
-    /// What `told` makes of a refusal is written together with the removal: it is never lost between the two.
+    /// The rows that `told` builds for a rejection are written in the same transaction as the removal, so they cannot
+    /// be lost.
     pub async fn tend(&self, told: impl Fn(&Event, &Fault) -> Result<Vec<Change>>) -> Result<Vec<(Event, Fault)>> {
         let mut running = JoinSet::new();
         let mut all = self.all()?;
         all.retain(|waiting| !self.is_being_entered(&waiting.event));
         self.handed_in().retain(|id, _| all.iter().any(|waiting| waiting.event.head().id() == *id));
-        // In the order of their numbers: one too far ahead waits for those before it.
+        // Send in counter order, because an event that is too far ahead must wait for earlier ones.
         all.sort_by_key(|waiting| waiting.event.head().counter);
         for waiting in all {
             if self.rows.get(OUTBOX, &waiting.event.head().id().0)?.is_none() {
-                // The call that sent it first was told what became of it since the look.
+                // The original request got its outcome after the queue was read.
                 continue;
             }
             if self.is_on_ledger(&waiting.event)? {
@@ -213,15 +215,15 @@ impl Outbox {
                 Ok(sent) => sent.map(|_| ()),
                 Err(_) => match self.passed_over(&waiting.event)? {
                     Some(fault) => Err(fault),
-                    // Still nobody answers.
+                    // There is still no quorum.
                     None => continue,
                 },
             };
             match sent {
                 Ok(()) => self.forget(&waiting.event)?,
-                // It got there between the look and the call.
+                // The event was committed between the check and the submission.
                 Err(_) if self.is_on_ledger(&waiting.event)? => self.forget(&waiting.event)?,
-                // It counts once those before it do; signed anew it might count twice.
+                // It becomes valid once the earlier events are committed. Signing it again could apply it twice.
                 Err(fault) if node::is_ahead(&fault) => {}
                 Err(fault) if node::is_about_number(&fault) || RENEWED.contains(&fault.code()) => self.renew(waiting),
                 Err(fault) if is_final(&fault) => {
@@ -231,22 +233,22 @@ impl Outbox {
                     self.rows.put(changes)?;
                     refused.push((waiting.event, fault));
                 }
-                // The node has no room for it, say.
+                // A temporary error, such as a full pool.
                 Err(_) => {}
             }
         }
         Ok(refused)
     }
 
-    /// Why blocks that came since `event` was handed in again did not take it, if the newest state refuses it: those who
-    /// propose tell nobody.
+    /// Returns the reason why blocks since the resubmission skipped `event`, if the newest state rejects it. Proposers
+    /// do not report the events they drop.
     fn passed_over(&self, event: &Event) -> Result<Option<Fault>> {
         let handed_in = self.handed_in().get(&event.head().id()).copied();
         let height = chain::tip(&self.node.view())?.height();
         if handed_in.is_none_or(|before| height <= before) { Ok(None) } else { self.node.refusal(event) }
     }
 
-    /// Signs what waits once more: the event as it was can never be accepted. What cannot be signed now waits on.
+    /// Signs a queued event again, because the old one can never be accepted. If signing fails, the event stays queued.
     fn renew(&self, waiting: Waiting) {
         if let Err(fault) = self.signed_anew(waiting) {
             tracing::error!(code = fault.code().as_str(), "what waits for the ledger was not signed anew");
@@ -257,8 +259,7 @@ impl Outbox {
         let head = waiting.event.head();
         let role = Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?;
         let body = Body::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
-        // Nothing can enter under its number any more but what takes it now: hundreds that are left out would put all that
-        // comes after them too far ahead.
+        // Release the old number for reuse. Hundreds of gaps would put all later events too far ahead.
         self.node.author().give_back(head);
         let event = self.node.sign(head.member, role, &body)?;
         let mut changes = self.removed(&waiting.event)?;
@@ -270,8 +271,8 @@ impl Outbox {
         self.rows.put(self.removed(event)?)
     }
 
-    /// The ledger has the event, or one for the same call, by another node of the member or signed anew, that names all
-    /// that this one does.
+    /// Returns true if the ledger has the event, or an event for the same request that covers all its items. That event
+    /// may have been signed again or sent by another of the member's nodes.
     fn is_on_ledger(&self, event: &Event) -> Result<bool> {
         let view = self.node.view();
         let index = Index::new(&view);
@@ -286,7 +287,7 @@ impl Outbox {
         Ok(named_by(&body.act).iter().all(|named_here| named.contains(named_here)))
     }
 
-    /// Whether a call has items of the event, and will say itself what became of them.
+    /// Returns true if a running request holds items of the event and will report the outcome itself.
     fn is_being_entered(&self, event: &Event) -> bool {
         let (items, held) = (self.paths(&items(event)), self.held());
         items.iter().any(|item| held.contains(item))
@@ -339,20 +340,20 @@ impl Drop for Held<'_> {
     }
 }
 
-/// What an event gives out or sets aside.
+/// Returns the items of an event.
 pub fn items(event: &Event) -> Vec<Canonical> {
     let body = Body::decode(event.head().kind, event.body());
     body.map_or_else(|_| Vec::new(), |body| items::of(&body.act))
 }
 
-/// What is given out or set aside, each with how much of it where that is not all.
+/// Returns the items of an action, with amounts for partial dispensing.
 fn named_by(act: &Act) -> Vec<(Canonical, Option<NonZeroU16>)> {
     let amounts = if let Act::DispensePartly(partly) = act { partly.portions.as_slice() } else { &[] };
     let amounts = amounts.iter().map(|portion| Some(portion.amount)).chain(std::iter::repeat(None));
     items::of(act).into_iter().zip(amounts).collect()
 }
 
-/// Why an item with which `kind` was done, and waits, is not given out.
+/// Returns the error for dispensing an item that has a queued event of `kind`.
 pub fn refusal(kind: EventKind) -> Fault {
     let is_out = matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY);
     Fault::new(if is_out { Code::NodeOutboxWaiting } else { Code::NodeOutboxAside })
@@ -379,10 +380,10 @@ fn read(value: &[u8]) -> Option<Waiting> {
 const OUTBOX: &str = "outbox";
 const ITEM: &str = "outbox-pack";
 
-/// What an event is refused for, besides its number, that signing it anew mends: its time or its key.
+/// Errors that signing again fixes, besides a bad number: an expired event or an invalid key.
 const RENEWED: [Code; 2] = [Code::Rule(Rule::EventLate), Code::Rule(Rule::EventKey)];
 
-/// How long one more try may take.
+/// Timeout for one resubmission.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 /// Maximum wait for the block that a restart interrupted.

@@ -1,8 +1,8 @@
-//! Whom the steps of trades concern, what is on its way to whom, and which orders wait for a seller.
+//! An in-memory index of trade steps by member, including expected deliveries and unshipped orders.
 //!
-//! The ledger's index has the steps by kind alone. A hospital asks for its own at each visit of the first page, and looking
-//! through those of a whole region would take longer with every trade of others. So the node remembers the places by member,
-//! and reads on from where it was.
+//! The ledger indexes steps by kind only. A hospital lists its own steps on every visit to the home page, and scanning
+//! a whole region's would get slower with each trade. The node therefore caches log indexes by member and updates them
+//! incrementally.
 
 use crate::{
     api::{
@@ -23,37 +23,37 @@ use std::{
     sync::Mutex,
 };
 
-/// Where the steps of each member stand in the log.
+/// The log indexes of each member's trade steps.
 #[derive(Debug, Default)]
 pub struct Parties(Mutex<Known>);
 
 #[derive(Debug, Default)]
 struct Known {
-    /// Every step before this place is known.
+    /// All steps before this log index have been processed.
     next: u64,
     /// Oldest first.
     steps: HashMap<MemberId, Vec<LeafIndex>>,
     /// Despatch advices to each member, until a delivery follows them.
     awaited: HashMap<MemberId, BTreeMap<LeafIndex, TradeId>>,
-    /// Orders to each member, until a despatch advice follows them: each with the steps that it has so far.
+    /// Orders to each member that have no despatch advice yet, each with its steps so far.
     unsent: HashMap<MemberId, BTreeMap<LeafIndex, Vec<TradeId>>>,
     /// The order to which each of these steps belongs.
     order_of: HashMap<TradeId, (MemberId, LeafIndex)>,
 }
 
-/// Which steps are asked for.
+/// A filter for trade steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Which {
-    /// Those that the member took or that name it.
+    /// Steps that the member sent, or in which it is the counterparty.
     All,
-    /// Despatches to the member of which nobody said that they arrived.
+    /// Despatches to the member with no recorded delivery.
     Awaited,
-    /// Orders to the member for which nothing was sent.
+    /// Orders to the member that have not been shipped.
     Unsent,
 }
 
 impl Parties {
-    /// The `most` newest steps before `before` that a member asks for, the last one first.
+    /// Returns up to `most` of a member's matching steps before `before`, newest first.
     pub(crate) fn steps(
         &self,
         index: &Index<'_>,
@@ -120,12 +120,12 @@ impl Known {
     }
 }
 
-/// The last of these places, the newest first.
+/// Returns the last log indexes before `before`, newest first.
 fn newest<T>(places: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, most: usize) -> Vec<LeafIndex> {
     places.into_iter().flat_map(|places| places.range(..before).rev()).take(most).map(|(place, _)| *place).collect()
 }
 
-/// What a step of a trade says, with the commitments to its documents; nothing where the event is none.
+/// Decodes a trade step and its document commitments. Returns `None` for other events.
 pub(crate) fn read(event: &Event) -> Option<(TradeStep, Vec<Digest>)> {
     let body = Body::decode(event.head().kind, event.body()).ok()?;
     let fields = match body.act {

@@ -1,4 +1,4 @@
-//! Measures against lots and products, and why something is recalled, where the chain has a place for it.
+//! Recalls and other restrictions on lots and products.
 
 use super::{access::Caller, call::Call, role, services::Services, stock};
 use crate::{
@@ -79,15 +79,15 @@ const fn is_measure(state: Option<State>) -> bool {
     matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
 }
 
-/// What `asks` for; and of a cause that it states, whether the ledger gets it.
+/// Builds the action for a request. If the request states a cause, also returns whether the ledger will record it.
 fn act(node: &Node, asks: &NewMeasure) -> Result<(Act, Option<bool>), Problem> {
     let (act, cause) = (asks.act()?, asks.cause()?);
     let (act, is_recorded) = with_cause(node, act, cause)?;
     Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))
 }
 
-/// The same recall with its cause, where one is stated; and whether the chain has a place for causes. An older one has none,
-/// and a recall does not wait for that.
+/// Adds the cause to a recall, and returns whether the chain supports causes. On an older chain the recall goes ahead
+/// without it.
 fn with_cause(node: &Node, act: Act, reason: RecallReason) -> fault::Result<(Act, bool)> {
     let knows_causes = node.ledger().rules_version(&node.view())? >= CAUSES_SINCE;
     let act = match act {
@@ -156,5 +156,5 @@ impl NewMeasure {
     }
 }
 
-/// The version of the rules with which the kinds 406 and 508 came.
+/// The rules version that introduced kinds 406 and 508.
 const CAUSES_SINCE: u32 = 2;

@@ -1,4 +1,4 @@
-//! In which of its roles a member acts for whoever calls.
+//! Chooses the role in which a member acts for a caller.
 
 use super::access::{Caller, Staff, page_role};
 use crate::{
@@ -12,12 +12,12 @@ use crate::{
 use medproof_core::event::{EventKind, MemberRole};
 use medproof_rules::{Rule, body::Capacity, kind};
 
-/// Whether `caller` works for the authority, and acts for it.
+/// Returns true if `caller` has the regulator staff role at a member that is a regulator.
 pub fn is_office(node: &Node, caller: &Caller) -> Result<bool> {
     Ok(caller.staff.contains(&Staff::Regulator) && node.roles(caller.member)?.contains(&Role::Regulator))
 }
 
-/// The role that `caller` named, or else the first in which the member may send an event of `kind`.
+/// Returns the role that `caller` requested, or else the first in which the member may send an event of `kind`.
 pub fn named_or_allowed(
     node: &Node,
     caller: &Caller,
@@ -34,22 +34,22 @@ pub fn named_or_allowed(
             .with(CAUSE_PHRASE, "invalid.choice")
             .with("expected", choices)
     })?;
-    // A member that is the regulator as well does not make regulators of all its staff.
+    // Acting as the regulator also requires the regulator staff role.
     let may = named != Role::Regulator || caller.staff.contains(&Staff::Regulator);
     if may { Ok(named) } else { Err(Fault::new(Code::AccessStaffRole)) }
 }
 
-/// The member role in which `caller` may have its member send an event of `kind`.
+/// Returns the member role in which `caller` may send an event of `kind`.
 ///
-/// A member that is the regulator does not make regulators of all its staff: what its office alone allows needs
-/// somebody of the office.
+/// Not all staff of a regulator member are regulators. Actions reserved for the regulator also need the regulator staff
+/// role.
 pub fn allowed(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<Capacity>) -> Result<Role> {
     let Some(kind) = kind::find(kind) else { return Err(Fault::new(Rule::EventKind)) };
     let allows = |role: &Role| {
         let number = MemberRole(*role as u8);
         capacity.map_or_else(|| !kind.senders_of(number).is_empty(), |capacity| kind.allows(number, capacity))
     };
-    // The regulator's office comes last: who has all roles acts as what it is in the trade.
+    // Try the regulator role last, so that a member with several roles acts in its trade role.
     let mut roles = node.roles(caller.member)?.into_iter().rev().filter(allows).peekable();
     if roles.peek().is_none() {
         return Err(Fault::new(Rule::EventSender));

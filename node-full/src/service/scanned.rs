@@ -1,5 +1,5 @@
-//! What a scan of a caller names, and whether what is printed on the pack is what the ledger has: core's rules for verdicts,
-//! over the node's own state.
+//! Resolves scans and compares a pack's printed data with the ledger, by applying core's verdict rules to the node's
+//! state.
 
 use crate::{
     api::{code::Code, fault::Result, names::product_text, packs::ItemName, problem::Problem},
@@ -14,13 +14,13 @@ use medproof_core::{
 use medproof_rules::Rule;
 use serde_json::{Value, json};
 
-/// The pack or unit that a scan names.
+/// Returns the scanned pack or unit.
 pub(crate) fn subject(index: &Index<'_>, scan: &str) -> std::result::Result<Subject, Problem> {
     read(index, scan).map(|(subject, _)| subject)
 }
 
-/// The pack or unit that a scan names, and what else stands on it. Of several readings, the one that core settles on; of
-/// several codes on one pack, the first under which it is registered.
+/// Returns the scanned pack or unit and its other printed data. For an ambiguous scan, uses the reading that core
+/// selects. For a pack with several codes, uses the first registered one.
 pub(crate) fn read(index: &Index<'_>, scan: &str) -> std::result::Result<(Subject, Reading), Problem> {
     let scan = parse(scan, Mode::Tolerant);
     if let Scan::Unreadable(error) = scan {
@@ -32,8 +32,7 @@ pub(crate) fn read(index: &Index<'_>, scan: &str) -> std::result::Result<(Subjec
     Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
 }
 
-/// The one reading that counts. Nothing is done to a pack where another may be meant, though the answer about both is the
-/// same.
+/// Selects one reading. Fails if the scan could mean another pack, even if both have the same verdict.
 fn settled(index: &Index<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
     let verdicts = readings.iter().map(|reading| judged(index, reading)).collect::<Result<Vec<_>>>()?;
     let fitting = readings.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
@@ -46,7 +45,7 @@ fn settled(index: &Index<'_>, readings: &[Reading]) -> std::result::Result<Readi
     settled.reading.filter(|_| is_one).ok_or_else(|| Problem::new(Code::IdentifierScanAmbiguous))
 }
 
-/// What a client would say about a reading, were it given a proof.
+/// Returns the verdict that a client would reach for this reading from a proof.
 fn judged(index: &Index<'_>, reading: &Reading) -> Result<Verdict> {
     let facts = proofs::facts(index.view(), &scan_keys(reading))?;
     let policy = Policy::new(Purpose::Dispenser, verdict::Mode::Online);
@@ -61,7 +60,7 @@ fn subject_of(index: &Index<'_>, reading: &Reading) -> Result<Option<Subject>> {
     })
 }
 
-/// A pack or unit, as answers name it.
+/// Returns the API representation of a pack or unit.
 pub(crate) fn item_name(subject: &Subject) -> ItemName {
     match subject {
         Subject::Pack(pack) => ItemName {
@@ -73,7 +72,7 @@ pub(crate) fn item_name(subject: &Subject) -> ItemName {
     }
 }
 
-/// The same as JSON.
+/// Returns [`item_name`] as JSON.
 pub(crate) fn item_view(subject: &Subject) -> Value {
     json!(item_name(subject))
 }
@@ -87,7 +86,7 @@ fn first_registered(index: &Index<'_>, packs: &[PackId]) -> Result<Option<PackId
     Ok(packs.first().cloned())
 }
 
-/// What differs between a pack's print and the ledger, the codes before the lot before the expiry.
+/// Returns the first mismatch between a pack's printed data and the ledger, checking codes, then lot, then expiry date.
 pub(crate) fn disagreement(index: &Index<'_>, reading: &Reading) -> Result<Option<Rule>> {
     let reasons = judged(index, reading)?.reasons;
     let differing = [Rule::CodesDiffer, Rule::LotMismatch, Rule::ExpiryMismatch];

@@ -1,4 +1,5 @@
-//! Events of calls that no quorum has answered yet: the same call, made again, sends the same event, which counts once.
+//! Tracks events that are waiting for a quorum, so that a retried request resends the same event and it is applied only
+//! once.
 
 use super::network::why_late;
 use crate::{
@@ -24,11 +25,11 @@ use tokio::{
     time::timeout,
 };
 
-/// The event that was signed for each call, by its id. The pool has the events themselves.
+/// The ID of the event signed for each request. The events themselves are in the pool.
 #[derive(Debug)]
 pub struct Sent {
     events: Mutex<HashMap<Digest, Digest>>,
-    /// Places for large calls that wait for other validators.
+    /// Permits for large requests that are waiting for other validators.
     bulk: Semaphore,
 }
 
@@ -39,8 +40,9 @@ impl Default for Sent {
 }
 
 impl Sent {
-    /// Signs `body` and sends it, or sends again what was signed for the same call and still waits. What the newest state
-    /// refuses is refused at once; what no block takes within `patience` stays on its way: `node.quorum` or `node.slow`.
+    /// Signs and submits `body`, or resubmits the pending event of the same request. Fails immediately if the newest
+    /// state rejects it. If no block includes it within `patience`, it stays pending and the error is `node.quorum` or
+    /// `node.slow`.
     pub async fn send(
         &self,
         node: &Node,
@@ -52,7 +54,7 @@ impl Sent {
         if let Some(event) = self.waiting(node, &call) {
             match timeout(patience, node.submit(event)).await {
                 Err(_) => return Err(why_late(node)),
-                // Its number was used meanwhile, by an event from before a restart: it is signed anew.
+                // An event from before a restart has used its number, so sign it again.
                 Ok(Err(fault)) if is_about_number(&fault) => {}
                 Ok(sent) => return self.answered(&call, sent),
             }
@@ -72,7 +74,7 @@ impl Sent {
         }
     }
 
-    /// A place, if the call needs one. Refused with `node.busy` if none becomes free soon.
+    /// Acquires a permit if the request is large. Fails with `node.busy` if none is available soon.
     async fn place(&self, node: &Node, body: &Body) -> Result<Option<SemaphorePermit<'_>>> {
         if node.is_alone() || body.to_bytes().len() <= BULK_BYTES {
             return Ok(None);
@@ -95,7 +97,7 @@ impl Sent {
         }
     }
 
-    /// What was signed for `call` and still waits.
+    /// Returns the pending event that was signed for `call`.
     pub fn waiting(&self, node: &Node, call: &Digest) -> Option<Event> {
         let id = self.lock().get(call).copied()?;
         node.ledger().pool().event(&id)
@@ -106,13 +108,13 @@ impl Sent {
     }
 }
 
-/// Blocks take events in the order of arrival, so a dispense or a recall waits behind every member's large calls. Two keep
-/// the validators busy: one in the block that is being decided, and one for the next.
+/// Maximum concurrent large requests. Blocks take events in order of arrival, so a dispensing or recall waits behind
+/// every member's large requests. Two keep the validators busy: one for the current block and one for the next.
 const MOST_BULK: usize = 2;
 const BULK_PATIENCE: Duration = Duration::from_millis(500);
 
-/// A large call: some hundred packs.
+/// The size above which a request counts as large: a few hundred packs.
 const BULK_BYTES: usize = 4_096;
 
-/// How many calls are remembered before those whose event waits no longer are forgotten.
+/// Number of tracked requests at which those that are no longer pending are removed.
 const MOST: usize = 10_000;

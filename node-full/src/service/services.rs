@@ -1,4 +1,4 @@
-//! All that the node does for those who call it, and what it does by itself meanwhile.
+//! The node's services and their background tasks.
 
 use super::{
     accounts::{Accounts, openid::OpenId},
@@ -27,40 +27,40 @@ use tokio::{
     time::{MissedTickBehavior, timeout},
 };
 
-/// A node with all that it keeps for those who call it.
+/// A node together with all its services.
 pub struct Services {
     /// The node.
     pub node: Arc<Node>,
-    /// What is kept outside blocks.
+    /// Rows stored outside blocks.
     pub rows: Arc<dyn Rows>,
-    /// Where queries find EPCIS events.
+    /// The rows in which queries look up EPCIS events.
     pub events: Arc<dyn Rows>,
-    /// People who log in, and the API keys of programs.
+    /// Staff accounts and API keys.
     pub accounts: Accounts,
-    /// The house's own login service.
+    /// The client for the member's own OpenID provider.
     pub openid: OpenId,
-    /// Who did what.
+    /// The audit log.
     pub audit: Arc<Audit>,
-    /// EPCIS documents on their way.
+    /// The EPCIS capture service.
     pub captures: Arc<Captures>,
-    /// Wards, reorder levels, and what was given out.
+    /// Wards, reorder levels and dispensing totals.
     pub house: House,
-    /// What was given out or set aside, and waits for a quorum.
+    /// Dispensings and holds that are waiting for a quorum.
     pub outbox: Outbox,
-    /// Events of calls that no quorum has answered yet.
+    /// Submitted events that are not in a block yet.
     pub sent: Sent,
-    /// Whom the steps of trades concern.
+    /// Trade steps by member.
     pub parties: Parties,
     /// Patients and their records.
     pub records: Arc<Records>,
-    /// Other systems that are told of new events.
+    /// Subscriptions of other systems to new events.
     pub subscriptions: Arc<Subscriptions>,
-    /// Who cosigns the log.
+    /// The witnesses that cosign the log.
     pub witnesses: Arc<Witnesses>,
 }
 
 impl Services {
-    /// What `node` does for others.
+    /// Creates the services for `node`.
     pub fn new(node: Arc<Node>) -> Result<Self> {
         let rows: Arc<dyn Rows> = Arc::<Ledger>::clone(node.ledger());
         Ok(Self {
@@ -81,8 +81,8 @@ impl Services {
         })
     }
 
-    /// Takes up what a restart cut off, then writes what has been counted and sends what waits, now and then, for as long as
-    /// the node runs.
+    /// Resumes interrupted capture jobs. Then, until the node stops, periodically flushes and anchors the audit log,
+    /// retries the outbox and updates the inventory.
     pub async fn keep(self: Arc<Self>) {
         if let Err(fault) = self.captures.resume() {
             tracing::error!(code = fault.code().as_str(), "capture jobs were not taken up again");
@@ -94,7 +94,7 @@ impl Services {
             let mut done = self.audit.flush(now).and(waiting::tend(&self.outbox, self.node.clock()).await);
             done = done.and(block_in_place(|| self.house.keep(&Index::new(&self.node.view()))));
             if round % ANCHOR_ROUNDS == 0 && audit_anchor::is_due(&*self.rows, now) {
-                // Without a quorum it is tried again in an hour; what waits for one is not kept waiting for it.
+                // Time out so that the outbox is not delayed. Without a quorum, this is retried in an hour.
                 let anchored = timeout(ANCHOR_TIME, self.anchor()).await;
                 done = done.and(anchored.map_or(Ok(()), |anchored| anchored.map(|_| ())));
             }
@@ -104,7 +104,7 @@ impl Services {
         }
     }
 
-    /// Renews the anchors when a block brings their time, for as long as the node runs.
+    /// Renews the anchors whenever a new block makes them due, until the node stops.
     pub async fn keep_anchors(self: Arc<Self>) {
         let mut tip = self.node.ledger().tip();
         loop {
@@ -117,7 +117,7 @@ impl Services {
         }
     }
 
-    /// Lets commitments to patients' records leave for the ledger, each at its moment, for as long as the node runs.
+    /// Submits record commitments to the ledger as they become due, until the node stops.
     pub async fn keep_commitments(self: Arc<Self>) {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -134,17 +134,17 @@ impl Services {
         commitments::commit(&self.node, &self.records, now).await
     }
 
-    /// Puts the audit log's newest hash on the ledger; nothing where no entry came since the last time.
+    /// Anchors the audit log's newest hash on the ledger. Does nothing if there are no new entries.
     pub async fn anchor(&self) -> Result<Option<Receipt>> {
         audit_anchor::anchor(&self.node, &self.audit, &*self.rows).await
     }
 }
 
-/// How long the audit log's newest hash may take to get onto the ledger.
+/// Timeout for anchoring the audit log.
 const ANCHOR_TIME: Duration = Duration::from_secs(30);
 
-/// How often the services is kept.
+/// Interval of the background tasks.
 const TICK: Duration = Duration::from_secs(10);
 
-/// After so many times the audit log is looked at: once an hour.
+/// Number of ticks between audit anchor checks: one hour.
 const ANCHOR_ROUNDS: u64 = 360;

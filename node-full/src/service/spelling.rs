@@ -1,9 +1,10 @@
-//! Names as people type them who do not have all of their letters: "Muller" and "Mueller" for "Müller".
+//! Alternative spellings of names for search, such as "Muller" and "Mueller" for "Müller".
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use std::collections::BTreeSet;
 
-/// How a name may be typed: in lower case, letters of the usual width, without accents, or with `ae` for `ä`.
+/// Returns a name's normalized spellings: lower case, standard width and no accents, with a variant that has `ae` for
+/// `ä`.
 pub(crate) fn spellings(name: &str) -> BTreeSet<String> {
     let lower = name.trim().to_lowercase();
     let whole = DecomposingNormalizerBorrowed::new_nfkd().normalize(&lower).into_owned();
@@ -13,7 +14,7 @@ pub(crate) fn spellings(name: &str) -> BTreeSet<String> {
     [plain(&whole), plain(&with_e)].into()
 }
 
-/// The letters without what stands above and below them.
+/// Removes diacritics.
 fn plain(decomposed: &str) -> String {
     let letters = decomposed.chars().filter(|letter| !ACCENTS.contains(letter));
     letters.fold(String::new(), |text, letter| match WHOLE.iter().find(|(whole, _)| *whole == letter) {
@@ -22,11 +23,11 @@ fn plain(decomposed: &str) -> String {
     })
 }
 
-/// Unicode's combining marks of European letters.
+/// The Unicode combining marks used by European letters.
 const ACCENTS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{36f}';
 const TWO_DOTS: char = '\u{308}';
 
-/// Letters that are no others with an accent, and what is typed for them.
+/// Letters that Unicode does not decompose, with their ASCII replacements.
 const WHOLE: [(char, &str); 8] =
     [('ß', "ss"), ('æ', "ae"), ('œ', "oe"), ('ø', "o"), ('ł', "l"), ('đ', "d"), ('ð', "d"), ('ı', "i")];
 

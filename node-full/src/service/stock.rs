@@ -1,4 +1,4 @@
-//! What a member has in its house.
+//! A member's stock.
 
 use crate::{
     api::{
@@ -20,7 +20,7 @@ use medproof_core::{
 use medproof_rules::body::{Body, number};
 use std::{cmp::Reverse, collections::HashSet};
 
-/// The packs of `member` by product and lot, with how long each lot may be used and what is in force about it.
+/// Returns the stock of `member` by product and lot, with each lot's expiry date and state.
 pub(crate) fn own(index: &Index<'_>, member: MemberId, product: Option<&ProductCode>) -> Result<Vec<StockRow>> {
     let rows = index.stock(product, None)?.into_iter().filter(|row| row.member == member);
     let with_lot = |stock: Stock| {
@@ -33,7 +33,7 @@ pub(crate) fn own(index: &Index<'_>, member: MemberId, product: Option<&ProductC
     rows.map(with_lot).collect()
 }
 
-/// A row as the ledger's index has it.
+/// Converts an index row to its API form.
 pub(crate) fn row(row: &Stock) -> StockRow {
     StockRow {
         product: product_text(&row.product),
@@ -47,7 +47,7 @@ pub(crate) fn row(row: &Stock) -> StockRow {
     }
 }
 
-/// Packs of `member` of which a part was given out, the last one first.
+/// Returns the partly dispensed packs of `member`, newest first.
 pub(crate) fn opened(index: &Index<'_>, member: MemberId) -> Result<Vec<OpenedPack>> {
     let (mut seen, mut opened) = (HashSet::new(), Vec::new());
     let mut places = index.newest_of_kind(number::DISPENSE_PARTLY, MOST_EVENTS)?;
@@ -84,5 +84,5 @@ fn opened_pack(index: &Index<'_>, member: MemberId, pack: &PackId) -> Result<Opt
     }))
 }
 
-/// How far back opened boxes are looked for: what was opened earlier is found by its code.
+/// Number of recent events searched for opened packs. Older packs can still be looked up by their code.
 const MOST_EVENTS: usize = 10_000;

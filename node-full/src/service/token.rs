@@ -1,16 +1,16 @@
-//! Tokens: JWTs (RFC 7519) that the node signs with a key of its own, by EdDSA and nothing else.
+//! Access tokens: JWTs (RFC 7519) that the node signs with its own key, using EdDSA only.
 //!
 //! ```text
-//! token = base64url(header) . base64url(claims) . base64url(Ed25519 over what stands before)
+//! token = base64url(header) . base64url(claims) . base64url(Ed25519 signature of the first two parts)
 //! header = {"alg":"EdDSA","kid":…,"typ":"JWT"}
 //! claims = {"aud":"medproof","exp":…,"iat":…,"iss":…,"sub":…,"mp_member":…,"mp_roles":[…],"mp_purpose":…}
 //! ```
 //!
-//! The token of a login also has `sid`, and is valid only while that session lasts. The token with which the node's operator
-//! exports the whole audit log has `mp_operator`.
+//! A login token also has `sid`, and is valid only while that session lasts. The operator's token for exporting the
+//! whole audit log has `mp_operator`.
 //!
-//! A verifier chooses the algorithm and the key; the token's header can only agree (RFC 8725 sections 3.1
-//! and 3.10). A member of the header that is not known here (`jku`, `jwk`, `x5u`, `crit` …) refuses the token.
+//! The verifier chooses the algorithm and the key, and the token's header must match them (RFC 8725 sections 3.1 and
+//! 3.10). A token with an unknown header parameter (`jku`, `jwk`, `x5u`, `crit` …) is rejected.
 
 use crate::{
     api::{
@@ -26,13 +26,13 @@ use medproof_core::{genesis::Genesis, header::UnixMillis, identity::MemberId};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};
 
-/// Signs tokens of one node.
+/// The signer of one node's tokens.
 pub struct Issuer {
     key: SigningKey,
     name: String,
 }
 
-/// Checks tokens of one node.
+/// The verifier of one node's tokens.
 #[derive(Clone, Debug)]
 pub struct Verifier {
     key: VerifyingKey,
@@ -40,28 +40,28 @@ pub struct Verifier {
     name: String,
 }
 
-/// The claims of a token, RFC 7519 section 4 and the project's own.
+/// A token's claims: those of RFC 7519 section 4, and MedProof's own.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[expect(clippy::exhaustive_structs, reason = "a token has these claims")]
 pub struct Claims {
-    /// Whose token it is to check: always `medproof`.
+    /// The audience, always `medproof`.
     pub aud: String,
-    /// Until when, in seconds since 1970.
+    /// The expiry time, in Unix seconds.
     pub exp: u64,
-    /// Since when.
+    /// The issue time, in Unix seconds.
     pub iat: u64,
-    /// Not before.
+    /// The earliest valid time, in Unix seconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nbf: Option<u64>,
-    /// Who issued it: the node's chain.
+    /// The issuer: the node's chain ID.
     pub iss: String,
-    /// For whom.
+    /// The subject.
     pub sub: String,
     /// The member that its holder acts for.
     pub mp_member: u32,
     /// The holder's staff roles.
     pub mp_roles: Vec<Staff>,
-    /// Why the holder calls.
+    /// The purpose of use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mp_purpose: Option<Purpose>,
 }
@@ -72,7 +72,7 @@ pub(crate) struct Scope {
     /// The session that the token belongs to.
     #[serde(default, rename = "sid", skip_serializing_if = "Option::is_none")]
     pub(crate) session: Option<String>,
-    /// Whether the bearer has the node's data folder, and so may read about all members.
+    /// Whether the bearer has access to the node's data folder, and may therefore read all members' data.
     #[serde(default, rename = "mp_operator", skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_operator: bool,
 }
@@ -95,18 +95,18 @@ struct Header {
 }
 
 impl Issuer {
-    /// Signs with the secret of a key; `name` says for which chain.
+    /// Creates an issuer from a secret key. `name` identifies the chain.
     pub fn new(secret: &[u8; 32], name: impl Into<String>) -> Self {
         Self { key: SigningKey::from_bytes(secret), name: name.into() }
     }
 
-    /// What checks its tokens.
+    /// Returns the matching verifier.
     pub fn verifier(&self) -> Verifier {
         let key = self.key.verifying_key();
         Verifier { key, kid: kid(&key), name: self.name.clone() }
     }
 
-    /// A token for `caller` that lasts `hours`, at most [`MAX_HOURS`].
+    /// Issues a token for `caller` that is valid for `hours`, at most [`MAX_HOURS`].
     pub fn issue(&self, caller: &Caller, now: UnixMillis, hours: u8) -> Result<String> {
         self.issue_scoped(caller, Scope::default(), now, hours)
     }
@@ -136,7 +136,7 @@ impl Issuer {
         self.sign_payload(&Payload { claims, scope })
     }
 
-    /// A token with these claims, right or wrong.
+    /// Signs the given claims without validating them.
     pub fn sign(&self, claims: &Claims) -> Result<String> {
         self.sign_payload(claims)
     }
@@ -150,8 +150,8 @@ impl Issuer {
 }
 
 impl Verifier {
-    /// Who the token says that its bearer is, if it is this node's and in force at `now`. Only the running node
-    /// knows whether the token's session has ended: see `Accounts::authenticate`.
+    /// Verifies a token's signature and validity at `now`, and returns its bearer. This does not check whether the
+    /// token's session has ended: see `Accounts::authenticate`.
     pub fn check(&self, token: &str, now: UnixMillis) -> Result<Caller> {
         self.check_scoped(token, now).map(|(caller, _)| caller)
     }
@@ -169,7 +169,7 @@ impl Verifier {
         let signature = signature.ok_or_else(|| Fault::new(Code::TokenMalformed))?;
         let verified = self.key.verify_strict(message.as_bytes(), &signature);
         verified.map_err(|_| Fault::new(Code::TokenSignature))?;
-        // Only what the node signed is read any further.
+        // Parse the claims only after the signature has been verified.
         let Payload { claims, scope } = parse(claims)?;
         Ok((self.check_claims(claims, now.0 / 1_000)?, scope))
     }
@@ -209,18 +209,18 @@ impl Verifier {
     }
 }
 
-/// Who signs the node's tokens.
+/// Returns the node's token issuer.
 pub fn issuer(node: &Node) -> Result<Issuer> {
     issuer_in(node.folder(), node.genesis())
 }
 
-/// Who signs the tokens of the node in `folder`, open or not.
+/// Returns the token issuer for the node in `folder`. The node need not be open.
 pub fn issuer_in(folder: &Folder, genesis: &Genesis) -> Result<Issuer> {
     let secret = keyring::secret_or_new(folder, TOKEN_KEY)?;
     Ok(Issuer::new(&secret, keyring::to_hex(&genesis.chain_id().0)))
 }
 
-/// The token in an `Authorization` header, RFC 6750 section 2.1.
+/// Extracts the token from an `Authorization` header (RFC 6750 section 2.1).
 pub fn bearer(header: &str) -> Result<&str> {
     let (scheme, token) = header.split_once(' ').unwrap_or((header, ""));
     let is_token = |c: char| c.is_ascii_alphanumeric() || "-._~+/=".contains(c);
@@ -230,7 +230,7 @@ pub fn bearer(header: &str) -> Result<&str> {
     Ok(token)
 }
 
-/// A name for a key: the beginning of its hash.
+/// Derives a key ID from the start of the key's hash.
 fn kid(key: &VerifyingKey) -> String {
     let hash = Sha256::digest(key.as_bytes());
     URL_SAFE_NO_PAD.encode(hash.get(..12).unwrap_or_default())
@@ -246,17 +246,17 @@ fn parse<T: DeserializeOwned>(part: &str) -> Result<T> {
     serde_json::from_slice(&json).map_err(|_| Fault::new(Code::TokenMalformed))
 }
 
-/// A token lasts at most so long, in hours.
+/// Maximum token lifetime, in hours.
 pub const MAX_HOURS: u64 = 12;
 
-/// The file with the key.
+/// The name of the signing key's file.
 const TOKEN_KEY: &str = "token.key";
 
 const AUDIENCE: &str = "medproof";
 const ALGORITHM: &str = "EdDSA";
 const MAX_TOKEN_BYTES: usize = 4_096;
 
-/// How far the issuer's clock may be ahead, in seconds.
+/// Allowed skew of the issuer's clock, in seconds.
 const CLOCK_TOLERANCE: u64 = 30;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Steps of trades: the ledger has the commitment to a document, and the node keeps the document.
+//! Trade steps. The ledger holds a commitment to each document, and the node stores the document.
 
 use super::{
     call::{Call, placed, recorded},
@@ -91,7 +91,8 @@ pub(crate) fn id(text: &str) -> Option<TradeId> {
     from_hex(text).map(TradeId)
 }
 
-/// Keeps the document of a step and sends the step. A document whose step may still get to the ledger stays.
+/// Stores a step's document and submits the step. After an error, the document is deleted unless the step may still
+/// reach the ledger.
 async fn take(services: &Services, call: &Call<'_>, act: Act, document: &Value) -> Result<Receipt, Problem> {
     let commitment = documents::keep(&*services.rows, document)?;
     let body = Body::new(call.id, act).with_documents(vec![commitment]);
@@ -102,8 +103,8 @@ async fn take(services: &Services, call: &Call<'_>, act: Act, document: &Value) 
     sent
 }
 
-/// Whether a step that was not taken can never be: where other validators have it, one of them may take what this node
-/// refused, on a state of theirs that is newer.
+/// Returns true if a failed step can never be accepted. Other validators may have a newer state and accept a step that
+/// this node rejected.
 fn never_gets_there(services: &Services, problem: &Problem) -> bool {
     match problem.known() {
         Some(Code::NodeStopped | Code::NodeQuorum | Code::NodeSlow) => false,

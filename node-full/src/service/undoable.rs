@@ -1,4 +1,4 @@
-//! What can be taken back: the rules are asked, and nothing is sent.
+//! Checks whether a pack's last event can be undone, using a dry run of the rules.
 
 use super::{call::Call, services::Services};
 use crate::{
@@ -16,13 +16,13 @@ use medproof_core::{
 };
 use medproof_rules::body::{Act, Body, Capacity, Site, Undo, number};
 
-/// By which kind of event a registered pack left the stock, or a part of it, if the caller may take that back now.
+/// Returns the kind of event that took all or part of a pack out of stock, if the caller may undo it now.
 pub(crate) fn undoable(services: &Services, call: &Call<'_>, pack: &PackId) -> Result<Option<EventKind>> {
     let view = services.node.view();
     let index = Index::new(&view);
     let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(None) };
     let Some(undone) = left_by(leaf.state) else { return Ok(None) };
-    // Who has no role for it is told so by the call itself.
+    // A missing role is reported by the undo request itself.
     let Ok(role) = call.role(services, number::UNDO, Some(Capacity::Shipper)) else { return Ok(None) };
     let named = items::name(&index, Capacity::Shipper, &[Subject::Pack(pack.clone())])?;
     let site = Site(services.node.config().member.site);
@@ -31,7 +31,7 @@ pub(crate) fn undoable(services: &Services, call: &Call<'_>, pack: &PackId) -> R
     Ok(checked.first().is_some_and(std::result::Result::is_ok).then_some(undone))
 }
 
-/// The kind of event after which a pack is in this state, where it can be undone.
+/// Returns the undoable kind of event that leads to this state, if any.
 fn left_by(state: StateCode) -> Option<EventKind> {
     Some(match state.known()? {
         State::PartlyDispensed => number::DISPENSE_PARTLY,

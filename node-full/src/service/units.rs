@@ -1,4 +1,4 @@
-//! What goes into units and comes out of them, and packs with two codes, from scans.
+//! Builds packing, unpacking and alias actions from scans.
 
 use super::scanned::subject;
 use crate::{
@@ -16,7 +16,7 @@ use crate::{
 };
 use medproof_rules::body::{Act, Aggregate, AliasPair, Capacity, Disaggregate, Dissolve, Items, PackAlias};
 
-/// Registers other codes on packs: scans of both codes of each, the new one first.
+/// Builds the action that registers pack aliases. Each pair has the scan of the new code, then that of the known code.
 pub(crate) fn aliases<'s>(node: &Node, scans: impl Iterator<Item = (&'s str, &'s str)>) -> Result<Act, Problem> {
     let view = node.view();
     let index = Index::new(&view);
@@ -28,7 +28,7 @@ pub(crate) fn aliases<'s>(node: &Node, scans: impl Iterator<Item = (&'s str, &'s
     Ok(Act::PackAlias(PackAlias { aliases: pairs.collect::<Result<_, Problem>>()? }))
 }
 
-/// Puts what was scanned into a unit, which is made if it is not there.
+/// Builds the action that packs the scanned items into a unit, creating the unit if needed.
 pub(crate) fn packing(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, Problem> {
     let view = node.view();
     let index = Index::new(&view);
@@ -38,7 +38,7 @@ pub(crate) fn packing(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, 
     Ok(Act::Aggregate(Aggregate { unit, unit_salt, items }))
 }
 
-/// Takes what was scanned out of a unit, or everything if nothing was.
+/// Builds the action that removes the scanned items from a unit, or all items if there are no scans.
 pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, Problem> {
     let view = node.view();
     let index = Index::new(&view);
@@ -57,7 +57,7 @@ fn subjects(index: &Index<'_>, scans: &[String]) -> Result<Vec<Subject>, Problem
     scans.iter().map(|scan| subject(index, scan)).collect()
 }
 
-/// What a unit's event names: all of it or nothing.
+/// Resolves all subjects, and fails if any of them cannot be resolved.
 fn all_named(index: &Index<'_>, subjects: &[Subject]) -> Result<Items, Problem> {
     let named = items::name(index, Capacity::Holder, subjects)?;
     for (place, found) in named.found.into_iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Verdicts for programs that cannot verify themselves. They trust this node, and the answer says so.
+//! Verdicts for programs that cannot verify proofs themselves. They must trust this node, and the response says so.
 
 use super::{call::Call, scanned, services::Services, undoable::undoable};
 use crate::{
@@ -25,7 +25,7 @@ use medproof_store::View;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 
-/// A verdict about each scan, for a `purpose` as clients name it.
+/// Returns a verdict for each scan. `purpose` uses the client's names.
 pub(crate) fn verdicts(
     services: &Services,
     call: &Call<'_>,
@@ -41,7 +41,7 @@ pub(crate) fn verdicts(
     Ok(Verdicts { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
 }
 
-/// Judges scans against one state of the ledger.
+/// The context for judging scans against one ledger state.
 struct Judge<'a> {
     view: &'a View,
     anchor: &'a Anchor,
@@ -50,7 +50,7 @@ struct Judge<'a> {
 }
 
 impl Judge<'_> {
-    /// Settles `scans`, with several proofs if their readings do not fit into one.
+    /// Judges `scans`, using several proofs if their readings do not fit into one.
     fn settle(&self, scans: &[String]) -> Result<ManySettled, Problem> {
         let questions = questions(scans)?;
         if scans.len() < 2 || questions.iter().flatten().collect::<BTreeSet<_>>().len() <= MAX_KEYS {
@@ -60,7 +60,7 @@ impl Judge<'_> {
         let (mut many, rest) = (self.settle(first)?, self.settle(second)?);
         many.settled.extend(rest.settled);
         if !many.contents.is_empty() || !rest.contents.is_empty() {
-            // A unit's contents are counted over all scans, by the one reading that each was settled on.
+            // Count each unit's contents over all scans, using the reading selected for each scan.
             let codes: Vec<String> = many.settled.iter().filter_map(|settled| settled.code.clone()).collect();
             many.contents = self.settle_with_one_proof(&codes, &self::questions(&codes)?)?.contents;
         }
@@ -73,7 +73,7 @@ impl Judge<'_> {
     }
 }
 
-/// Returns the keys of each reading of each scan, or the fault of the first scan that has no reading.
+/// Returns the keys for every reading of every scan. Fails at the first unreadable scan.
 fn questions(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
     let mut questions = Vec::with_capacity(scans.len());
     for scan in scans {
@@ -91,7 +91,7 @@ pub(crate) fn for_receiver(anchor: &Anchor, scan: &str, proof: &Proof, now: Unix
     many.settled.pop().ok_or_else(|| Problem::new(Code::NodeState))
 }
 
-/// The node asks itself as a client that has nothing but the anchor.
+/// Verifies a proof like a client that has only the anchor.
 fn settled(
     anchor: &Anchor,
     scans: &[String],
@@ -123,7 +123,7 @@ fn given(services: &Services, call: &Call<'_>, settled: &Settled, scan: &str) ->
     Ok(GivenVerdict { verdict, reading: json!(settled.reading), waiting, undoable })
 }
 
-/// The registered pack or unit that a scan names.
+/// Returns the registered pack or unit for a scan.
 fn canonical(services: &Services, scan: &str) -> Result<Option<Canonical>, Problem> {
     let view = services.node.view();
     let index = Index::new(&view);

@@ -1,4 +1,4 @@
-//! What waits for the ledger, as people are shown it, and what they hear when the rules refuse it.
+//! The API view of queued outbox events, and alerts for those that the rules reject.
 
 use super::{
     alert::Alert,
@@ -15,7 +15,7 @@ use crate::{
 use medproof_core::{event::Event, header::UnixMillis};
 use serde_json::json;
 
-/// Sends what waits once more; what the rules refuse by then is for people to look at.
+/// Retries the queued events and raises an alert for each one that the rules reject.
 pub(crate) async fn tend(outbox: &Outbox, clock: &Clock) -> Result {
     let alert = |event: &Event, fault: &Fault| {
         let alert = Alert::new("outbox", fault.code().as_str(), clock.now(), json!(view(event, None)))?;
@@ -24,7 +24,7 @@ pub(crate) async fn tend(outbox: &Outbox, clock: &Clock) -> Result {
     outbox.tend(alert).await.map(|_| ())
 }
 
-/// An event that waits, since a time if that is known.
+/// Returns the API view of a queued event, with the time it was queued if known.
 pub(crate) fn view(event: &Event, since: Option<UnixMillis>) -> WaitingEvent {
     let head = event.head();
     WaitingEvent {

@@ -1,6 +1,6 @@
 //! Asks witnesses to cosign the log's checkpoints (C2SP tlog-witness).
 //!
-//! A witness cosigns only a log that continues the one it saw last. So of two different logs at most one gets its signature.
+//! A witness cosigns only a log that extends the last one it saw, so it signs at most one side of a fork.
 
 use super::checkpoint::{Checkpoint, VerifierKey};
 use crate::{
@@ -19,7 +19,7 @@ use std::{
 };
 use ureq::Agent;
 
-/// The witnesses of the configuration, and their last answers.
+/// The configured witnesses and their latest responses.
 pub struct Witnesses {
     node: Arc<Node>,
     all: Vec<Witness>,
@@ -32,7 +32,7 @@ struct Witness {
     agent: Agent,
 }
 
-/// What all witnesses said to one checkpoint.
+/// The responses of all witnesses to one checkpoint.
 struct Round {
     at: Instant,
     checkpoint: Checkpoint,
@@ -41,18 +41,18 @@ struct Round {
 
 struct Refusal {
     fault: Fault,
-    /// Another node showed the witness this many entries first. That is no fault once this node has as many.
+    /// The log size that the witness saw at another node. The error no longer applies once this node reaches that size.
     ends_at: Option<TreeSize>,
 }
 
 impl Witnesses {
-    /// Refuses a witness whose address or key is unusable.
+    /// Creates the client. Fails if a witness has an invalid URL or key.
     pub fn new(node: Arc<Node>) -> Result<Self> {
         let all = node.config().witnesses.iter().map(Witness::new).collect::<Result<_>>()?;
         Ok(Self { node, all, last: Mutex::default() })
     }
 
-    /// Asks them now and then, for as long as the node runs.
+    /// Requests cosignatures periodically until the node stops.
     pub async fn keep(self: Arc<Self>) {
         if self.all.is_empty() {
             return;
@@ -66,13 +66,14 @@ impl Witnesses {
         }
     }
 
-    /// The checkpoint that the witnesses saw last, with their signatures. Without witnesses, the newest.
+    /// Returns the last checkpoint sent to the witnesses, with their signatures. Without witnesses, returns the newest
+    /// checkpoint.
     pub(crate) fn checkpoint(&self) -> Result<Checkpoint> {
         let last = self.last().as_ref().map(|round| round.checkpoint.clone());
         last.map_or_else(|| Checkpoint::of(&self.node, &self.node.view()), Ok)
     }
 
-    /// Why witnesses have not cosigned, now that the log has `size` entries.
+    /// Returns the witness errors that still apply at log size `size`.
     pub(crate) fn faults(&self, size: TreeSize) -> Vec<Fault> {
         let last = self.last();
         let refusals = last.iter().flat_map(|round| &round.refusals);
@@ -118,7 +119,8 @@ impl Witness {
         })
     }
 
-    /// Its signature line. Other nodes of the chain show it checkpoints too, so each round first learns how far it is.
+    /// Returns the witness's signature line. Other nodes also send it checkpoints, so each round first finds out which
+    /// log size it knows.
     fn cosign(&self, checkpoint: &Checkpoint, view: &View) -> std::result::Result<String, Refusal> {
         let mut old = TreeSize(0);
         for _ in 0..TRIES {
@@ -166,7 +168,7 @@ impl Witness {
 
 const PAUSE: Duration = Duration::from_secs(5);
 
-/// A cosignature has a time, so an unchanged log gets a new one after this long.
+/// Cosignatures are timestamped, so an unchanged log is cosigned again after this long.
 const RENEWAL: Duration = Duration::from_secs(300);
 const PATIENCE: Duration = Duration::from_secs(5);
 const TRIES: usize = 4;

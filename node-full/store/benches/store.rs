@@ -1,6 +1,6 @@
-//! How fast the store takes packs, changes them, and proves them.
+//! Benchmarks for inserting, updating and proving packs.
 //!
-//! `cargo bench -p medproof-store`; `MEDPROOF_BENCH_PACKS` sets the number of packs, a million by default.
+//! Run with `cargo bench -p medproof-store`. `MEDPROOF_BENCH_PACKS` sets the number of packs (default: one million).
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::print_stdout, reason = "a benchmark")]
 
@@ -89,7 +89,7 @@ impl Bench {
             let stager = scope.spawn(move || {
                 let (mut time, mut view, mut below): (f64, View, Option<Staged>) = (0.0, first, None);
                 for (number, batch) in batches.into_iter().enumerate() {
-                    // The block before the last one is committed, the last one perhaps not.
+                    // The second-to-last block is committed, but the last one may not be yet.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }
@@ -141,7 +141,7 @@ impl Bench {
         changes
     }
 
-    /// A block with one event; ten thousand packs are one event's doing.
+    /// Builds a block with a single event, since one event can change ten thousand packs.
     fn block(&mut self, staged: Staged) -> NewBlock {
         let chain = &mut self.chain;
         let height = chain.headers.len() as u64;
@@ -198,7 +198,7 @@ fn machine() {
     println!("{cpus} cores, load {}", load.trim());
 }
 
-/// Processor seconds of this process.
+/// Returns the CPU time used by this process, in seconds.
 fn cpu_seconds() -> f64 {
     let stat = fs::read_to_string("/proc/self/stat").unwrap();
     let after = stat.rsplit(')').next().unwrap();

@@ -1,12 +1,12 @@
-//! Copies of a store while it runs, and stores made from copies.
+//! Online backup and restore.
 //!
 //! ```text
-//! folder/store.mpstore   a store of its own: same store key, its own file key, no free pages
-//! folder/manifest.json   what it holds, and the file's SHA-256
+//! folder/store.mpstore   a complete store: same store key, new file key, no free pages
+//! folder/manifest.json   summary of the contents, and the file's SHA-256
 //! ```
 //!
-//! A copy is made record by record from one view, so that it is consistent, and every record was
-//! read and authenticated. The manifest is written last: a folder without one is no backup.
+//! A backup is copied record by record from a single view, so it is consistent and every record is authenticated. The
+//! manifest is written last, so a folder without one is an incomplete backup.
 
 use crate::{
     disk::{FileDisk, sync_folder_of},
@@ -26,19 +26,19 @@ use std::{
     sync::Arc,
 };
 
-/// What a backup holds.
+/// A summary of a backup's contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Manifest {
-    /// The version of the store's file.
+    /// The version of the store file.
     pub version: StoreVersion,
     /// The newest header; `None` in a store without blocks.
     pub newest: Option<Mark>,
-    /// The chain, where there is a block.
+    /// The chain ID; `None` in a store without blocks.
     pub chain_id: Option<Digest>,
-    /// Log entries.
+    /// Number of log entries.
     pub entries: u64,
-    /// Leaves of the state tree.
+    /// Number of leaves in the state tree.
     pub leaves: u64,
     /// Length of the file, in bytes.
     pub file_bytes: u64,
@@ -47,9 +47,9 @@ pub struct Manifest {
 }
 
 impl Store {
-    /// Writes the store as it stands now into a new folder; `progress` is told the rows copied.
+    /// Backs up the current state into a new folder, calling `progress` with the number of rows copied.
     ///
-    /// `key` seals the copy, and should be the store's own.
+    /// `key` encrypts the backup and should be the store's own key.
     pub fn backup_to(
         &self,
         folder: &Path,
@@ -66,7 +66,7 @@ impl Store {
         Ok(manifest)
     }
 
-    /// Makes a store at `path` from a backup, after checking it.
+    /// Verifies a backup and restores it to a new store at `path`.
     pub fn restore(folder: &Path, path: &Path, key: &StoreKey) -> Result<Manifest, StoreError> {
         let manifest = Manifest::read(folder)?;
         if !folder.join(STORE_FILE).try_exists()? {
@@ -78,7 +78,7 @@ impl Store {
         if manifest.version > STORE_VERSION {
             return Err(StoreError::NewerVersion { found: manifest.version, known: STORE_VERSION });
         }
-        // Names of its own, also for what is made beside it: an older store is brought up where it lies.
+        // Use a dedicated file name, because an older store is migrated in place and migration creates a sibling file.
         let unfinished = path.with_file_name(RESTORING);
         for left in [&unfinished, &unfinished.with_extension("v1")] {
             if left.try_exists()? {
@@ -145,7 +145,7 @@ impl Manifest {
     }
 }
 
-/// The manifest as it stands in its file.
+/// The JSON representation of the manifest.
 #[derive(Serialize, Deserialize)]
 struct Json {
     format: String,
@@ -182,7 +182,7 @@ impl Json {
     }
 }
 
-/// Copies all of a view into a new store at `path`.
+/// Copies every table of a view into a new store at `path`.
 fn copy(view: &View, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
     let copy = Store::create(path, key, &Options::default())?;
     let mut rows = 0;
@@ -209,7 +209,7 @@ fn hash_file(path: &Path) -> Result<(u64, Digest), StoreError> {
     }
 }
 
-/// Writes a file that is there as a whole or not at all.
+/// Writes a file atomically.
 fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), StoreError> {
     let unfinished: PathBuf = path.with_extension("unfinished");
     fs::write(&unfinished, bytes)?;
@@ -231,7 +231,7 @@ const MANIFEST_FILE: &str = "manifest.json";
 
 const FORMAT: &str = "medproof-store-backup";
 
-/// The store while it is restored, beside the one that it becomes.
+/// Name of the temporary file used during a restore, in the same folder as the target.
 const RESTORING: &str = "restoring.redb";
 
 #[cfg(test)]
@@ -255,7 +255,7 @@ mod tests {
         let older = Manifest { version: PREVIOUS, file_bytes, file_hash, ..manifest };
         fs::write(backup.join(MANIFEST_FILE), older.to_json()).unwrap();
         fs::remove_file(&path).unwrap();
-        // What `migrate` left for safety, and what a restore left that was cut off.
+        // A safety copy from `migrate`, and a leftover from an interrupted restore.
         fs::write(at("ledger.v1"), b"kept").unwrap();
         fs::write(at("restoring.v1"), b"left").unwrap();
         assert_eq!(Store::restore(&backup, &path, &key), Ok(older));

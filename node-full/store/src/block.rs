@@ -1,4 +1,4 @@
-//! A block, as it enters the store.
+//! Blocks to be committed, and their validation.
 
 use crate::{
     error::{BlockFault, StoreError},
@@ -16,25 +16,25 @@ use medproof_core::{
 
 /// A decided block with everything that it changes.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "the caller puts a block together")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct NewBlock {
     /// The header.
     pub header: Header,
-    /// The quorum's certificate; none for the block of height 0.
+    /// The quorum certificate; `None` at height 0.
     pub certificate: Option<Certificate>,
-    /// The set that the header names as the next, unless the store has it already.
+    /// The next validator set named in the header. May be omitted if already stored.
     pub next_set: Option<ValidatorSet>,
     /// The block's events, in order.
     pub events: Vec<LoggedEvent>,
-    /// The changes of the state.
+    /// The staged state changes.
     pub staged: Staged,
-    /// Rows of the caller's own tables.
+    /// Rows to write to the caller's own tables.
     pub rows: Vec<Row>,
 }
 
-/// An event with the entry that the log holds for it.
+/// An event and its log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "an event has an entry")]
+#[expect(clippy::exhaustive_structs, reason = "a plain pair")]
 pub struct LoggedEvent {
     /// The event's bytes.
     pub event: Vec<u8>,
@@ -44,24 +44,24 @@ pub struct LoggedEvent {
 
 /// A proposal that is not decided yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "the caller keeps a proposal")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct Undecided {
     /// The round in which it was proposed.
     pub round: u32,
     /// The hash of its header.
     pub header_hash: Digest,
-    /// What the caller needs of it.
+    /// Opaque proposal data supplied by the caller.
     pub bytes: Vec<u8>,
 }
 
-/// A block that follows from what the store holds.
+/// The result of validating a block against the store.
 pub(crate) struct Checked {
     pub(crate) fields: HeaderFields,
     pub(crate) tiles: Vec<TileRow>,
 }
 
 impl NewBlock {
-    /// Checks everything that the header says about the block, and its certificate.
+    /// Validates the block against its header and verifies its certificate.
     pub(crate) fn check(&self, view: &View) -> Result<Checked, StoreError> {
         let fields = self.header.fields().ok_or(StoreError::Block(BlockFault::Version))?;
         self.check_parent(view, &fields)?;

@@ -1,4 +1,4 @@
-//! A block's way into the tables.
+//! Writes a block to the tables.
 
 use crate::{
     block::{Checked, NewBlock},
@@ -16,7 +16,7 @@ use medproof_core::{
 };
 use redb::{ReadableTable, WriteTransaction};
 
-/// A block on its way into the tables.
+/// A writer for one block within a write transaction.
 pub(crate) struct BlockWriter<'a> {
     pub(crate) txn: &'a WriteTransaction,
     pub(crate) health: &'a Health,
@@ -25,7 +25,7 @@ pub(crate) struct BlockWriter<'a> {
 }
 
 impl BlockWriter<'_> {
-    /// Writes all of the block; the log has `size` entries before it.
+    /// Writes the whole block. `size` is the size of the log before the block.
     pub(crate) fn write(&self, size: TreeSize) -> Result<(), StoreError> {
         self.chain()?;
         self.log(size.0)?;
@@ -64,7 +64,7 @@ impl BlockWriter<'_> {
         self.put_all(tables::TILE, self.checked.tiles.iter().map(|(key, hashes)| (*key, &hashes[..])))
     }
 
-    /// Appends the entries to the last bundle, and to new ones.
+    /// Appends the entries to the last bundle, starting new bundles as needed.
     fn bundles(&self, first: u64) -> Result<(), StoreError> {
         let blame = |e: redb::Error| self.health.blame(e, Record::Entry(LeafIndex(first)));
         let mut table = self.txn.open_table(tables::BUNDLE).map_err(|e| blame(e.into()))?;

@@ -1,7 +1,8 @@
-//! `fsck`: everything that the store holds, computed again.
+//! Integrity check (`fsck`) that recomputes everything in the store.
 //!
-//! Pages authenticate themselves when they are read; what this adds is that records fit each other:
-//! header to header, certificate to set, entry to event, tile to entry, node to leaf.
+//! Pages are already authenticated on read. This module checks that records are consistent with each other: headers
+//! with their parents, certificates with validator sets, entries with events, tiles with entries, and nodes with
+//! leaves.
 
 use crate::{
     error::{Fault, StoreError},
@@ -17,7 +18,7 @@ use medproof_core::{
     log::LeafIndex,
 };
 
-/// What is being checked.
+/// A part of the store that is checked separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Section {
@@ -31,30 +32,30 @@ pub enum Section {
     Rows,
 }
 
-/// How far a check is.
+/// The progress of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a report of two numbers")]
 pub struct Progress {
-    /// What is being checked.
+    /// The section being checked.
     pub section: Section,
-    /// Records that were checked.
+    /// Number of records checked so far.
     pub done: u64,
-    /// Records that there are.
+    /// Total number of records in the section.
     pub total: u64,
 }
 
-/// What a check found.
+/// The result of a check.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Report {
-    /// Records that were checked.
+    /// Number of records checked.
     pub checked: u64,
-    /// Damage, at most one for each section: what follows it there was not looked at.
+    /// The damage found. Checking a section stops at its first error, so there is at most one per section.
     pub damage: Vec<StoreError>,
 }
 
 impl Report {
-    /// Takes up what a section gave.
+    /// Records the result of checking one section.
     pub(crate) fn take(&mut self, result: Result<u64, StoreError>) {
         match result {
             Ok(checked) => self.checked += checked,
@@ -62,7 +63,7 @@ impl Report {
         }
     }
 
-    /// Whether all is as it should be.
+    /// Returns true if no damage was found.
     pub fn is_clean(&self) -> bool {
         self.damage.is_empty()
     }
@@ -81,7 +82,7 @@ pub(crate) struct Check<'a> {
 }
 
 impl<'a> Check<'a> {
-    /// Checks one section and gives the number of records in it.
+    /// Checks one section and returns the number of records in it.
     pub(crate) fn run(
         view: &'a View,
         section: Section,
@@ -158,7 +159,7 @@ impl<'a> Check<'a> {
         Ok(entry)
     }
 
-    /// A tile as it was after some block: what is stored begins with it.
+    /// Checks that the stored tile starts with `hashes`, its contents after some earlier block.
     fn tile(&self, key: &[u8; 9], hashes: &[u8]) -> Result<(), StoreError> {
         let [level, index @ ..] = key;
         let (level, index) = (*level, u64::from_be_bytes(*index));
@@ -173,11 +174,11 @@ impl<'a> Check<'a> {
         ensure(expected.is_none_or(|expected| expected == root.hash), NodeKey::ROOT.record())?;
         let nodes = self.subtree(&NodeKey::ROOT, root)?;
         let counts = self.view.counts()?;
-        // Rows that nothing leads to would be as wrong as rows that are missing.
+        // Unreachable rows count as damage, just like missing rows.
         ensure(nodes == counts.nodes && counts.leaves == self.view.leaf_rows()?, NodeKey::ROOT.record())
     }
 
-    /// Checks a subtree against what is said of it, and gives the number of node rows in it.
+    /// Checks a subtree against its expected summary and returns the number of node rows in it.
     fn subtree(&mut self, key: &NodeKey, expected: Summary) -> Result<u64, StoreError> {
         ensure(recomputed(self.view, key, expected.leaves)? == expected, key.record())?;
         if expected.leaves <= BUCKET_LEAVES {

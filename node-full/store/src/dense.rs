@@ -1,9 +1,9 @@
-//! An order of insertion that fills the engine's pages.
+//! An insertion order that packs the storage engine's pages densely.
 //!
-//! The engine splits a full page in the middle. A lot's packs are neighbours, so in ascending order they leave every page half
-//! empty. Three of five first and the others between them fill five sixths.
+//! The engine splits a full page in the middle. A lot's packs have adjacent keys, so inserting them in ascending order
+//! leaves every page half empty. Inserting three of every five first, then the other two, fills pages to five sixths.
 
-/// Each of `sorted` once. It goes over a stretch twice while that is still in memory.
+/// Yields each item of `sorted` once, making two passes over each chunk while its pages are still in memory.
 pub(crate) fn order<T>(sorted: &[T]) -> impl Iterator<Item = &T> {
     sorted.chunks(1_000).flat_map(|stretch| {
         [0, 1]

@@ -1,4 +1,4 @@
-//! Where the sealed bytes lie: a file, or what a test puts in its place.
+//! Backing storage for the encrypted bytes: a file, or a test double.
 
 use crate::error::StoreError;
 use std::{
@@ -11,24 +11,23 @@ use std::{
     time::Duration,
 };
 
-/// Bytes that can be read and written at any offset, and made durable.
+/// Random-access byte storage that can be synced to disk.
 ///
-/// What was written before [`sync`](Self::sync) returned survives a crash; anything written since may
-/// be there, not be there, or be there in part.
+/// Data written before [`sync`](Self::sync) returns survives a crash. Later writes may be complete, partial or lost.
 pub trait Disk: Debug + Send + Sync + 'static {
-    /// Length, in bytes.
+    /// Returns the length in bytes.
     fn len_bytes(&self) -> io::Result<u64>;
 
-    /// Fills `out` from `offset_bytes`; fails if there are not as many bytes.
+    /// Fills `out` starting at `offset_bytes`. Fails if there are not enough bytes.
     fn read_at(&self, offset_bytes: u64, out: &mut [u8]) -> io::Result<()>;
 
     /// Writes all of `bytes`.
     fn write_at(&self, offset_bytes: u64, bytes: &[u8]) -> io::Result<()>;
 
-    /// Cuts or extends with zeros.
+    /// Truncates the storage or extends it with zeros.
     fn set_len(&self, len_bytes: u64) -> io::Result<()>;
 
-    /// Makes everything durable.
+    /// Makes all earlier writes durable.
     fn sync(&self) -> io::Result<()>;
 }
 
@@ -37,18 +36,19 @@ pub trait Disk: Debug + Send + Sync + 'static {
 pub struct FileDisk(File);
 
 impl FileDisk {
-    /// A new, empty file; only its owner may read it.
+    /// Creates an empty file that only its owner can read.
     pub fn create(path: &Path) -> Result<Self, StoreError> {
         let file = OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(path)?;
         Self::locked(file)
     }
 
-    /// A file that exists.
+    /// Opens an existing file.
     pub fn open(path: &Path) -> Result<Self, StoreError> {
         Self::locked(OpenOptions::new().read(true).write(true).open(path)?)
     }
 
-    /// A program that this process is just starting shares its locks until it begins, so a lock is tried for a second.
+    /// Locks the file, retrying for one second, because a child process being spawned shares our locks until it calls
+    /// `exec`.
     fn locked(file: File) -> Result<Self, StoreError> {
         for _ in 0..50 {
             match file.try_lock() {
@@ -83,7 +83,7 @@ impl Disk for FileDisk {
     }
 }
 
-/// Makes a new or renamed file's name durable.
+/// Syncs the parent folder so that a new or renamed file survives a crash.
 pub(crate) fn sync_folder_of(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     File::open(folder)?.sync_all()

@@ -1,133 +1,133 @@
-//! Why the store does not do what was asked.
+//! Error types of the store.
 
 use crate::record::Record;
 use medproof_core::{certificate::CertificateError, hash::Digest, header::Height, log::TreeSize};
 use std::{fmt, io};
 
-/// A version of the store's file, as its first page states it.
+/// The format version of a store file, recorded in its file header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct StoreVersion(pub u16);
 
-/// A header by height and hash.
+/// A reference to a block header by height and hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "a header is named by these two")]
+#[expect(clippy::exhaustive_structs, reason = "height and hash identify a header")]
 pub struct Mark {
     /// The header's height.
     pub height: Height,
-    /// Its hash.
+    /// The header's hash.
     pub hash: Digest,
 }
 
-/// Why a call to the store fails.
+/// An error returned by the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum StoreError {
     /// There is no store at the path.
     Missing,
-    /// Something is at the path already.
+    /// The path already exists.
     Exists,
     /// Another process has the store open.
     InUse,
-    /// The file does not begin as a store does.
+    /// The file does not start with a store header.
     NotAStore,
     /// The key does not open this store.
     WrongKey,
-    /// A newer program wrote the store.
+    /// The store was written by a newer version of the program.
     NewerVersion {
         /// The store's version.
         found: StoreVersion,
         /// The newest version that this program reads.
         known: StoreVersion,
     },
-    /// An older program wrote the store, and it was not migrated yet.
+    /// The store was written by an older version of the program and has not been migrated.
     OlderVersion {
         /// The store's version.
         found: StoreVersion,
-        /// The version that this program works with.
+        /// The version that this program requires.
         known: StoreVersion,
     },
-    /// Bytes on disk are not those that were written.
+    /// The data on disk is corrupted.
     Damaged {
-        /// What could not be read.
+        /// The record that could not be read.
         record: Record,
-        /// What is wrong with it.
+        /// The kind of damage.
         fault: Fault,
     },
-    /// An earlier fault stopped the store; it must be opened again.
+    /// An earlier error stopped the store. It must be reopened.
     Stopped,
-    /// The store lacks a header that was seen before: an older copy was put in its place.
+    /// The store lacks a previously seen header, so it has been replaced with an older copy.
     RolledBack {
-        /// The newest header known from elsewhere.
+        /// The newest header recorded outside the store.
         newest: Mark,
-        /// The store's newest header, or the one it has at that height.
+        /// The store's header at that height, or its newest header if it has none there.
         found: Option<Mark>,
     },
-    /// The block does not follow from the store's newest header.
+    /// The block is not a valid successor of the store's newest header.
     Block(BlockFault),
-    /// A backup's manifest is not one, or not that of the file beside it.
+    /// A backup's manifest is missing, invalid or does not match the backup file.
     Manifest,
-    /// The server with this section in the configuration holds what was asked for, and does not give it.
+    /// The remote server that holds the data is unavailable. Contains the name of its configuration section.
     Away(&'static str),
-    /// The system refused a read or a write.
+    /// An I/O operation failed.
     Io {
-        /// What kind of refusal.
+        /// The kind of I/O error.
         kind: io::ErrorKind,
-        /// The system's words.
+        /// The operating system's error message.
         text: String,
     },
 }
 
-/// What is wrong with a record.
+/// The way in which a record is damaged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Fault {
-    /// The page does not authenticate.
+    /// The page failed authentication.
     Page(PageIndex),
-    /// The record is not there.
+    /// The record is missing.
     Absent,
-    /// The record does not decode.
+    /// The record cannot be decoded.
     Malformed,
-    /// The record is not what others say about it.
+    /// The record is inconsistent with other records.
     Contradicts,
 }
 
-/// The number of a 4 KiB page of the store's file.
+/// The index of a 4 KiB page in the store file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct PageIndex(pub u64);
 
-/// Why a block is not taken.
+/// The reason a block was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BlockFault {
-    /// The header has another height than the next.
+    /// The header's height is not the next height.
     Height {
         /// The next height.
         expected: Height,
-        /// The header's.
+        /// The header's height.
         found: Height,
     },
-    /// The header is of a newer version.
+    /// The header has a newer version than this program supports.
     Version,
-    /// The header names another chain, parent, or signing set than the one before it.
+    /// The header's chain, parent hash, signing set or time does not follow from the previous header.
     Parent,
-    /// The set that signs the next block is neither known nor given.
+    /// The next validator set is neither stored nor supplied.
     Set,
     /// A block other than the first has no certificate, or the first has one.
     Certificate,
-    /// The certificate does not certify the header.
+    /// The certificate is not valid for the header.
     Certified(CertificateError),
-    /// The header's log is not the one that the entries give.
+    /// The header's log size or root does not match the entries.
     Log {
-        /// The size that the entries give.
+        /// The log size computed from the entries.
         expected: TreeSize,
-        /// The header's.
+        /// The log size in the header.
         found: TreeSize,
     },
-    /// The header's state root is not the staged one.
+    /// The header's state root differs from the staged root.
     StateRoot,
-    /// The changes were staged on another state.
+    /// The changes were staged on a different base state.
     Staged,
     /// A leaf's value is empty or longer than 1,024 bytes.
     Value,
@@ -136,7 +136,7 @@ pub enum BlockFault {
 }
 
 impl StoreError {
-    /// The stable code.
+    /// Returns the stable error code.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Missing => "store.missing",
@@ -156,7 +156,7 @@ impl StoreError {
         }
     }
 
-    /// Values for the placeholders of the code's sentences in the message catalogue.
+    /// Returns the placeholder values for this error's text in the message catalogue.
     pub fn values(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::NewerVersion { found, known } | Self::OlderVersion { found, known } => {
@@ -184,14 +184,14 @@ impl StoreError {
         }
     }
 
-    /// The error for a record that is not what it should be.
+    /// Builds the error for a damaged record.
     pub(crate) const fn damaged(record: Record, fault: Fault) -> Self {
         Self::Damaged { record, fault }
     }
 }
 
 impl Fault {
-    /// The fault as one word, the same in every language.
+    /// Returns a short, language-independent label.
     fn word(self) -> String {
         match self {
             Self::Page(page) => format!("page-{}", page.0),
@@ -203,7 +203,7 @@ impl Fault {
 }
 
 impl BlockFault {
-    /// The fault as one word, the same in every language.
+    /// Returns a short, language-independent label.
     const fn word(self) -> &'static str {
         match self {
             Self::Height { .. } => "height",

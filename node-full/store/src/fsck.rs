@@ -1,4 +1,4 @@
-//! The check of a store that no node has open, whatever state it is in.
+//! Offline integrity check that also works on damaged stores.
 
 use crate::{
     check::{Check, Progress, Report, SECTIONS, Section},
@@ -15,9 +15,9 @@ use std::{
     sync::Arc,
 };
 
-/// Checks the store at `path`, section by section, and changes nothing in it.
+/// Checks the store at `path` section by section, without modifying it.
 ///
-/// The engine refuses everything after the first damaged page, so that each section opens it anew.
+/// The engine fails every operation after the first damaged page, so the store is reopened for each section.
 pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(Progress)) -> Result<Report, StoreError> {
     let mut report = Report::default();
     for copy in [0, 1] {
@@ -43,8 +43,8 @@ fn one_section(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<u64, StoreError> {
     let disk = Arc::new(ScratchDisk::over(FileDisk::open(path)?)?);
-    // Where pages of different times were mixed, each of them authenticates, and the engine may stop
-    // at a state that it holds impossible.
+    // If the file mixes old and new pages, each page still authenticates, but the engine may panic on a state that it
+    // considers impossible.
     let checked = catch_unwind(AssertUnwindSafe(|| {
         let store = Store::open_unchecked(disk, key, &Options::default())?;
         Check::run(&store.view(), section, progress)

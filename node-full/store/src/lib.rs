@@ -1,8 +1,8 @@
 //! Blocks, event log, state tree and documents in one encrypted file.
 //!
-//! A [`Store`] is one file of the embedded engine `redb`, each page of it sealed. A block changes it by
-//! one durable transaction; a [`View`] is the store after one block and never changes. What a view
-//! proves, core's verifiers accept, or the view names the record that is damaged.
+//! A [`Store`] is a single `redb` database file in which every page is encrypted. Each block is committed in one
+//! durable transaction. A [`View`] is an immutable snapshot of the store after a block. A view either returns a proof
+//! that core's verifiers accept or reports which record is damaged.
 //!
 //! ```text
 //! changes ─► stage ─► state root ─┐
@@ -23,7 +23,7 @@
 //! # }
 //! ```
 //!
-//! Limits: values of leaves as core has them, log entries of at most 65,535 bytes.
+//! Limits: leaf values are bounded as in core, and log entries are at most 65,535 bytes.
 
 #![forbid(unsafe_code)]
 

@@ -1,7 +1,7 @@
 //! The event log on disk: tiles of 256 hashes (C2SP tlog-tiles).
 //!
-//! Tile *n* of level *L* holds the roots of the 256 neighbouring subtrees of 256^L entries each, from
-//! subtree 256·*n* on; the last tile of a level may hold fewer. A hash that is there never changes.
+//! Tile *n* of level *L* holds the roots of 256 consecutive subtrees of 256^L entries each, starting at subtree
+//! 256·*n*. The last tile of a level may hold fewer. A hash never changes once written.
 
 use crate::{
     error::{BlockFault, StoreError},
@@ -12,10 +12,10 @@ use medproof_core::{
     log::{LogHash, TreeSize},
 };
 
-/// Hashes, or entries, in a full tile.
+/// Number of hashes or entries in a full tile.
 pub(crate) const TILE_WIDTH: u64 = 256;
 
-/// The right edge of the log: all that is needed to append to it, and its root.
+/// The right edge of the log, which is enough to append entries and compute the root.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogTail {
     size: TreeSize,
@@ -27,7 +27,7 @@ pub struct LogTail {
 pub(crate) type TileRow = ([u8; 9], Vec<u8>);
 
 impl LogTail {
-    /// The tail of a log without entries.
+    /// Returns the tail of an empty log.
     pub const fn empty() -> Self {
         Self { size: TreeSize(0), partial: Vec::new() }
     }
@@ -47,12 +47,12 @@ impl LogTail {
         Ok(Self { size, partial })
     }
 
-    /// Number of entries.
+    /// Returns the number of entries.
     pub const fn size(&self) -> TreeSize {
         self.size
     }
 
-    /// The log's root.
+    /// Returns the log's root hash.
     pub fn root(&self) -> LogHash {
         // The hashes of the partial tiles, from the lowest level up, are the log's right edge.
         let levels = self.partial.iter().map(|hashes| subtree_roots(hashes));
@@ -60,9 +60,9 @@ impl LogTail {
         edge.reduce(|right, left| LogHash::node(&left, &right)).unwrap_or_else(LogHash::empty_root)
     }
 
-    /// The tail after more entries, and the tiles that change.
+    /// Returns the tail after appending `entries`.
     ///
-    /// An entry has at most 65,535 bytes, so that a bundle can state its length.
+    /// Entries are limited to 65,535 bytes, because bundles use a two-byte length prefix.
     pub fn append<'a>(&self, entries: impl IntoIterator<Item = &'a [u8]>) -> Result<Self, StoreError> {
         Ok(self.append_rows(entries)?.0)
     }
@@ -99,7 +99,7 @@ impl LogTail {
     }
 }
 
-/// The root over a power of two of neighbouring hashes.
+/// Computes the root over consecutive hashes. Their count must be a power of two.
 pub(crate) fn folded(hashes: &[LogHash]) -> LogHash {
     match hashes {
         [] => LogHash::empty_root(),
@@ -111,7 +111,7 @@ pub(crate) fn folded(hashes: &[LogHash]) -> LogHash {
     }
 }
 
-/// The roots of the complete subtrees of which some hashes consist, the largest first.
+/// Splits `hashes` into complete subtrees and returns their roots, largest first.
 fn subtree_roots(mut hashes: &[LogHash]) -> Vec<LogHash> {
     let mut roots = Vec::new();
     while let Some(log2) = hashes.len().checked_ilog2() {
@@ -122,23 +122,23 @@ fn subtree_roots(mut hashes: &[LogHash]) -> Vec<LogHash> {
     roots
 }
 
-/// A tile's hashes as they stand in its row.
+/// Encodes a tile's hashes as a row value.
 fn bytes_of(hashes: &[LogHash]) -> Vec<u8> {
     hashes.iter().flat_map(|hash| hash.as_bytes()).copied().collect()
 }
 
-/// Reads a tile's row.
+/// Decodes a tile's row value.
 pub(crate) fn hashes_of(bytes: &[u8]) -> Option<Vec<LogHash>> {
     let (hashes, []) = bytes.as_chunks() else { return None };
     Some(hashes.iter().map(|hash| LogHash::from_bytes(*hash)).collect())
 }
 
-/// Appends an entry to its bundle, behind its length in two bytes.
+/// Appends an entry to a bundle with a two-byte length prefix.
 pub(crate) fn put_entry(bundle: &mut Vec<u8>, entry: &[u8]) {
     put_bytes16(bundle, entry);
 }
 
-/// The entries of a bundle.
+/// Iterates over the entries of a bundle.
 pub(crate) fn entries_of(bundle: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut reader = Reader::new(bundle);
     std::iter::from_fn(move || reader.bytes16(0..=MAX_ENTRY_BYTES).ok())

@@ -1,12 +1,12 @@
-//! From the version before to this one.
+//! Migration from the previous store version to the current one.
 //!
 //! | version | what changed |
 //! |---|---|
 //! | 1 | the first |
-//! | 2 | log entries lie in bundles of 256, as tlog-tiles serves them, instead of a row each |
+//! | 2 | log entries are stored in bundles of 256, as tlog-tiles serves them, instead of one row each |
 //!
-//! The store is copied into a new file beside it, which takes the old one's name when it is whole; the old one
-//! stays as a backup. So a crash on the way leaves the old store, and a second attempt begins anew.
+//! The store is copied to a new file in the same folder, which replaces the old one once it is complete. The old file
+//! remains as a backup. A crash therefore leaves the old store intact, and a retry starts from scratch.
 
 use crate::{
     disk::{FileDisk, sync_folder_of},
@@ -25,21 +25,21 @@ use std::{
     sync::Arc,
 };
 
-/// What a migration did.
+/// The result of a migration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Migrated {
-    /// The version before.
+    /// The original version.
     pub from: StoreVersion,
-    /// The version now.
+    /// The new version.
     pub to: StoreVersion,
-    /// The store as it was.
+    /// Path of the backup of the original store.
     pub backup: PathBuf,
 }
 
-/// Brings a store of the version before to this one; `None` if it is of this version already.
+/// Migrates a store from the previous version. Returns `None` if it is already current.
 ///
-/// `progress` is told the rows copied.
+/// `progress` is called with the number of rows copied.
 pub fn migrate(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<Option<Migrated>, StoreError> {
     let disk = Arc::new(FileDisk::open(path)?);
     let (from, to) = (FileHeader::read(&*disk)?.version, STORE_VERSION);
@@ -53,7 +53,7 @@ pub fn migrate(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Re
         return Err(StoreError::OlderVersion { found: from, known: to });
     }
     let [new, backup] = ["migrating", "v1"].map(|ending| path.with_extension(ending));
-    // One that is the store itself is of an attempt that was cut off before its last step.
+    // A backup that is a hard link to the store is left over from an attempt interrupted before the final rename.
     if backup.try_exists()? {
         let [same, own] = [fs::metadata(&backup)?, fs::metadata(path)?].map(|about| (about.dev(), about.ino()));
         if same != own {
@@ -65,7 +65,7 @@ pub fn migrate(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Re
         fs::remove_file(&new)?;
     }
     copy(disk, &new, key, progress)?;
-    // A name more for the old file, then the new one in its place: at no moment is there no store.
+    // Hard-link the old file, then rename the new one over it, so that a store always exists at `path`.
     fs::hard_link(path, &backup)?;
     fs::rename(&new, path)?;
     sync_folder_of(path)?;
@@ -90,11 +90,11 @@ fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnM
         }
     }
     drop(new);
-    // Opened once more, so that its newest block is checked before it takes the old one's place.
+    // Reopen the new store to verify its newest block before it replaces the old one.
     Store::open(path, key, &Options::default()).map(drop)
 }
 
-/// Version 1's row for each entry becomes a part of its bundle.
+/// Groups version 1's per-entry rows into bundles.
 fn bundles(source: Source<'_>, put: &mut crate::source::Visit<'_>, step: &mut dyn FnMut()) -> Result<(), StoreError> {
     let mut bundle: (u64, Vec<u8>) = (0, Vec::new());
     source.each_row(ENTRY_ROWS, &mut |key, entry| {
@@ -111,10 +111,10 @@ fn bundles(source: Source<'_>, put: &mut crate::source::Visit<'_>, step: &mut dy
     if bundle.1.is_empty() { Ok(()) } else { put(&bundle.0.to_be_bytes(), &bundle.1) }
 }
 
-/// Version 1's table of entries.
+/// Name of the log entry table in version 1.
 pub(crate) const ENTRY_ROWS: &str = "entry";
 
-/// The version that is migrated.
+/// The version that can be migrated to the current one.
 pub(crate) const PREVIOUS: StoreVersion = StoreVersion(1);
 
 #[cfg(test)]
@@ -148,12 +148,12 @@ mod tests {
         let (found, known) = (PREVIOUS, STORE_VERSION);
         let open = || Store::open(&path, &key, &Options::default());
         assert_eq!(open().err(), Some(StoreError::OlderVersion { found, known }));
-        // A first attempt that a crash ended left a file behind.
+        // Simulate a file left behind by a crashed attempt.
         fs::write(path.with_extension("migrating"), b"half").unwrap();
         let mut rows = 0;
         let done = migrate(&path, &key, &mut |count| rows = count).unwrap().unwrap();
         assert_eq!((done.from, done.to, rows), (found, known, 701));
-        // The backup is the old store, and becomes a new one as well.
+        // The backup is the old store and can itself be migrated.
         assert_eq!(FileHeader::read(&FileDisk::open(&done.backup).unwrap()).unwrap().version, found);
         let again = folder.path().join("again");
         fs::copy(&done.backup, &again).unwrap();

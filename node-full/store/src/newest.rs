@@ -1,7 +1,7 @@
-//! The newest header that was seen, in a file of its own that no backup carries.
+//! The newest header seen, stored in a separate file that is excluded from backups.
 //!
-//! A store that was put back from yesterday is whole and well signed; only memory outside of it tells
-//! that it is old. [`Options::newest`](crate::Options) compares the two when a store is opened.
+//! An old copy of a store is still intact and correctly signed, so a rollback can only be detected with a record
+//! outside the store. [`Options::newest`](crate::Options) is compared with the store when it is opened.
 //!
 //! ```text
 //! file = "MPRFNEW1" ‖ height u64 ‖ header hash 32 ‖ SHA-256 of these
@@ -22,7 +22,7 @@ use std::{
     path::Path,
 };
 
-/// Reads the newest mark; `None` where none was kept yet.
+/// Reads the newest header seen. Returns `None` if none has been saved yet.
 pub fn read_newest(path: &Path) -> Result<Option<Mark>, StoreError> {
     match fs::read(path) {
         Ok(bytes) => decode(&bytes).map(Some).ok_or(StoreError::damaged(Record::Newest, Fault::Malformed)),
@@ -31,7 +31,7 @@ pub fn read_newest(path: &Path) -> Result<Option<Mark>, StoreError> {
     }
 }
 
-/// Keeps a mark in place of the one before, durably: a crash leaves the one or the other.
+/// Atomically and durably replaces the saved newest header.
 pub fn write_newest(path: &Path, mark: &Mark) -> Result<(), StoreError> {
     let text = [MAGIC, &mark.height.0.to_be_bytes(), &mark.hash.0].concat();
     let unfinished = path.with_extension("unfinished");

@@ -1,4 +1,4 @@
-//! Stores as the version before wrote them, for tests of what brings them up.
+//! Creates stores in the previous format, for migration tests.
 
 use crate::{
     disk::{Disk, FileDisk},
@@ -13,7 +13,7 @@ use crate::{
 };
 use std::{path::Path, sync::Arc};
 
-/// Turns a closed store into one of the version before: a row for each log entry, and the older number.
+/// Converts a closed store to the previous version, which has one row per log entry.
 pub fn turn_back(path: &Path, key: &StoreKey) -> Result<(), StoreError> {
     let disk: Arc<dyn Disk> = Arc::new(FileDisk::open(path)?);
     let (db, health) = Store::engine_of(Arc::clone(&disk), key, &Options::default())?;

@@ -1,17 +1,17 @@
-//! Names of what the store holds, for people who must find it.
+//! Identifiers for stored records, used in error reports.
 
 use medproof_core::{hash::Digest, header::Height, log::LeafIndex, state::Path};
 use std::fmt;
 
-/// One thing in the store.
+/// Identifier of a record in the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Record {
     /// The file's first pages: version and wrapped key.
     FileHeader,
-    /// The engine's own pages: where its trees begin.
+    /// The storage engine's own pages, which locate its trees.
     Engine,
-    /// What the store knows about itself.
+    /// The store's metadata.
     Meta,
     /// The header of a block.
     Header(Height),
@@ -19,31 +19,31 @@ pub enum Record {
     Certificate(Height),
     /// A validator set by its hash.
     Set(Digest),
-    /// That the set changes after a block.
+    /// The marker for a validator set change after a block.
     HandOver(Height),
-    /// An event by its place in the log.
+    /// An event, by log index.
     Event(LeafIndex),
-    /// A log entry by its place.
+    /// A log entry, by index.
     Entry(LeafIndex),
-    /// In which block a log entry stands.
+    /// The mapping from a log entry to its block.
     Start(LeafIndex),
     /// A tile of the log: 256 hashes of a level.
     Tile {
-        /// The tile's level: its hashes cover 256 to this power entries each.
+        /// The tile's level. Each hash covers 256^level entries.
         level: u8,
-        /// The tile's place within the level.
+        /// The tile's index within the level.
         index: u64,
     },
     /// A leaf of the state tree.
     Leaf(Path),
-    /// A node of the state tree: all leaves that share so many leading bits.
+    /// A node of the state tree, covering all leaves with a common prefix.
     Node {
         /// A path under the node.
         path: Path,
-        /// How many bits they share.
+        /// Length of the common prefix, in bits.
         depth_bits: u16,
     },
-    /// The newest header that was seen, outside the store.
+    /// The external file that records the newest header seen.
     Newest,
     /// A proposal that was not decided yet.
     Undecided(Height),
@@ -57,7 +57,7 @@ pub enum Record {
 }
 
 impl Record {
-    /// The stable code that says this kind of record is damaged.
+    /// Returns the stable error code for damage to this kind of record.
     pub(crate) const fn damage_code(&self) -> &'static str {
         match self {
             Self::FileHeader => "store.damaged.file-header",
@@ -79,7 +79,7 @@ impl Record {
         }
     }
 
-    /// What that code's sentences name.
+    /// Returns the placeholder values for that code's message.
     pub(crate) fn values(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::FileHeader | Self::Engine | Self::Meta | Self::Newest => Vec::new(),

@@ -9,9 +9,9 @@ use crate::{
 use redb::WriteTransaction;
 use std::ops::Bound;
 
-/// A row to be written, or removed where it has no value.
+/// A row to write or remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "a row is these three things")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct Row {
     /// The table's name.
     pub table: &'static str,
@@ -24,9 +24,9 @@ pub struct Row {
 /// A row's key and value.
 pub type KeyValue = (Vec<u8>, Vec<u8>);
 
-/// Which rows of a table to read, and how many.
+/// A range query over a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "the caller says what to read")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct RowRange {
     /// The lowest key.
     pub from: Bound<Vec<u8>>,
@@ -34,15 +34,15 @@ pub struct RowRange {
     pub to: Bound<Vec<u8>>,
     /// Whether the highest key comes first.
     pub reverse: bool,
-    /// The most rows to be read.
+    /// Maximum number of rows to read.
     pub limit: usize,
 }
 
 impl RowRange {
-    /// All rows whose keys begin with `prefix`, ascending, at most `limit`.
+    /// Builds an ascending range of up to `limit` rows whose keys start with `prefix`.
     pub fn prefix(prefix: &[u8], limit: usize) -> Self {
         let mut end = prefix.to_vec();
-        // The first key behind all that begin so: the last byte that can rise, raised.
+        // Compute the exclusive upper bound by incrementing the last byte that is below 0xff.
         while end.pop_if(|last| *last == u8::MAX).is_some() {}
         let to = match end.last_mut() {
             Some(last) => {
@@ -54,7 +54,7 @@ impl RowRange {
         Self { from: Bound::Included(prefix.to_vec()), to, reverse: false, limit }
     }
 
-    /// Whether no key lies in the range: the engine refuses a range that ends before it begins.
+    /// Returns true if the range contains no keys. The engine rejects ranges that end before they start.
     pub(crate) fn is_empty(&self) -> bool {
         match (&self.from, &self.to) {
             (Bound::Included(from), Bound::Included(to)) => from > to,

@@ -1,6 +1,6 @@
-//! A disk that is read and never written: what the engine writes is kept in memory and forgotten.
+//! A copy-on-write disk that holds writes in memory and discards them.
 //!
-//! The engine writes when it opens and when it closes. A check must leave a damaged file as it was found.
+//! The engine writes when it opens and closes a database, but a check must not modify a damaged file.
 
 use crate::disk::Disk;
 use std::{
@@ -9,7 +9,7 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-/// A disk below, with writes on top.
+/// A read-only disk with an in-memory overlay for writes.
 #[derive(Debug)]
 pub(crate) struct ScratchDisk<D> {
     below: D,
@@ -33,7 +33,7 @@ impl<D: Disk> ScratchDisk<D> {
         self.written.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A block as it lies below; zeros behind its end.
+    /// Reads a block from the underlying disk, padding with zeros past its end.
     fn block_below(&self, number: u64) -> io::Result<Vec<u8>> {
         let mut block = vec![0; BLOCK_BYTES as usize];
         let there = self.below.len_bytes()?.saturating_sub(number * BLOCK_BYTES).min(BLOCK_BYTES);
@@ -92,7 +92,7 @@ impl<D: Disk> Disk for ScratchDisk<D> {
 
     fn set_len(&self, len_bytes: u64) -> io::Result<()> {
         let mut written = self.written();
-        // What is cut off and comes back is zeros; the engine writes a page before it reads it again.
+        // No need to zero a truncated range that grows back: the engine writes a page before reading it again.
         written.len_bytes = len_bytes;
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! All rows of a store, table by table, whatever its version: for copies.
+//! Version-independent iteration over all rows of a store, used for copying.
 
 use crate::{
     error::StoreError,
@@ -8,10 +8,10 @@ use crate::{
 };
 use redb::{Database, ReadTransaction, ReadableDatabase, TableHandle};
 
-/// What is done with a row's key and value.
+/// A callback that receives a row's key and value.
 pub(crate) type Visit<'a> = dyn FnMut(&[u8], &[u8]) -> Result<(), StoreError> + 'a;
 
-/// Where rows are copied from.
+/// A read transaction to copy rows from.
 #[derive(Clone, Copy)]
 pub(crate) struct Source<'a> {
     pub(crate) txn: &'a ReadTransaction,
@@ -19,13 +19,13 @@ pub(crate) struct Source<'a> {
 }
 
 impl Source<'_> {
-    /// The engine's names of all tables.
+    /// Returns the engine-level names of all tables.
     pub(crate) fn table_names(self) -> Result<Vec<String>, StoreError> {
         let names = self.txn.list_tables().map_err(|e| self.health.blame(e, Record::Engine))?;
         Ok(names.map(|table| table.name().to_string()).collect())
     }
 
-    /// Visits every row of a table, ascending.
+    /// Visits every row of a table in ascending key order.
     pub(crate) fn each_row(self, table: &str, visit: &mut Visit<'_>) -> Result<(), StoreError> {
         let mut last = Vec::new();
         let done = if table == tables::LEAF_NAME {
@@ -33,7 +33,7 @@ impl Source<'_> {
         } else {
             self.each_other(table, &mut last, visit)
         };
-        // What was read last is the nearest thing that can be named.
+        // Report the last key read, which is the closest known location of the error.
         done.map_err(|error| match error {
             Reading::Engine(error) => self.health.blame(error, Record::Row { table: table.into(), key: last }),
             Reading::Visit(error) => error,
@@ -59,12 +59,12 @@ impl Source<'_> {
     }
 }
 
-/// A snapshot of a database, to be copied from.
+/// Opens a read snapshot of a database for copying.
 pub(crate) fn snapshot(db: &Database, health: &Health) -> Result<ReadTransaction, StoreError> {
     db.begin_read().map_err(|e| health.blame(e, Record::Engine))
 }
 
-/// Why a visit of rows ends early.
+/// An error from the engine or the visitor that ends a row scan.
 enum Reading {
     Engine(redb::Error),
     Visit(StoreError),

@@ -1,4 +1,4 @@
-//! The store: open, commit, look.
+//! Opening a store, committing blocks and taking views.
 
 use crate::{
     block::{NewBlock, Undecided},
@@ -31,16 +31,16 @@ pub const STORE_VERSION: StoreVersion = StoreVersion(2);
 /// Leaf changes: the new value by path, `None` to remove the leaf.
 pub type LeafChanges = BTreeMap<LeafPath, Option<Vec<u8>>>;
 
-/// Puts rows, given what puts one.
+/// A callback that produces rows by passing each one to a visitor.
 pub(crate) type Fill<'a> = dyn FnMut(&mut Visit<'_>) -> Result<(), StoreError> + 'a;
 
-/// How a store is opened.
+/// Options for opening a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "the caller says how")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct Options {
-    /// The most memory that pages may take, in bytes.
+    /// Maximum size of the page cache, in bytes.
     pub cache_bytes: usize,
-    /// The newest header that was seen, as far as that is known from elsewhere.
+    /// The newest header recorded outside the store, used to detect rollbacks.
     pub newest: Option<Mark>,
 }
 
@@ -50,7 +50,7 @@ impl Default for Options {
     }
 }
 
-/// One encrypted file with everything that a node keeps, changed by one transaction per block.
+/// An encrypted file holding all of a node's data, updated in one transaction per block.
 pub struct Store {
     db: Database,
     health: Arc<Health>,
@@ -61,9 +61,9 @@ pub struct Store {
 }
 
 impl Store {
-    /// A new store, without blocks.
+    /// Creates an empty store.
     ///
-    /// The file appears under its name when it is whole.
+    /// The file appears at `path` only once it is fully initialized.
     pub fn create(path: &Path, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
         if path.try_exists()? {
             return Err(StoreError::Exists);
@@ -84,7 +84,7 @@ impl Store {
         Self::open_on(Arc::new(FileDisk::open(path)?), key, options)
     }
 
-    /// As [`create`](Self::create), on any empty disk.
+    /// Like [`create`](Self::create), but on any empty disk.
     pub fn create_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
         let header = FileHeader::generate(STORE_VERSION, key)?;
         let sealed = SealedDisk::create(Arc::clone(&disk), &header, key)?;
@@ -99,7 +99,7 @@ impl Store {
         store.with_current()
     }
 
-    /// As [`open`](Self::open), on any disk.
+    /// Like [`open`](Self::open), but on any disk.
     pub fn open_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
         let store = Self::open_unchecked(disk, key, options)?;
         let view = store.view();
@@ -121,29 +121,29 @@ impl Store {
         Self::start(disk, sealed, options)?.with_current()
     }
 
-    /// The same store, which asks `remote` for what its file does not hold.
+    /// Makes the store use `remote` for data that is not in its file.
     pub fn with_remote(mut self, remote: Remote) -> Result<Self, StoreError> {
         self.remote = remote;
         self.refresh()?;
         Ok(self)
     }
 
-    /// The store as it stands now.
+    /// Returns a snapshot of the current state.
     pub fn view(&self) -> View {
         self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The state after `changes` to that of `view`, computed and not written.
+    /// Computes the state that results from applying `changes` to `view`, without writing it.
     pub fn stage(&self, view: &View, changes: &LeafChanges) -> Result<Staged, StoreError> {
         tree::stage(view, changes)
     }
 
-    /// As [`stage`](Self::stage), after blocks that are staged and not committed yet, the oldest first.
+    /// Like [`stage`](Self::stage), but on top of the uncommitted blocks in `below`, oldest first.
     pub fn stage_on(&self, view: &View, below: &[&Staged], changes: &LeafChanges) -> Result<Staged, StoreError> {
         tree::stage_on(view, below, changes)
     }
 
-    /// Checks a block against its header and writes all of it, durably, or nothing.
+    /// Validates a block against its header and writes it atomically and durably.
     pub fn commit(&self, block: &NewBlock) -> Result<View, StoreError> {
         let view = self.view();
         let checked = block.check(&view)?;
@@ -151,13 +151,13 @@ impl Store {
         self.refresh()
     }
 
-    /// Writes rows outside blocks, durably.
+    /// Durably writes rows that are not part of a block.
     pub fn put_rows(&self, rows: &[Row]) -> Result<View, StoreError> {
         self.write(|txn| rows::write(txn, rows, &self.health))?;
         self.refresh()
     }
 
-    /// Empties named tables and then writes `rows`, durably and in one step.
+    /// Clears the given named tables and writes `rows`, in one durable transaction.
     pub fn replace_rows(&self, emptied: &[&str], rows: &[Row]) -> Result<View, StoreError> {
         self.write(|txn| {
             for table in emptied {
@@ -169,7 +169,8 @@ impl Store {
         self.refresh()
     }
 
-    /// Removes `events`, which another server holds, and notes that any event before `end` may be there. Log entries stay.
+    /// Removes `events`, which are now held remotely, and records that any event before `end` may be remote. Log
+    /// entries are not removed.
     pub fn move_events(&self, events: &[LeafIndex], end: LeafIndex) -> Result<View, StoreError> {
         let blame = |e: redb::Error| self.health.blame(e, Record::Event(end));
         let end = end.max(self.view().moved_before());
@@ -184,8 +185,8 @@ impl Store {
         self.refresh()
     }
 
-    /// Keeps a proposal that is not decided yet, durably, beside others of its height and round; the block of its
-    /// height removes it.
+    /// Durably stores an undecided proposal alongside any others for the same height and round. Committing the block at
+    /// that height removes it.
     pub fn put_undecided(&self, height: Height, proposal: &Undecided) -> Result<(), StoreError> {
         let blame = |e: redb::Error| self.health.blame(e, Record::Undecided(height));
         self.write(|txn| {
@@ -197,12 +198,12 @@ impl Store {
         self.refresh().map(drop)
     }
 
-    /// Length of the file, in bytes.
+    /// Returns the file size in bytes.
     pub fn file_bytes(&self) -> Result<u64, StoreError> {
         Ok(self.disk.len_bytes()?)
     }
 
-    /// Computes everything that the store holds again, and says what does not fit.
+    /// Recomputes everything in the store and reports any inconsistencies.
     pub fn check(&self, progress: &mut dyn FnMut(Progress)) -> Report {
         let mut report = Report::default();
         let view = self.view();
@@ -212,7 +213,7 @@ impl Store {
         report
     }
 
-    /// Copies a table of another store, by the engine's name.
+    /// Copies a table from another store, given its engine-level name.
     pub(crate) fn copy_table(&self, source: Source<'_>, table: &str, step: &mut dyn FnMut()) -> Result<(), StoreError> {
         let mut copy = |put: &mut Visit<'_>| {
             source.each_row(table, &mut |key, value| {
@@ -223,12 +224,12 @@ impl Store {
         self.fill_table(table, &mut copy)
     }
 
-    /// [`Self::fill`] of any table, by the engine's name.
+    /// Like [`Self::fill`], but for any table, given its engine-level name.
     pub(crate) fn fill_table(&self, table: &str, rows: &mut Fill<'_>) -> Result<(), StoreError> {
         if table == tables::LEAF_NAME { self.fill_leaves(rows) } else { self.fill(Bytes::new(table), rows) }
     }
 
-    /// Fills a table in one transaction with what `rows` puts.
+    /// Inserts all rows produced by `rows` into a table, in one transaction.
     pub(crate) fn fill(&self, table: Bytes<'_>, rows: &mut Fill<'_>) -> Result<(), StoreError> {
         self.write(|txn| {
             let mut open = txn.open_table(table).map_err(|e| self.health.blame(e, Record::Engine))?;
@@ -247,7 +248,7 @@ impl Store {
         })
     }
 
-    /// The engine over a sealed disk of any version.
+    /// Opens the engine on an encrypted disk without checking the store version.
     pub(crate) fn engine_of(
         disk: Arc<dyn Disk>,
         key: &StoreKey,
@@ -269,7 +270,7 @@ impl Store {
         write(&self.db, &self.health, fill)
     }
 
-    /// Takes up what was written last.
+    /// Updates the current view to include the latest writes.
     pub(crate) fn refresh(&self) -> Result<View, StoreError> {
         let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
         *current = View::open(&self.db, &self.health, &self.cache, &self.remote)?;
@@ -283,7 +284,7 @@ impl fmt::Debug for Store {
     }
 }
 
-/// A store whose tables were not read yet.
+/// A store whose engine is open but whose tables have not been read yet.
 struct Starting {
     db: Database,
     health: Arc<Health>,
@@ -302,7 +303,7 @@ impl Starting {
     }
 }
 
-/// One durable transaction, or none.
+/// Runs `fill` in one atomic, durable transaction.
 fn write(
     db: &Database,
     health: &Health,

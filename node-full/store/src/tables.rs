@@ -1,19 +1,19 @@
-//! The tables of the engine, and how their keys sort.
+//! Table definitions and key layouts.
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | `meta` | name | root, how far events were moved out |
+//! | `meta` | name | state root; index before which events may be remote |
 //! | `header`, `certificate` | height u64 | bytes |
 //! | `set` | hash | validator set |
-//! | `handover` | height u64 of a header that names another set | nothing |
-//! | `bundle` | number u64 | 256 log entries, or the last ones, each behind its length |
-//! | `event` | place in the log u64 | bytes |
-//! | `start` | place of a block's first entry u64 | height u64 |
+//! | `handover` | height u64 of a header that changes the set | empty |
+//! | `bundle` | number u64 | up to 256 length-prefixed log entries |
+//! | `event` | log index u64 | bytes |
+//! | `start` | log index u64 of a block's first entry | height u64 |
 //! | `tile` | level u8, index u64 | 1 to 256 hashes |
 //! | `node` | nibbles u8, prefix | [`crate::tree::Node`] |
 //! | `leaf` | path | value |
 //! | `undecided` | height u64, round u32, header hash | bytes |
-//! | `row.` + name | the caller's | the caller's |
+//! | `row.` + name | caller-defined | caller-defined |
 
 use medproof_core::hash::Digest;
 use redb::TableDefinition;
@@ -21,7 +21,7 @@ use redb::TableDefinition;
 /// A table of byte strings.
 pub(crate) type Bytes<'a> = TableDefinition<'a, &'static [u8], &'static [u8]>;
 
-/// The table of leaves: their keys have one length, which spares the engine an offset each.
+/// The leaf table. Its keys have a fixed length, which saves the engine one offset per row.
 pub(crate) type Leaves = TableDefinition<'static, &'static [u8; 32], &'static [u8]>;
 
 pub(crate) const META: Bytes<'_> = TableDefinition::new("meta");
@@ -43,25 +43,25 @@ pub(crate) const UNDECIDED_NAME: &str = "undecided";
 /// The name of the table of leaves.
 pub(crate) const LEAF_NAME: &str = "leaf";
 
-/// Every table that is there from the beginning, `leaf` excepted.
+/// All tables created with a new store, except `leaf`.
 pub(crate) const FIXED: [Bytes<'_>; 11] =
     [META, HEADER, CERTIFICATE, SET, HANDOVER, BUNDLE, EVENT, START, TILE, NODE, UNDECIDED];
 
-/// The key in `meta` of the state tree's root and number of leaves.
+/// The `meta` key for the state tree's root hash and leaf count.
 pub(crate) const META_ROOT: &[u8] = b"root";
 
-/// The key in `meta` of the place in the log before which events may have been moved out.
+/// The `meta` key for the log index before which events may have been moved to a remote server.
 pub(crate) const META_MOVED: &[u8] = b"moved";
 
-/// The engine's name for a named table of rows.
+/// Returns the engine-level name of a named table.
 pub(crate) fn row_table(name: &str) -> String {
     format!("{ROW_PREFIX}{name}")
 }
 
-/// What the engine's names of row tables begin with.
+/// Prefix of the engine-level names of named tables.
 pub(crate) const ROW_PREFIX: &str = "row.";
 
-/// The key of an undecided proposal.
+/// Builds the key of an undecided proposal.
 pub(crate) fn undecided_key(height: u64, round: u32, hash: &Digest) -> [u8; 44] {
     let mut key = [0; 44];
     let parts = height.to_be_bytes().into_iter().chain(round.to_be_bytes()).chain(hash.0);
@@ -69,7 +69,7 @@ pub(crate) fn undecided_key(height: u64, round: u32, hash: &Digest) -> [u8; 44] 
     key
 }
 
-/// The key of a tile.
+/// Builds the key of a tile.
 pub(crate) fn tile_key(level: u8, index: u64) -> [u8; 9] {
     let mut key = [level; 9];
     key.iter_mut().skip(1).zip(index.to_be_bytes()).for_each(|(to, from)| *to = from);

@@ -1,4 +1,4 @@
-//! What is checked when a store is opened: its newest block, and that it is the newest.
+//! Checks run when a store is opened: the newest block is intact and the store was not rolled back.
 
 use crate::{
     error::{Fault, Mark, StoreError},
@@ -7,7 +7,7 @@ use crate::{
 };
 use medproof_core::header::{Header, Height};
 
-/// Checks that the newest block is whole: what a node vouches for before it serves or signs.
+/// Verifies the newest block, which a node must do before it serves or signs anything.
 pub(crate) fn check_tip(view: &View) -> Result<(), StoreError> {
     let Some(tip) = view.tip() else { return Ok(()) };
     let height = tip.height();

@@ -1,4 +1,4 @@
-//! Tables on their way from one store into another.
+//! Export and import of tables between stores.
 //!
 //! ```text
 //! part = for each row: key length u32 ‖ key ‖ value length u32 ‖ value
@@ -17,13 +17,13 @@ use medproof_core::{
 };
 use redb::TableHandle;
 
-/// The caller's name for a table that [`View::export`] names; `None` for one of the store's own.
+/// Maps a table name from [`View::export`] to the caller's name for it. Returns `None` for internal tables.
 pub fn named_table(table: &str) -> Option<&str> {
     table.strip_prefix(ROW_PREFIX)
 }
 
 impl View {
-    /// Hands the chain, the log, the state, the `named` tables and the wanted events to `take`, in parts of about 4 MiB.
+    /// Passes the chain, log, state, `named` tables and selected events to `take`, in parts of about 4 MiB.
     pub fn export<E: From<StoreError>>(
         &self,
         named: &[&str],
@@ -56,7 +56,7 @@ impl View {
 }
 
 impl Store {
-    /// Writes a part as it is. After the last one, open the store anew and [`check`](Self::check) it.
+    /// Writes a part without validating it. After the last part, reopen the store and [`check`](Self::check) it.
     pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
         if table == tables::UNDECIDED_NAME {
             return Err(StoreError::damaged(Record::Engine, Fault::Malformed));
@@ -71,7 +71,7 @@ impl Store {
         })
     }
 
-    /// Adds the rows of another store's named tables, as far as they are wanted.
+    /// Copies the named tables selected by `wants` from another store.
     pub fn copy_rows(&self, from: &View, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
         for table in from.source().table_names()?.iter().filter(|table| named_table(table).is_some_and(&wants)) {
             self.copy_table(from.source(), table, &mut || {})?;
@@ -80,13 +80,13 @@ impl Store {
     }
 }
 
-/// Appends `bytes` behind their length.
+/// Appends `bytes` with a length prefix.
 pub fn put_field(out: &mut Vec<u8>, bytes: &[u8]) {
     out.extend_from_slice(&(bytes.len() as u32).to_be_bytes());
     out.extend_from_slice(bytes);
 }
 
-/// Reads what [`put_field`] wrote.
+/// Reads a field written by [`put_field`].
 pub fn field<'a>(reader: &mut Reader<'a>) -> Result<&'a [u8], DecodeError> {
     let len_bytes = reader.u32()?;
     reader.take(len_bytes as usize)

@@ -1,4 +1,4 @@
-//! The store as it stands after one block.
+//! Read-only snapshots of the store.
 
 use crate::{
     block::Undecided,
@@ -26,7 +26,7 @@ use medproof_core::{
 use redb::{AccessGuard, ReadOnlyTable, ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableError};
 use std::sync::Arc;
 
-/// A snapshot: nothing in it changes while it is held. Cheap to clone, and can be shared by threads.
+/// An immutable snapshot of the store. It is cheap to clone and can be shared between threads.
 #[derive(Clone)]
 pub struct View(Arc<Snapshot>);
 
@@ -61,31 +61,31 @@ struct Fixed {
     undecided: Table,
 }
 
-/// An event, and where it stands in its block.
+/// An event and its position in its block.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "an event has a place")]
+#[expect(clippy::exhaustive_structs, reason = "plain data")]
 pub struct PlacedEvent {
     /// The block's height.
     pub height: Height,
-    /// The event's place in the block, from 0.
+    /// The event's zero-based index in the block.
     pub place: u32,
     /// The event's bytes.
     pub event: Vec<u8>,
 }
 
-/// How much the store holds.
+/// Record counts of a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Counts {
-    /// Blocks, the first one among them.
+    /// Number of blocks, including the genesis block.
     pub blocks: u64,
-    /// Log entries.
+    /// Number of log entries.
     pub entries: u64,
-    /// Leaves of the state tree.
+    /// Number of leaves in the state tree.
     pub leaves: u64,
-    /// Rows of the state tree's nodes.
+    /// Number of node rows in the state tree.
     pub nodes: u64,
-    /// Proposals that were not decided.
+    /// Number of undecided proposals.
     pub undecided: u64,
 }
 
@@ -133,34 +133,34 @@ impl View {
         })))
     }
 
-    /// The newest header; `None` before the first block.
+    /// Returns the newest header, or `None` before the first block.
     pub fn tip(&self) -> Option<&Header> {
         self.0.tip.as_ref()
     }
 
-    /// Height and hash of the newest header.
+    /// Returns the height and hash of the newest header.
     pub fn mark(&self) -> Option<Mark> {
         self.tip().map(|tip| Mark { height: tip.height(), hash: tip.hash() })
     }
 
-    /// The header of a height.
+    /// Returns the header at `height`.
     pub fn header(&self, height: Height) -> Result<Option<Header>, StoreError> {
         let record = || Record::Header(height);
         let bytes = self.get(&self.0.fixed.header, &height.0.to_be_bytes(), record)?;
         bytes.map(|bytes| Header::from_bytes(bytes.value()).map_err(|_| malformed(record()))).transpose()
     }
 
-    /// The certificate of a height; there is none for height 0.
+    /// Returns the certificate at `height`. Height 0 has none.
     pub fn certificate(&self, height: Height) -> Result<Option<Certificate>, StoreError> {
         self.decoded(&self.0.fixed.certificate, &height.0.to_be_bytes(), || Record::Certificate(height))
     }
 
-    /// A validator set by its hash.
+    /// Looks up a validator set by its hash.
     pub fn set(&self, hash: &Digest) -> Result<Option<ValidatorSet>, StoreError> {
         self.decoded(&self.0.fixed.set, &hash.0, || Record::Set(*hash))
     }
 
-    /// The changes of the set by headers of `from` and above, ascending, at most `limit`.
+    /// Returns up to `limit` validator set changes at or above height `from`, in ascending order.
     pub fn hand_overs(&self, from: Height, limit: usize) -> Result<Vec<HandOver>, StoreError> {
         let record = || Record::HandOver(from);
         let range = self.0.fixed.handover.range::<&[u8]>(&from.0.to_be_bytes()[..]..);
@@ -182,32 +182,33 @@ impl View {
         Ok(HandOver { header, certificate, new_set })
     }
 
-    /// The state root.
+    /// Returns the state root.
     pub fn state_root(&self) -> NodeHash {
         self.0.root.hash
     }
 
-    /// The value of a leaf.
+    /// Returns the value of a leaf.
     pub fn leaf(&self, path: &Path) -> Result<Option<Vec<u8>>, StoreError> {
         let value = self.0.leaf.get(path.as_bytes());
         let value = value.map_err(|e| self.0.health.blame(e, Record::Leaf(*path)))?;
         Ok(value.map(|value| value.value().to_vec()))
     }
 
-    /// Leaves from `from` on, ascending, at most `limit`.
+    /// Returns up to `limit` leaves starting at `from`, in ascending order.
     pub fn leaves_from(&self, from: &Path, limit: usize) -> Result<Vec<(Path, Vec<u8>)>, StoreError> {
         self.scan(from, &Path::new([0xff; 32]), limit)
     }
 
-    /// The one minimal proof about `asked`, in any order; `None` for none or too many.
+    /// Builds the unique minimal proof for `paths`, given in any order. Returns `None` if there are no paths or too
+    /// many.
     ///
-    /// Its root is computed again and compared: no proof leaves the store that a client would refuse.
+    /// The proof's root is recomputed and checked, so the store never returns a proof that a client would reject.
     pub fn prove(&self, asked: &[Path]) -> Result<Option<StateProof>, StoreError> {
         let proof = state::prove(Part::whole(self), asked)?;
         proof.map(|proof| self.compared(proof, StateProof::root)).transpose()
     }
 
-    /// The one minimal proof of all leaves under `bucket` and about `asked`; `None` for too many.
+    /// Builds the unique minimal proof for `paths` and all leaves under `bucket`. Returns `None` if there are too many.
     pub fn prove_bucket(&self, bucket: &Prefix, asked: &[Path]) -> Result<Option<BucketProof>, StoreError> {
         let proof = state::prove_bucket(Part::whole(self), bucket, asked)?;
         proof.map(|proof| self.compared(proof, |proof| proof.as_state_proof().root())).transpose()
@@ -218,17 +219,17 @@ impl View {
         if holds { Ok(proof) } else { Err(StoreError::damaged(NodeKey::ROOT.record(), Fault::Contradicts)) }
     }
 
-    /// Number of log entries.
+    /// Returns the number of log entries.
     pub fn log_size(&self) -> TreeSize {
         self.tip().and_then(Header::log).map_or(TreeSize(0), |(size, _)| size)
     }
 
-    /// The log's root.
+    /// Returns the log's root hash.
     pub fn log_root(&self) -> LogHash {
         self.tip().and_then(Header::log).map_or_else(LogHash::empty_root, |(_, root)| root)
     }
 
-    /// The log's right edge, to be appended to.
+    /// Returns the log's right edge, for appending.
     pub fn log_tail(&self) -> Result<LogTail, StoreError> {
         LogTail::read(self.log_size(), |level, index| self.partial_tile(level, index))
     }
@@ -240,22 +241,22 @@ impl View {
         Ok(hashes)
     }
 
-    /// Shows that an entry stands at `index` among the first `size`; `None` if it does not.
+    /// Proves that the entry at `index` is among the first `size` entries. Returns `None` if out of range.
     pub fn inclusion(&self, index: LeafIndex, size: TreeSize) -> Result<Option<LogProof>, StoreError> {
         log::inclusion_proof(self, index, size)
     }
 
-    /// Shows that the first `size2` entries begin with the first `size1`; `None` if they do not.
+    /// Proves that the first `size1` entries are a prefix of the first `size2`. Returns `None` if out of range.
     pub fn consistency(&self, size1: TreeSize, size2: TreeSize) -> Result<Option<LogProof>, StoreError> {
         log::consistency_proof(self, size1, size2)
     }
 
-    /// The log's root when it had `size` entries; `None` if it has fewer.
+    /// Returns the root of the first `size` entries, or `None` if the log is shorter.
     pub fn log_root_at(&self, size: TreeSize) -> Result<Option<LogHash>, StoreError> {
         log::root_at(self, size)
     }
 
-    /// The first `width` hashes of a tile, 1 to 256; `None` if there are not as many.
+    /// Returns the first `width` (1 to 256) hashes of a tile, or `None` if it has fewer.
     pub fn tile(&self, level: u8, index: u64, width: u16) -> Result<Option<Vec<u8>>, StoreError> {
         let record = || Record::Tile { level, index };
         let tile = self.get(&self.0.fixed.tile, &tile_key(level, index), record)?;
@@ -263,7 +264,7 @@ impl View {
         Ok(part.filter(|part| !part.is_empty()))
     }
 
-    /// The first `width` entries of a bundle, each behind its length; `None` if there are not as many.
+    /// Returns the first `width` entries of a bundle, each length-prefixed, or `None` if it has fewer.
     pub fn entry_bundle(&self, index: u64, width: u16) -> Result<Option<Vec<u8>>, StoreError> {
         let Some(bundle) = self.bundle(index)? else { return Ok(None) };
         let entries: Vec<&[u8]> = entries_of(bundle.value()).take(usize::from(width)).collect();
@@ -275,7 +276,7 @@ impl View {
         Ok(Some(part))
     }
 
-    /// A log entry.
+    /// Returns the log entry at `index`.
     pub fn entry(&self, index: LeafIndex) -> Result<Option<Vec<u8>>, StoreError> {
         let place = (index.0 % TILE_WIDTH) as usize;
         let bundle = self.bundle(index.0 / TILE_WIDTH)?;
@@ -287,7 +288,7 @@ impl View {
         self.get(&self.0.fixed.bundle, &number.to_be_bytes(), record)
     }
 
-    /// An event by the place of its entry in the log.
+    /// Returns the event at a log index.
     pub fn event(&self, index: LeafIndex) -> Result<Option<PlacedEvent>, StoreError> {
         let own = self.own_event(index)?;
         if own.is_none() && index >= self.moved_before() {
@@ -299,13 +300,13 @@ impl View {
         Ok(Some(PlacedEvent { height, place, event }))
     }
 
-    /// An event's bytes, if the store's own file has them.
+    /// Returns an event's bytes if they are in the local file.
     pub fn own_event(&self, index: LeafIndex) -> Result<Option<Vec<u8>>, StoreError> {
         let event = self.get(&self.0.fixed.event, &index.0.to_be_bytes(), || Record::Event(index))?;
         Ok(event.map(|event| event.value().to_vec()))
     }
 
-    /// The store's own file has every event from this place on.
+    /// Returns the log index from which all events are in the local file.
     pub fn moved_before(&self) -> LeafIndex {
         self.0.moved_before
     }
@@ -315,14 +316,14 @@ impl View {
         self.check_event(index, &event).map(|_| event)
     }
 
-    /// The log's entry at `index`, if it is that of `event`.
+    /// Verifies `event` against the log entry at `index` and returns the entry.
     pub(crate) fn check_event(&self, index: LeafIndex, event: &[u8]) -> Result<Vec<u8>, StoreError> {
         let entry = self.entry(index)?.ok_or(absent(Record::Entry(index)))?;
         let found = Event::from_bytes(event).map_err(|_| malformed(Record::Event(index)))?.log_entry().to_wire();
         if found == entry { Ok(entry) } else { Err(StoreError::damaged(Record::Event(index), Fault::Contradicts)) }
     }
 
-    /// The height of the block that holds an entry, without reading its event.
+    /// Returns the height of the block that contains an entry, without reading its event.
     pub fn height_of(&self, index: LeafIndex) -> Result<Option<Height>, StoreError> {
         if index.0 >= self.log_size().0 {
             return Ok(None);
@@ -330,7 +331,7 @@ impl View {
         self.block_of(index).map(|(_, height)| Some(height))
     }
 
-    /// The places in the log of a block's events; `None` if there is no such block.
+    /// Returns the log indexes of a block's events, or `None` if there is no such block.
     pub fn block_entries(&self, height: Height) -> Result<Option<std::ops::Range<u64>>, StoreError> {
         let size = |height| Ok::<_, StoreError>(self.header(height)?.and_then(|header| header.log()));
         let Some((end, _)) = size(height)? else { return Ok(None) };
@@ -341,7 +342,7 @@ impl View {
         Ok(Some(first..end.0))
     }
 
-    /// The first entry of the block that holds an entry, and the block's height.
+    /// Finds the block that contains an entry and returns its first log index and its height.
     fn block_of(&self, index: LeafIndex) -> Result<(u64, Height), StoreError> {
         let record = || Record::Start(index);
         let range = self.0.fixed.start.range::<&[u8]>(..=&index.0.to_be_bytes()[..]);
@@ -351,7 +352,7 @@ impl View {
         Ok((number(first.value())?, Height(number(height.value())?)))
     }
 
-    /// The proposals of a height that were not decided, by round and hash.
+    /// Returns the undecided proposals at `height`, ordered by round and hash.
     pub fn undecided(&self, height: Height) -> Result<Vec<Undecided>, StoreError> {
         let (from, to) = (height.0.to_be_bytes(), (height.0 + 1).to_be_bytes());
         let blame = |e| self.0.health.blame(e, Record::Undecided(height));
@@ -366,7 +367,7 @@ impl View {
         Ok(found)
     }
 
-    /// A row of a named table.
+    /// Returns a row of a named table.
     pub fn row(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         if let Some(remote) = self.holder_of(table) {
             return Ok(remote
@@ -380,7 +381,7 @@ impl View {
         Ok(value.map(|value| value.value().to_vec()))
     }
 
-    /// All rows of a named table whose keys begin with `prefix`, ascending.
+    /// Returns all rows of a named table whose keys start with `prefix`, in ascending order.
     pub fn rows_under(&self, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError> {
         match self.holder_of(table) {
             Some(remote) => remote.under(self, table, prefix),
@@ -392,7 +393,7 @@ impl View {
         self.0.remote.rows.as_deref().filter(|remote| remote.holds(table))
     }
 
-    /// Rows of a named table in the store's own file, with their keys.
+    /// Returns keys and values from a named table in the local file.
     pub fn rows(&self, table: &str, range: &RowRange) -> Result<Vec<KeyValue>, StoreError> {
         let blame = |e| self.0.health.blame(e, Record::Row { table: table.into(), key: Vec::new() });
         let Some(rows) = self.row_table(table)?.filter(|_| !range.is_empty()) else { return Ok(Vec::new()) };
@@ -415,7 +416,7 @@ impl View {
         }
     }
 
-    /// How much the store holds.
+    /// Returns the store's record counts.
     pub fn counts(&self) -> Result<Counts, StoreError> {
         let len = |table: &Table| table.len().map_err(|e| self.0.health.blame(e, Record::Engine));
         Ok(Counts {
@@ -431,22 +432,22 @@ impl View {
         self.0.root
     }
 
-    /// Whether the tree's topmost row, or its only bucket, hashes to the root.
+    /// Returns true if the tree's top row, or its only bucket, hashes to the stored root.
     pub(crate) fn root_is_whole(&self) -> Result<bool, StoreError> {
         tree::recomputed(self, &NodeKey::ROOT, self.0.root.leaves).map(|root| root == self.0.root)
     }
 
-    /// The name of the tree's topmost row.
+    /// Returns the record that identifies the tree's top row.
     pub(crate) fn root_record(&self) -> Record {
         NodeKey::ROOT.record()
     }
 
-    /// Number of rows in the table of leaves.
+    /// Returns the number of rows in the leaf table.
     pub(crate) fn leaf_rows(&self) -> Result<u64, StoreError> {
         self.0.leaf.len().map_err(|e| self.0.health.blame(e, Record::Engine))
     }
 
-    /// All rows, to be copied.
+    /// Returns a row source for copying.
     pub(crate) fn source(&self) -> Source<'_> {
         Source { txn: &self.0.txn, health: &self.0.health }
     }

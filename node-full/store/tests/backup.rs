@@ -1,4 +1,4 @@
-//! Backups made while the store runs, and stores made from them.
+//! Tests for online backup and restore.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -22,7 +22,7 @@ fn a_backup_is_one_moment_and_comes_back() {
     let kept = Undecided { round: 0, header_hash: medproof_core::hash::Digest([9; 32]), bytes: b"kept".to_vec() };
     store.put_undecided(height, &kept).unwrap();
     let mut rows = 0;
-    // Blocks go on while the copy is made.
+    // Commit more blocks while the backup runs.
     let manifest = thread::scope(|scope| {
         let backup = scope.spawn(|| store.backup_to(&at("backup"), &key(), &mut |count| rows = count).unwrap());
         for _ in 0..3 {

@@ -1,4 +1,4 @@
-//! What a store says about a file that is not as it was written.
+//! Tests for how the store handles corrupted files.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -13,7 +13,7 @@ use std::{
     path::Path as FilePath,
 };
 
-/// A store of a few blocks at `path`, closed.
+/// Creates a store with a few blocks at `path` and closes it.
 fn filled(path: &FilePath, blocks: u64) -> (Chain, Vec<Path>) {
     let store = Store::create(path, &key(), &Options::default()).unwrap();
     let (mut chain, mut rng, mut known) = (Chain::new(), Rng(3), Vec::new());
@@ -30,7 +30,7 @@ fn open(path: &FilePath) -> Result<Store, StoreError> {
     Store::open(path, &key(), &Options::default())
 }
 
-/// Compares an answer with the right one: it may be damage, never something else.
+/// Asserts that a result is either correct or a damage error. Returns true if it is correct.
 fn right<T: PartialEq + std::fmt::Debug>(answer: Result<T, StoreError>, expected: &T) -> bool {
     match answer {
         Ok(answer) => {
@@ -42,7 +42,7 @@ fn right<T: PartialEq + std::fmt::Debug>(answer: Result<T, StoreError>, expected
     }
 }
 
-/// Asks for this and that; says whether all was answered.
+/// Runs random queries and returns true if none of them hit damage.
 fn asked(view: &View, chain: &Chain, known: &[Path], rng: &mut Rng) -> bool {
     let mut whole = true;
     for _ in 0..12 {
@@ -83,7 +83,7 @@ fn a_flipped_bit_gives_no_wrong_answer() {
         assert!(report.damage.iter().all(|error| matches!(error, StoreError::Damaged { .. })));
         found += u64::from(!report.is_clean());
     }
-    // Most pages are free in a young file; what counts is that both ways of looking see damage at all.
+    // Most pages of a new file are free, so only require that both queries and `fsck` detect some damage.
     assert!(seen > 0 && found >= seen, "{seen} seen and {found} found of {flips}");
 }
 
@@ -123,7 +123,7 @@ fn a_lock_that_is_given_back_at_once_is_waited_for() {
             open(&path).is_ok()
         })
     };
-    // A busy machine can delay the other thread beyond the second for which the store waits.
+    // On a busy machine the other thread may be delayed past the store's one-second timeout.
     assert!((0..20).any(|_| opens()));
 }
 
@@ -190,7 +190,7 @@ fn each_refusal_says_what_to_do() {
     assert_eq!(open(&folder.path().join("empty")).err(), Some(StoreError::NotAStore));
 }
 
-/// Writes another version into both copies of the file header, with its checksum.
+/// Overwrites the version in both copies of the file header and updates their checksums.
 fn with_version(bytes: &[u8], version: u16) -> Vec<u8> {
     let mut bytes = bytes.to_vec();
     for copy in bytes[..8192].chunks_exact_mut(4096) {
@@ -238,7 +238,7 @@ fn a_file_put_back_from_yesterday_is_noticed() {
     assert!(open().is_ok());
     fs::write(&path, yesterday).unwrap();
     assert_eq!(open().err(), Some(StoreError::RolledBack { newest: mark, found: Some(old) }));
-    // The same height with another header is no better.
+    // A different header at the same height is also rejected.
     let other = Mark { hash: medproof_core::hash::Digest([1; 32]), ..old };
     write_newest(&newest, &other).unwrap();
     assert_eq!(open().err(), Some(StoreError::RolledBack { newest: other, found: Some(old) }));
@@ -270,7 +270,7 @@ fn a_page_put_back_from_an_older_file_proves_nothing_wrong() {
         fs::write(&path, &mixed).unwrap();
         found += u64::from(!fsck(&path, &key(), &mut |_| {}).unwrap().is_clean());
         assert!(fs::read(&path).unwrap() == mixed, "a check changes nothing");
-        // The engine may stop at a mixture of times that it holds impossible: that is no answer either.
+        // The engine may panic on a mix of old and new pages. That does not count as a wrong result.
         let proved = catch_unwind(AssertUnwindSafe(|| {
             open(&path).map(|store| {
                 let view = store.view();
@@ -292,5 +292,5 @@ fn a_page_put_back_from_an_older_file_proves_nothing_wrong() {
 /// Length of a sealed page.
 const SEALED: usize = 24 + 4096 + 16;
 
-/// Where page 1 begins: behind two file headers and four copies of page 0.
+/// Offset of page 1, after two file headers and four copies of page 0.
 const PAGES_AT: usize = 2 * 4096 + 4 * SEALED;

@@ -1,6 +1,6 @@
-//! A process killed at random moments of its commits: every acknowledged block is there, whole.
+//! Kills a committing process at random times and checks that every acknowledged block survives intact.
 //!
-//! `MEDPROOF_STORE_KILLS` sets the number of kills; without it there are ten.
+//! `MEDPROOF_STORE_KILLS` sets the number of kills (default: ten).
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::print_stdout, reason = "tests")]
 
@@ -35,7 +35,7 @@ fn acknowledged_blocks_survive_a_kill() {
     assert!(last > kills, "too little was committed to show anything");
 }
 
-/// Starts a child, kills it some time after its first block, and gives the last height that it named.
+/// Starts a child process, kills it some time after its first block, and returns the last height it reported.
 fn run_and_kill(path: &Path, after: Duration, before: u64) -> u64 {
     let mut child = Command::new(env::current_exe().unwrap())
         .args(["--exact", "killed::acknowledged_blocks_survive_a_kill", "--nocapture"])

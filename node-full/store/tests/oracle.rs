@@ -1,4 +1,4 @@
-//! Every answer of the store against core's trees in memory.
+//! Compares the store's results with core's in-memory trees.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 

@@ -1,4 +1,4 @@
-//! A power cut at every write of a commit: whole blocks only.
+//! Simulates a power cut at every write of a commit and checks that blocks are atomic.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -9,7 +9,7 @@ use std::{
     sync::{Arc, Mutex},
 };
 
-/// A disk in memory that stops at a chosen operation, and remembers what was not made durable.
+/// An in-memory disk that loses power at a chosen operation and tracks unsynced writes.
 #[derive(Debug, Default)]
 struct Cut(Mutex<State>);
 
@@ -32,7 +32,7 @@ enum Op {
 }
 
 impl Op {
-    /// Carries out the operation; a torn write stops within its bytes.
+    /// Applies the operation, cutting a write short after `torn_at` bytes.
     fn apply(&self, bytes: &mut Vec<u8>, torn_at: usize) {
         match self {
             Self::SetLen(len) => bytes.resize(*len as usize, 0),
@@ -62,7 +62,7 @@ impl Cut {
         }
         state.dark = cut;
         if let Some(op) = op {
-            // What is written as the power fails may be there, or in part.
+            // A write in progress during the power cut may land fully or partly.
             state.pending.push(op.clone());
             op.apply(&mut state.now, usize::MAX);
         } else if !cut {
@@ -76,7 +76,7 @@ impl Cut {
         Ok(())
     }
 
-    /// One of the disks that the cut may have left: any of the pending writes, each perhaps torn.
+    /// Returns one possible disk image after the cut: each pending write is lost, torn or complete.
     fn left_over(&self, rng: &mut Rng) -> Vec<u8> {
         let state = self.0.lock().unwrap();
         let mut bytes = state.durable.clone();
@@ -120,7 +120,7 @@ fn options() -> Options {
     Options { cache_bytes: 4 << 20, ..Options::default() }
 }
 
-/// A disk with some blocks on it, cleanly closed, the block to come, and a chain that knows neither.
+/// Returns the image of a cleanly closed store with a few blocks, and the next block to commit.
 fn prepared() -> (Vec<u8>, NewBlock) {
     let disk = Cut::of(Vec::new(), None);
     let store = Store::create_on(Arc::<Cut>::clone(&disk), &key(), &options()).unwrap();
@@ -175,7 +175,7 @@ fn a_failed_write_is_no_lost_store() {
     let store = Store::open_on(Arc::<Cut>::clone(&disk), &key(), &options()).unwrap();
     let before = store.view();
     assert!(store.commit(&block).is_err());
-    // The view of before is still held; the store itself takes nothing more.
+    // The previous view stays readable, but the store accepts no more writes.
     assert_eq!(store.view().mark(), before.mark());
     assert!(store.commit(&block).is_err());
     drop((store, before));

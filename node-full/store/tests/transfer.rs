@@ -1,4 +1,4 @@
-//! Parts of a store that come from elsewhere are believed only as far as its headers cover them.
+//! Tests that imported and remote data is accepted only if it matches the store's headers.
 
 use crate::support::{Chain, Rng, changes, key, logged};
 use medproof_core::{header::Height, log::LeafIndex};
@@ -45,7 +45,7 @@ fn no_changed_or_cut_part_passes_the_check() {
     }
 }
 
-/// Answers with the first event of the block, whichever is asked for.
+/// A remote that always returns the block's first event.
 struct AlwaysFirst;
 
 impl RemoteEvents for AlwaysFirst {

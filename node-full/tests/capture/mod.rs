@@ -1,4 +1,4 @@
-//! EPCIS documents as tests write them, sent and waited for.
+//! Helpers that build EPCIS documents, capture them and wait for their jobs.
 
 use crate::http_alone::Alone;
 use axum::http::StatusCode;
@@ -17,7 +17,7 @@ impl Alone {
         self.ended(token, answer.headers["location"].to_str().expect("text")).await
     }
 
-    /// Captures a document as a file holds it, and waits for its job.
+    /// Captures a document from raw bytes and waits for its job.
     pub(crate) async fn captured_file(&self, token: &str, media_type: &str, bytes: &[u8]) -> Value {
         let headers = [("authorization", token), ("content-type", media_type)];
         let answer = self.call_bytes("POST", "/epcis/capture", &headers, bytes.to_vec()).await;
@@ -25,7 +25,7 @@ impl Alone {
         self.ended(token, answer.headers["location"].to_str().expect("text")).await
     }
 
-    /// The job at `place`, once it has ended.
+    /// Waits for the job at `place` to end and returns it.
     pub(crate) async fn ended(&self, token: &str, place: &str) -> Value {
         for _ in 0..1_200 {
             let job = self.call("GET", place, Some(token), "").await.json();
@@ -37,7 +37,7 @@ impl Alone {
         panic!("the job does not end");
     }
 
-    /// The events that the query at `uri` finds.
+    /// Returns the events that the query at `uri` finds.
     pub(crate) async fn found_by(&self, token: &str, uri: &str) -> Vec<Value> {
         let answer = self.call("GET", uri, Some(token), "").await;
         assert_eq!(answer.status, StatusCode::OK, "{}", answer.text());
@@ -61,12 +61,12 @@ pub(crate) fn object(action: &str, step: &str, disposition: &str, epcs: &[String
     })
 }
 
-/// The JSON files of the standard's examples; says which folders are absent.
+/// Returns the standard's example JSON files, and reports any missing folders.
 pub(crate) fn suite_files() -> Vec<PathBuf> {
     files(&["capture/json-documents", "capture/json-events"], &["json", "jsonld"])
 }
 
-/// Other people's XML files.
+/// Returns the third-party XML files.
 pub(crate) fn xml_files() -> Vec<PathBuf> {
     files(&["capture/xml-1.2", "event-hash"], &["xml"])
 }

@@ -1,10 +1,10 @@
-//! Chance for tests that do harm, and what they count.
+//! Seeded randomness and result reporting for fault-injection tests.
 
 #![allow(dead_code, reason = "each test file uses its own part")]
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Numbers that look random. The seed is printed, and `MEDPROOF_FAULT_SEED` gives the same ones again.
+/// A seeded random number generator. The seed is printed, and `MEDPROOF_FAULT_SEED` reproduces a run.
 pub(crate) struct Chance(pub(crate) u64);
 
 impl Chance {
@@ -15,7 +15,7 @@ impl Chance {
         Self(seed)
     }
 
-    /// A number below `limit`: splitmix64.
+    /// Returns a number below `limit`, using SplitMix64.
     pub(crate) fn below(&mut self, limit: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut mixed = self.0;
@@ -25,12 +25,12 @@ impl Chance {
     }
 }
 
-/// The number in an environment variable.
+/// Reads a number from an environment variable, or returns the default.
 pub(crate) fn setting(variable: &str, otherwise: u64) -> u64 {
     std::env::var(variable).ok().and_then(|value| value.parse().ok()).unwrap_or(otherwise)
 }
 
-/// Tells a figure, in the form that `cargo xtask faults` reads.
+/// Prints a result in the format that `cargo xtask faults` reads.
 pub(crate) fn figure(of: &str, what: &str, count: impl std::fmt::Display) {
     println!("fault\t{of}\t{what}\t{count}");
 }

@@ -1,8 +1,8 @@
-//! The medicine that the node's tests are about.
+//! The sample medicine used in the node's tests.
 
 use medproof_core::info::ProductInfo;
 
-/// Product information as a manufacturer gives it, without storage limits.
+/// Returns product information without storage limits.
 pub(crate) fn amoxicillin() -> ProductInfo {
     ProductInfo {
         name_zh: "阿莫西林".into(),

@@ -1,4 +1,4 @@
-//! Whether what the node takes and answers is as `/openapi.json` describes it.
+//! Validation of request and response bodies against `/openapi.json`.
 
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
@@ -12,10 +12,10 @@ use std::{
 
 static DOCUMENT: LazyLock<Value> = LazyLock::new(openapi::document);
 
-/// Those that were needed before, by where their schemas stand in the document.
+/// Compiled validators, keyed by the JSON pointer of their schema.
 static VALIDATORS: LazyLock<Mutex<HashMap<String, Arc<Validator>>>> = LazyLock::new(Mutex::default);
 
-/// Fails if a call that was done took or gave what its description does not allow.
+/// Panics if the request or response body of a successful request violates its schema.
 pub(crate) fn require(method: &str, uri: &str, taken: &[u8], answered: &[u8]) {
     let Some(operation) = operation(method, uri) else { return };
     let json = "content/application~1json/schema";
@@ -27,7 +27,8 @@ pub(crate) fn require(method: &str, uri: &str, taken: &[u8], answered: &[u8]) {
     }
 }
 
-/// Where the document describes a call. Of several paths that fit, the one with the fewest placeholders counts.
+/// Returns the JSON pointer of a request's operation. If several paths match, the one with the fewest placeholders
+/// wins.
 fn operation(method: &str, uri: &str) -> Option<String> {
     let parts: Vec<&str> = uri.split('?').next()?.split('/').collect();
     let fits = |path: &&String| {

@@ -1,4 +1,4 @@
-//! A node by itself, with its interface, for tests to call.
+//! A single in-process node with its HTTP router, for use in tests.
 
 #![allow(dead_code, reason = "each test file uses its own part")]
 
@@ -37,7 +37,7 @@ use tower::ServiceExt;
 pub(crate) const ME: MemberId = MemberId(1);
 pub(crate) const GTIN: &str = "09504000059101";
 
-/// What came back.
+/// An HTTP response with its body fully read.
 pub(crate) struct Answer {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,
@@ -55,7 +55,8 @@ impl Answer {
 
     pub(crate) fn code(&self) -> String {
         let body: Option<Value> = serde_json::from_slice(&self.body).ok();
-        // Under `/epcis` the type is the standard's, and the code stands beside it; FHIR has an outcome of its own.
+        // Under `/epcis`, `type` is defined by the standard and our code is in `code`. FHIR puts it in an
+        // `OperationOutcome`.
         let coded = |body: &Value| body.pointer("/issue/0/details/coding/0/code").cloned();
         let text = |body: Value| {
             let code = coded(&body).or_else(|| body.get("code").or_else(|| body.get("type")).cloned())?;
@@ -79,14 +80,15 @@ impl Alone {
         Self::made(jiff::Timestamp::now(), Clock::wall(), quotas).await
     }
 
-    /// A node that was made `hours` ago, for which it is still then; [`Self::restarted`] brings it to the present.
+    /// Creates a node whose genesis and clock are `hours` in the past. [`Self::restarted`] switches it to the wall
+    /// clock.
     pub(crate) async fn made_before(hours: i64) -> Self {
         let then = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(hours);
         let time = UnixMillis(then.as_millisecond().try_into().expect("after 1970"));
         Self::made(then, Clock::injected(time), &Quotas::default()).await
     }
 
-    /// A node whose chain starts with this version of the rules.
+    /// Creates a node whose chain starts with the given rules version.
     pub(crate) async fn under_rules(rules_version: u32) -> Self {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path().join("data"));
@@ -111,7 +113,7 @@ impl Alone {
         me
     }
 
-    /// A node of the demonstration's region, with the keys of all its members; nothing has happened there yet.
+    /// Creates a node for the demo region, with the keys of all its members and no events yet.
     pub(crate) async fn region(quotas: &Quotas) -> Self {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path().join("data"));
@@ -134,38 +136,38 @@ impl Alone {
         me
     }
 
-    /// A node that answers, and makes no blocks.
+    /// Creates a node that serves requests but produces no blocks.
     pub(crate) fn resting(place: tempfile::TempDir, node: Arc<Node>) -> Self {
         let app = AppState::new(Arc::clone(&node)).expect("a state");
         let issuer = issuer(&node).expect("a key");
         Self { node, router: app.router(), app, issuer, consensus: None, place }
     }
 
-    /// From here on there are no more blocks.
+    /// Stops block production.
     pub(crate) async fn stop_consensus(&mut self) {
         self.consensus.take().expect("running").stop().await.expect("stopped");
     }
 
-    /// Blocks again, without a restart.
+    /// Starts block production without restarting the node.
     pub(crate) async fn start_consensus(&mut self) {
         self.consensus = Some(self.node.start().await.expect("started"));
     }
 
-    /// The same node after a restart.
+    /// Restarts the node.
     pub(crate) async fn restarted(self) -> Self {
         let mut me = self.reopened().await;
         me.start_consensus().await;
         me
     }
 
-    /// The same, before it makes blocks.
+    /// Reopens the node without starting consensus.
     pub(crate) async fn reopened(self) -> Self {
         let Self { node, router, app, consensus, place, .. } = self;
         let quotas = node.config().api.limits.clone();
         if let Some(consensus) = consensus {
             consensus.stop().await.expect("stopped");
         }
-        // What still runs lets go of the ledger in its own time.
+        // Wait for the remaining background tasks to release the ledger.
         let ledger = Arc::downgrade(node.ledger());
         drop((router, app, node));
         for _ in 0..2_400 {
@@ -205,13 +207,13 @@ impl Alone {
         self.token_from(member, staff, purpose, 0)
     }
 
-    /// A token of the person with this name.
+    /// Issues a token for the given subject.
     pub(crate) fn token_named(&self, subject: &str, staff: &[Staff], purpose: Purpose) -> String {
         let caller = Caller { subject: subject.into(), member: ME, staff: staff.to_vec(), purpose: Some(purpose) };
         format!("Bearer {}", self.issuer.issue(&caller, Clock::wall().now(), 1).expect("a token"))
     }
 
-    /// A token that ends in so many seconds.
+    /// Issues a token that expires in `seconds`.
     pub(crate) fn ending_token(&self, staff: &[Staff], purpose: Purpose, seconds: u64) -> String {
         self.token_from(ME, staff, purpose, 3_600 - seconds)
     }
@@ -265,7 +267,7 @@ impl Alone {
     }
 }
 
-/// What the folder says, on ports that are free.
+/// Loads the folder's configuration and lets the OS choose the consensus port.
 fn config(folder: &Folder, quotas: &Quotas) -> Config {
     let mut config = Config::load(folder).expect("read");
     config.consensus.listen.set_port(0);

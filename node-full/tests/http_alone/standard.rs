@@ -1,4 +1,4 @@
-//! Whether the answers below `/epcis` are as the standard's own description of them says, where `../shared` has it.
+//! Validation of `/epcis` responses against the standard's OpenAPI description, if `../shared` contains it.
 
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
@@ -18,45 +18,46 @@ static STANDARD: LazyLock<Option<Value>> = LazyLock::new(|| {
     let mut standard: Value = serde_json::from_slice(&text).expect("JSON");
     let schemas = standard["components"]["schemas"].as_object_mut().expect("schemas");
     for schema in schemas.values_mut().filter_map(Value::as_object_mut) {
-        // Calls of other patterns, which no engine for JSON schemas knows.
+        // Drop patterns with subexpression calls, which no JSON Schema engine supports.
         if schema.get("pattern").and_then(Value::as_str).is_some_and(|pattern| pattern.contains("\\g<")) {
             schema.remove("pattern");
         }
     }
-    // Events of the standard's own examples have reports without a type, and measure what is not on this list.
+    // The standard's own example events have sensor reports without a type, and measurement types that are not in its
+    // list.
     schemas["sensorReport"].as_object_mut().expect("a schema").remove("required");
     schemas["measurementType"] = json!({ "type": "string" });
     Some(standard)
 });
 
-/// What was needed before, by call and status.
+/// Compiled schemas, keyed by operation and status.
 static DESCRIBED: LazyLock<Mutex<HashMap<String, Arc<Described>>>> = LazyLock::new(Mutex::default);
 
-/// Answers that differ, and why, as the page lists them: `POST /queries`, 400.
+/// The deviating responses listed in `docs/EPCIS.md`, such as "POST /queries, 400".
 pub(crate) static LISTED: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     let page = include_str!("../../../docs/EPCIS.md");
     let rows = page.lines().filter_map(|line| line.strip_prefix("- `")?.split_once(": "));
     rows.map(|(answers, _)| answers.replace('`', "")).filter(|answers| answers.contains(" /")).collect()
 });
 
-/// What the standard leaves to HTTP: too long, too often, and not now.
+/// Statuses that the standard leaves to HTTP and that any endpoint may return.
 const OF_ANY_CALL: [StatusCode; 3] =
     [StatusCode::PAYLOAD_TOO_LARGE, StatusCode::TOO_MANY_REQUESTS, StatusCode::SERVICE_UNAVAILABLE];
 
-/// What an answer has to be like.
+/// The compiled schema of one response.
 struct Described {
     validator: Validator,
-    /// What the standard's own example does not fit, either: that counts for nothing.
+    /// Schema paths that the standard's own example violates. Errors at these paths are ignored.
     mistaken: BTreeSet<String>,
 }
 
-/// Fails if an answer is neither as the standard describes it nor on the page's list.
+/// Panics if a response neither matches the standard nor is a documented deviation.
 pub(crate) fn require(method: &str, uri: &str, status: StatusCode, headers: &HeaderMap, body: &[u8]) {
     let Some((answer, faults)) = compared(method, uri, status, headers, body) else { return };
     assert!(faults.is_empty() || LISTED.contains(&answer), "{answer} is not as the standard says: {faults:#?}");
 }
 
-/// The name of the answer and how it differs; nothing where the standard does not have the call.
+/// Returns the response's label and its deviations, or `None` if the standard does not cover the request.
 pub(crate) fn compared(
     method: &str,
     uri: &str,
@@ -89,7 +90,7 @@ pub(crate) fn compared(
     Some((answer, faults.map(|fault| format!("{}: {fault}", fault.instance_path())).collect()))
 }
 
-/// The path of the standard to which an address belongs.
+/// Returns the standard's path template that matches `address`.
 fn path<'a>(standard: &'a Value, address: &str) -> Option<&'a str> {
     let parts: Vec<&str> = address.split('/').collect();
     let fits = |path: &&String| {

@@ -1,8 +1,8 @@
-//! JSON that may gain fields and loses none.
+//! Comparison of JSON responses, which may gain fields but must not lose any.
 
 use serde_json::Value;
 
-/// The places at which `now` lacks what `before` had, or has another value there.
+/// Lists the paths where `now` lacks a field of `before` or has a different value.
 pub(super) fn differences(before: &Value, now: &Value) -> Vec<String> {
     let mut found = Vec::new();
     compare(before, now, "", &mut found);

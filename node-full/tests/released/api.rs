@@ -4,7 +4,7 @@ use super::data::{Stored, text};
 use serde_json::Value;
 use std::fs;
 
-/// Calls the running node with the token of a program.
+/// A client that authenticates to the running node with a machine token.
 pub(super) struct Api {
     agent: ureq::Agent,
     url: String,
@@ -27,7 +27,7 @@ impl Api {
         body(path, self.agent.get(format!("{}{path}", self.url)).header("authorization", &self.token).call())
     }
 
-    /// Sends a change under an idempotency key.
+    /// Sends a POST request with an idempotency key.
     pub(super) fn post(&self, path: &str, key: &str, json: &Value) -> Value {
         let request = self.agent.post(format!("{}{path}", self.url)).content_type("application/json");
         body(path, request.header("authorization", &self.token).header("idempotency-key", key).send(json.to_string()))

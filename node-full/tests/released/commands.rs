@@ -1,4 +1,4 @@
-//! Every command, option and value that a release had is there, and none asks for more.
+//! Checks that every released command, option and value still exists and has no new requirements.
 
 use super::{first, interface::Interface, read, releases};
 use std::{
@@ -18,7 +18,7 @@ fn commands_and_options_are_still_there() {
     }
 }
 
-/// One thing is taken away or added at a time, and told by name.
+/// Makes one change to the help text at a time and checks that it is reported by name.
 #[test]
 fn what_is_taken_from_a_command_is_named() {
     let text = read(&first(), "cli-help.txt");
@@ -50,7 +50,7 @@ fn what_is_taken_from_a_command_is_named() {
     assert_eq!(broken("[OPTIONS] <SCAN>", "[OPTIONS] <SCAN> <PLACE>"), ["newly demanded: medproof query: <PLACE>"]);
 }
 
-/// The help of a command and of all below it, each after the line that asks for it.
+/// Returns the help of a command and all its subcommands, each preceded by the command line that prints it.
 pub(super) fn transcript(command: &str) -> String {
     let arguments = command.split(' ').skip(1);
     let mut program = Command::new(env!("CARGO_BIN_EXE_medproof"));
@@ -68,7 +68,7 @@ fn subcommands(help: &str) -> impl Iterator<Item = &str> {
     listed.filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help")
 }
 
-/// What a transcript of help offers.
+/// Parses a help transcript into an interface.
 fn commands(transcript: &str) -> Interface {
     let mut found = Interface::default();
     for page in transcript.split("$ medproof").skip(1) {
@@ -90,7 +90,7 @@ fn commands(transcript: &str) -> Interface {
     found
 }
 
-/// What the usage does not put into brackets: options and arguments.
+/// Returns the required options and arguments: those outside brackets in the usage line.
 fn demands(usage: &str) -> impl Iterator<Item = &str> {
     let mut words = usage.split(' ').skip_while(|word| *word != "[OPTIONS]").skip(1).peekable();
     std::iter::from_fn(move || {
@@ -103,7 +103,7 @@ fn demands(usage: &str) -> impl Iterator<Item = &str> {
     .filter(|word| !word.starts_with('['))
 }
 
-/// The names at the start of a line that describes an option or an argument.
+/// Returns the names at the start of a line that describes an option or an argument.
 fn item(line: &str) -> Option<&str> {
     let names = line.strip_prefix("      --").map(|_| &line[6..]).or_else(|| {
         let line = line.strip_prefix("  ")?;
@@ -112,7 +112,7 @@ fn item(line: &str) -> Option<&str> {
     Some(names.split("  ").next().unwrap_or(names))
 }
 
-/// What is said of an item, on its own line and on those below it.
+/// Returns an item's description, from its own line and the continuation lines.
 fn about(line: &str, lines: &mut Peekable<Lines<'_>>) -> Vec<String> {
     let mut about = vec![line.to_owned()];
     while let Some(line) = lines.next_if(|line| line.is_empty() || line.starts_with("         ")) {
@@ -142,7 +142,7 @@ fn offer(found: &mut Interface, command: &str, item: &str, about: &[String]) {
     }
 }
 
-/// An argument counts by its place. Whether it may be left out is seen in the usage.
+/// Records a positional argument. The usage line shows whether it is required.
 fn offer_argument(found: &mut Interface, command: &str, item: &str) {
     let name = item.trim_end_matches("...").trim_matches(['<', '>', '[', ']']);
     found.offer(format!("{command} {name}"));

@@ -1,4 +1,4 @@
-//! The data folder, backup, proofs and audit log of a release, in the hands of today's program.
+//! Runs the current binary on the data directory, backup, proofs and audit log of each release.
 
 use super::{
     answers::{differences, lasting, without},
@@ -27,13 +27,13 @@ pub(super) const GTIN: &str = "09504000059101";
 
 pub(super) const PURPOSES: [&str; 3] = ["holder", "buyer", "dispenser"];
 
-/// What a release stored, in a folder of its own.
+/// A release's data, unpacked into a temporary directory.
 pub(super) struct Stored {
     release: PathBuf,
     place: tempfile::TempDir,
 }
 
-/// A node that runs, and is killed if the test ends early.
+/// A running node process. It is killed on drop.
 pub(super) struct Running(Child);
 
 #[test]
@@ -87,7 +87,7 @@ impl Stored {
         stored
     }
 
-    /// A new data folder, of which a release is to be made.
+    /// Creates a new data directory for recording a release.
     pub(super) fn begin(release: PathBuf) -> Self {
         let stored = Self { release, place: tempfile::tempdir().expect("a folder") };
         stored.json(&["init", "--name", "Released"]);
@@ -95,7 +95,7 @@ impl Stored {
         stored
     }
 
-    /// Listens on free ports, and commits records at once. Other settings stay as the release wrote them.
+    /// Configures free ports and immediate record commitments. Other settings stay as the release wrote them.
     fn settle(&self) {
         let config = self.data().join("config.toml");
         let text = fs::read_to_string(&config).expect("read");
@@ -126,14 +126,14 @@ impl Stored {
         self.command(arguments).output().expect("the program runs")
     }
 
-    /// The JSON of a command that succeeds.
+    /// Runs a command that must succeed and returns its JSON output.
     pub(super) fn json(&self, arguments: &[&str]) -> Value {
         let output = self.call(arguments);
         assert!(output.status.success(), "{}: {arguments:?}: {output:?}", self.release.display());
         serde_json::from_slice(&output.stdout).expect("JSON")
     }
 
-    /// Checks the file from which a node that joins later begins.
+    /// Checks the genesis file, which nodes that join later start from.
     fn assert_genesis(&self) {
         let file = GenesisFile::load(&self.data().join("genesis.toml")).expect("read");
         assert_eq!(
@@ -174,7 +174,7 @@ impl Stored {
         assert_eq!(self.json(&["audit", "verify", &log])["entries"], entries);
     }
 
-    /// The ledger opens, after a migration where the program asks for one; it answers as before, and goes on.
+    /// Checks that the ledger opens (after a migration, if required), responds as before and accepts new events.
     fn assert_in_use(&self) {
         let checked = self.call(&["fsck"]);
         if String::from_utf8_lossy(&checked.stderr).contains("store.older-version") {
@@ -219,7 +219,7 @@ impl Stored {
         for (scan, purpose, expected) in expected {
             let view = verdict(self, &scan, &purpose);
             if has_expired(&view) {
-                // The lot has expired since the release. That adds one reason and takes none away.
+                // The lot has expired since the release. This adds one reason and removes none.
                 let mut reasons = reasons(&view);
                 let place = reasons.iter().position(|reason| reason == EXPIRED).expect("the expiry is a reason");
                 reasons.remove(place);
@@ -267,7 +267,7 @@ impl Stored {
         assert!(session["token"].is_string(), "{session}");
     }
 
-    /// A pack from its maker to a patient whom the old folder knows.
+    /// Registers a new pack and dispenses it to a patient from the released data.
     fn go_on(&self) {
         let scan = scan("NEW1");
         self.json(&["lot", "add", "--product", GTIN, "--lot", "NEW", "--expiry", &calendar::expiry_date()]);
@@ -293,13 +293,13 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It has ended already where the test went well.
+        // The process has already exited if the test stopped it.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
 }
 
-/// Scan, purpose, and the verdict with its reasons.
+/// Returns the rows of `expected.tsv`: scan, purpose, and the verdict with its reasons.
 fn expected(release: &Path) -> Vec<(String, String, String)> {
     let table = read(release, "expected.tsv");
     let rows = table.lines().map(|line| {
@@ -310,7 +310,7 @@ fn expected(release: &Path) -> Vec<(String, String, String)> {
     rows.collect()
 }
 
-/// The verdict of a running node's `query`, with its reasons.
+/// Runs `query` against the running node and returns the verdict with its reasons.
 pub(super) fn query(stored: &Stored, scan: &str, purpose: &str) -> String {
     summary(&verdict(stored, scan, purpose))
 }

@@ -1,8 +1,8 @@
-//! An interface as sentences that can be compared: what callers may count on, and what is asked of them.
+//! An interface as comparable sets of strings: the features that callers can rely on, and the requirements on callers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What is offered, by name, and what each of these offers demands from its caller.
+/// The features that an interface offers, and the requirements that each one places on its caller.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Interface {
     offers: BTreeSet<String>,
@@ -18,8 +18,8 @@ impl Interface {
         self.demands.entry(offer.to_owned()).or_default().insert(demand.into());
     }
 
-    /// What holds where `place` is one of `variants`: all that any of them offers, and of what they demand what all do that
-    /// have the offer.
+    /// Merges the alternative `variants` of the value at `place`. A feature is offered if any variant offers it. A
+    /// requirement applies only if all variants with that feature have it.
     pub(super) fn add_any(&mut self, place: &str, variants: Vec<Self>) {
         let demanded: BTreeSet<&String> = variants.iter().flat_map(|variant| variant.demands.keys()).collect();
         for offer in demanded {
@@ -35,8 +35,7 @@ impl Interface {
         self.offers.len()
     }
 
-    /// What a caller who knows this interface misses in a later one. What is new there harms nobody, unless an offer
-    /// that was there before demands it.
+    /// Lists the breaking changes in `later`: removed features, and new requirements on existing features.
     pub(super) fn broken_in(&self, later: &Self) -> Vec<String> {
         let gone = self.offers.difference(&later.offers).map(|offer| format!("gone: {offer}"));
         let known = later.demands.iter().filter(|(offer, _)| self.offers.contains(*offer));

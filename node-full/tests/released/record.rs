@@ -1,4 +1,4 @@
-//! Makes the folder of a new release, as `tests/released/README.md` says.
+//! Records the fixtures of a new release, as described in `tests/released/README.md`.
 
 use super::{
     answers::lasting,
@@ -19,7 +19,7 @@ const SSCC: &str = "095040000000000011";
 
 const WARD: u64 = 10_000_000_000_001;
 
-/// What is asked again of each later program.
+/// The commands that are repeated against every later version.
 const QUESTIONS: [&[&str]; 13] = [
     &["medicine", "list"],
     &["medicine", "show", GTIN],
@@ -36,7 +36,7 @@ const QUESTIONS: [&[&str]; 13] = [
     &["query", "(01)09504000059101(21)C1", "--purpose", "holder"],
 ];
 
-/// The routes that each later program must answer in the same way.
+/// The routes whose responses must stay the same in every later version.
 const ROUTES: [&str; 10] = [
     "/v1/medicines",
     "/v1/stock",
@@ -84,21 +84,21 @@ fn record() {
     stored.json(&["backup", &stored.file("backup")]);
     node.stop();
     stored.assert_sound();
-    // The key may sign in the folder where it is unpacked.
+    // Allow the key to sign in whichever directory the archive is unpacked.
     fs::remove_file(stored.data().join("signing/place")).expect("removed");
     let mut tar = Command::new("tar");
     tar.arg("-czf").arg(release.join("node.tar.gz")).arg("-C").arg(stored.file("")).args(["node", "backup"]);
     assert!(tar.status().expect("tar runs").success());
 }
 
-/// The answers of a node to all questions.
+/// Runs all [`QUESTIONS`] and returns their output as JSON.
 fn answers(stored: &Stored) -> String {
     let answer = |question| lasting(stored.json(question));
     let answers = QUESTIONS.map(|question| json!({ "question": question, "answer": answer(question) }));
     serde_json::to_string_pretty(&answers).expect("JSON")
 }
 
-/// Saves the answers of [`ROUTES`], and lists them in `calls.tsv`.
+/// Saves the responses of [`ROUTES`] and lists them in `calls.tsv`.
 fn record_routes(stored: &Stored, folder: &Path) {
     fs::create_dir_all(folder).expect("made");
     let (api, mut calls) = (Api::new(stored), String::new());
@@ -111,7 +111,7 @@ fn record_routes(stored: &Stored, folder: &Path) {
     fs::write(folder.join("calls.tsv"), calls).expect("written");
 }
 
-/// Medicines, packs in each state, a case, a recall, an EPCIS event, patients with records.
+/// Adds medicines, packs in each state, a case, a recall, an EPCIS event, and patients with records.
 fn fill(stored: &Stored) {
     let does = |line: &str| stored.json(&line.split(' ').collect::<Vec<_>>());
     let medicine = format!("medicine add --product {GTIN} --name-zh 阿莫西林胶囊 --name-en Amoxicillin --holder Maker");

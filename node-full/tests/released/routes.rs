@@ -1,4 +1,4 @@
-//! Every route, parameter and field that a release described is described today, and none asks for more.
+//! Checks that every released route, parameter and field is still described and has no new requirements.
 
 use super::{first, interface::Interface, read, releases};
 use medproof_node::http::openapi;
@@ -7,7 +7,8 @@ use std::{collections::BTreeSet, slice};
 
 const METHODS: [&str; 7] = ["get", "post", "put", "patch", "delete", "head", "options"];
 
-/// What a release described as nobody could use it: the route for a patient's token takes an object, and took no list.
+/// Mistakes in a released description that no client could rely on: the patient token route takes an object and never
+/// took a list.
 const CORRECTED: [&str; 1] = ["POST /v1/my/token takes application/json"];
 
 #[test]
@@ -22,7 +23,8 @@ fn routes_and_fields_are_still_there() {
     }
 }
 
-/// The first release described no answer. `answer-types.json` has those of its routes, taken from a later description.
+/// The first release did not describe responses. `answer-types.json` holds the response types of its routes, taken from
+/// a later description.
 #[test]
 fn fields_of_answers_are_still_there() {
     let released = answers(&described(&read(&first(), "answer-types.json")));
@@ -35,7 +37,7 @@ fn fields_of_answers_are_still_there() {
     assert!(broken.contains(&"gone: GET /v1/anchor answers 200 application/json /demo".into()), "{broken:?}");
 }
 
-/// One thing is taken away or added at a time, and told by name.
+/// Makes one change to the document at a time and checks that it is reported by name.
 #[test]
 fn what_is_taken_from_a_route_is_named() {
     let document = described(&read(&first(), "openapi.json"));
@@ -81,12 +83,12 @@ fn described(text: &str) -> Value {
     serde_json::from_str(text).expect("an OpenAPI document")
 }
 
-/// What an OpenAPI document offers.
+/// Extracts the interface of an OpenAPI document.
 fn routes(document: &Value) -> Interface {
     offered(document, Routes::operation)
 }
 
-/// What it offers in its answers alone.
+/// Extracts only the responses of an OpenAPI document.
 fn answers(document: &Value) -> Interface {
     offered(document, Routes::answers)
 }
@@ -106,7 +108,7 @@ struct Routes<'a> {
     found: Interface,
 }
 
-/// Which way a value goes: callers count on what they get, and on not having to send more.
+/// The direction of a value. Callers rely on the response fields they get, and on not having to send more.
 #[derive(Clone, Copy, PartialEq)]
 enum Way {
     Sent,
@@ -116,7 +118,7 @@ enum Way {
 impl Routes<'_> {
     fn operation(&mut self, route: &str, operation: &Value) {
         self.found.offer(route);
-        // Programs that generate a client call it by this name.
+        // Generated clients use this as the method name.
         self.found.offer(format!("{route} as {}", operation["operationId"]));
         for (name, kind) in [("x-staff-roles", "staff"), ("x-member-roles", "member"), ("x-purposes", "purpose")] {
             for caller in self.callers(operation, name) {
@@ -148,7 +150,7 @@ impl Routes<'_> {
         }
     }
 
-    /// Who may call: an empty list, or none, lets everybody in whom the document knows.
+    /// Returns the permitted callers. An empty or missing list permits every caller that the document mentions.
     fn callers(&self, operation: &Value, name: &str) -> BTreeSet<String> {
         let listed = |operation: &Value| items(&operation[name]).map(text).collect::<BTreeSet<_>>();
         let own = listed(operation);
@@ -193,7 +195,7 @@ impl Routes<'_> {
         }
     }
 
-    /// What one variant of a value offers and demands.
+    /// Returns the features and requirements of one variant of a value.
     fn apart(&mut self, place: &str, one: &Value, way: Way) -> Interface {
         let others = std::mem::take(&mut self.found);
         self.value(place, one, way);

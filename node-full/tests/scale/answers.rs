@@ -1,4 +1,4 @@
-//! A reader and a node with its own index get the same blocks, and must give the same answers.
+//! A PostgreSQL reader and a node with a local index get the same blocks and must return the same responses.
 
 use super::{
     PAGE, block, expected,
@@ -89,18 +89,18 @@ impl Three {
         }
     }
 
-    /// Every question under `/v1` that the ledger answers.
+    /// Compares the responses of every `/v1` query that is served from the ledger.
     async fn compare(&self) -> usize {
         let mut questions = Vec::new();
         for path in TABLE.iter().filter(|row| row.verb == Verb::Get && row.path.starts_with("/v1/")).map(|row| row.path)
         {
             match &path[4..] {
-                // About the node itself, or without an end; and buckets, which come from the state tree alone.
+                // Skip node-specific and streaming routes, and buckets, which come only from the state tree.
                 "anchor" | "node" | "audit" | "events/stream" | "buckets/{bits}/{hex}" => {}
                 "proofs" | "bundles" | "timeline" => {
                     questions.extend(self.scans.iter().map(|scan| format!("{path}?code={scan}")))
                 }
-                // Only the writer knows the staff behind the random calls.
+                // Only the writer knows which staff made the random requests.
                 "dispensings" => questions
                     .extend(self.scans.iter().skip(random::scans().len()).map(|scan| format!("{path}?code={scan}"))),
                 "notices" | "recalls/impact" => questions.extend(self.lots.iter().map(|lot| format!("{path}?{lot}"))),
@@ -140,7 +140,7 @@ impl Three {
         for one in [&self.reader, &self.plain] {
             let mut answer = one.call(method, path, Some(&token(one, member)), body).await;
             if path == "/v1/packs/verify" {
-                // The two are asked a moment apart.
+                // The two requests are a moment apart, so ignore the age.
                 let mut found = answer.json();
                 found["verdicts"]
                     .as_array_mut()
@@ -166,7 +166,7 @@ impl Three {
         self.reader.call("GET", path, Some(&token(&self.reader, HOSPITAL)), "").await.status.as_u16()
     }
 
-    /// The writer captures events, and the reader finds them.
+    /// Checks that the reader finds the events that the writer captures.
     async fn compare_epcis(&self) {
         let (own, other) = (token(&self.writer, HOSPITAL), token(&self.reader, HOSPITAL));
         let events: Vec<_> = (0..12)
@@ -214,12 +214,12 @@ async fn a_reader_answers_as_a_node_with_its_own_index() {
     three.copy().await;
     let mut answers = three.compare().await;
 
-    // Over two servers, and with a database that is ahead of the reader.
+    // Repeat with the data split over two servers and the database ahead of the reader.
     split(&postgres, &second);
     random.calls(&three.writer, 250).await;
     random.post(&three.writer, HOSPITAL, "/v1/recalls", &json!({ "measure": "recall", "product": random::GTIN })).await;
     assert!(random.accepted.len() > 11 && random.accepted.contains("/v1/recalls"), "{:?}", random.accepted);
-    // As after a crash between the two servers' commits: rows are there, and their height is not.
+    // Simulate a crash between the two servers' commits: the rows are written, but their height is not.
     postgres.rows("CREATE TABLE before AS TABLE medproof_rows.head");
     three.copy().await;
     postgres.rows("DELETE FROM medproof_rows.head; INSERT INTO medproof_rows.head TABLE before");

@@ -1,4 +1,4 @@
-//! An archive in a folder: what is damaged, missing or forged there is refused, and costs no ledger anything.
+//! Directory archives: damaged, missing or forged objects are rejected and never harm a ledger.
 
 use super::cluster::found;
 use crate::testnet::Member;
@@ -44,7 +44,7 @@ impl Pair {
         Self { old, new, archive, _place: place }
     }
 
-    /// Runs `look` while the first file in `folder` is changed, or gone.
+    /// Runs `check` while the first file in `folder` is corrupted or deleted.
     fn with_harm<T>(&self, folder: &str, harm: impl Fn(&[u8]) -> Option<Vec<u8>>, look: impl FnOnce() -> T) -> T {
         let mut path = self.archive.join(folder);
         while path.is_dir() {
@@ -108,7 +108,7 @@ fn events_leave_only_for_an_archive_that_has_them_and_the_index_comes_back() {
     fs::rename(pair.archive.join("blocks"), pair.archive.join("aside")).unwrap();
     assert!(archive.move_out(store, now).is_err());
     assert_eq!(node.view().moved_before().0, 0);
-    // The writer stores what was lost again.
+    // The writer uploads the lost objects again.
     archive.connect(store).and_then(|()| archive.catch_up(store)).and_then(|_| archive.move_out(store, now)).unwrap();
     let gone: Vec<_> =
         (0..before.log_size().0).map(LeafIndex).filter(|place| node.view().own_event(*place) == Ok(None)).collect();
@@ -118,7 +118,7 @@ fn events_leave_only_for_an_archive_that_has_them_and_the_index_comes_back() {
     let steps = before.rows_under("step", &[]).unwrap();
     drop((before, node));
 
-    // Opening a node calls no server.
+    // Opening a node does not connect to the database.
     let reader =
         Postgres { url: format!("host='{}'", pair.archive.display()), role: ServerRole::Read, ..Postgres::default() };
     pair.old.configure(|config| config.postgres = Some(reader));

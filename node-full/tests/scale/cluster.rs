@@ -1,4 +1,4 @@
-//! One validator and its followers, each a process.
+//! A cluster of one validator and its followers, each in its own process.
 
 use crate::{
     capture::object,
@@ -9,7 +9,7 @@ use medproof_node::ledger::{clock::Clock, config::Config, folder::Folder, node::
 use serde_json::json;
 use std::path::Path;
 
-/// The folders of a validator and of its followers, after `join`.
+/// Creates the data directories of a validator and its followers with `join`.
 pub(super) fn found<const N: usize>(place: &Path) -> [Member; N] {
     std::array::from_fn(|at| {
         let node = Member::new(place, at + 1);
@@ -37,7 +37,7 @@ impl Member {
         server
     }
 
-    /// A stopped node.
+    /// Opens the stopped node in this process.
     pub(super) fn open(&self) -> Node {
         let folder = Folder::new(&self.data);
         Node::open(folder.clone(), Config::load(&folder).unwrap(), Clock::wall()).unwrap()
@@ -49,7 +49,7 @@ impl Member {
         });
     }
 
-    /// Waits until one of its gauges has reached `height`.
+    /// Waits until `gauge` has reached `height`.
     pub(super) fn reaches(&self, gauge: &str, height: u64) {
         until(&format!("{gauge} of node {} is {height}", self.number), || {
             let metrics = String::from_utf8(self.get("/metrics").unwrap().1).unwrap();
@@ -69,7 +69,7 @@ impl Member {
         self.record("/v1/packs/dispense", &format!("d{round}"), &json!(scans));
     }
 
-    /// The code with which a command fails.
+    /// Runs a command that must fail and returns its error code.
     pub(super) fn refusal(&self, line: &str) -> String {
         let said = self.said(&format!("{line} --json"));
         serde_json::from_str::<serde_json::Value>(&said).expect(&said)["type"].as_str().expect(&said).to_owned()

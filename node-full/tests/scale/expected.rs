@@ -1,4 +1,4 @@
-//! What PostgreSQL and the bucket must hold for a ledger.
+//! Assertions that PostgreSQL and the bucket hold the same data as a ledger.
 
 use crate::servers::postgres::Postgres;
 use medproof_core::{
@@ -12,7 +12,7 @@ use medproof_rules::{ItemName, kind};
 use medproof_store::View;
 use std::fs;
 
-/// Every row is there once, and the views say what the ledger says. Returns the number of rows.
+/// Asserts that every row exists exactly once and that the views match the ledger. Returns the number of rows.
 pub(super) fn rows(postgres: &Postgres, view: &View) -> usize {
     let mut count = 0;
     for table in ["item", "step", "inside", "contents", "stock", "product", "lot", "member", "kind", "trade"] {
@@ -91,7 +91,7 @@ fn catalogue(postgres: &Postgres, index: &Index<'_>) {
     same(postgres, "* FROM medproof.lots", lots);
 }
 
-/// The published log is that of `view`, which has fewer than 65,536 entries.
+/// Asserts that the published log matches `view`, which must have fewer than 65,536 entries.
 pub(super) fn tiles(archive: &std::path::Path, view: &View) {
     let (size, file) = (view.log_size().0, |name: String| fs::read(archive.join("log").join(&name)).expect(&name));
     assert_eq!(String::from_utf8(file("checkpoint".into())).unwrap().lines().nth(1), Some(&*size.to_string()));

@@ -1,4 +1,4 @@
-//! A validator that reads, a follower that writes, two PostgreSQL servers and S3, killed at random moments under load.
+//! Kills a reading validator, a writing follower, two PostgreSQL servers and S3 at random moments under load.
 //!
 //! `cargo xtask faults servers` kills 100 times.
 
@@ -46,7 +46,7 @@ fn rows_objects_and_ledger_agree_after_kills() {
         (0..10_000).take_while(|_| watched.strong_count() > 0).inspect(|round| node.work(*round)).count()
     });
     for kill in 0..kills as usize {
-        // Each kill meets work in progress.
+        // Wait for progress, so that each kill interrupts work.
         writer.reaches("postgres_height", validator.height() + 1);
         thread::sleep(Duration::from_millis(chance.below(1_000)));
         let [one, other] = &mut nodes;
@@ -75,7 +75,7 @@ fn rows_objects_and_ledger_agree_after_kills() {
     nodes.iter_mut().for_each(|node| node.stop());
     assert_eq!(nodes[1].log().matches("copies its whole index").count(), 1, "the writer went on where it was");
 
-    // The bucket alone gives the same ledger, and that ledger's index is what the database has.
+    // Replaying the bucket alone yields the same ledger, and that ledger's index matches the database.
     auditor.json("objects fetch --replay --network network.toml");
     let opened = [&validator, &writer, &auditor].map(|node| node.open());
     let [lean, whole, replayed] = opened.each_ref().map(|node| node.view());

@@ -1,4 +1,4 @@
-//! The page's commands and its proxy, as they are written.
+//! Runs the commands and the proxy configuration of `docs/scale.en.md` verbatim.
 
 use super::{block, cluster::found, expected};
 use crate::{
@@ -134,7 +134,7 @@ fn a_backup_and_the_archive_bring_a_lost_ledger_back() {
     fs::remove_file(node.data.join("ledger.redb")).unwrap();
     assert_eq!(node.refusal("restore s3://medproof/backups/other"), "node.objects.absent");
     typed(place.path(), restore, &[("RESTORED", &node)]);
-    // Blocks that the database misses, since the node has no such setting meanwhile.
+    // Produce blocks while PostgreSQL is not configured, so that the database misses them.
     node.configure(|config| config.postgres = None);
     let running = node.serve();
     node.work(2);

@@ -13,14 +13,14 @@ use std::process::Command;
 
 const PAGE: &str = include_str!("../../../docs/scale.en.md");
 
-/// The page's block of code that contains `text`.
+/// Returns the page's code block that contains `text`.
 fn block(text: &str) -> &'static str {
     let block = PAGE.split("```").skip(1).step_by(2).find(|block| block.contains(text)).expect(text);
     assert!(include_str!("../../../docs/scale.zh.md").contains(&block.replace("name_en", "name_zh")), "{block}");
     block.split_once('\n').unwrap().1
 }
 
-/// Moves a partition to `second`, as the page says.
+/// Moves a partition to `second` using the documented commands.
 fn split(first: &Postgres, second: &Postgres) {
     let variables = [("FIRST", first.url()), ("SECOND", second.url()), ("PGPASSWORD", PASSWORD.into())];
     printed(Command::new("bash").args(["-eo", "pipefail", "-c", block("pg_dump")]).envs(variables));

@@ -1,4 +1,4 @@
-//! Random calls about a few packs and units of the demonstration's region. The rules refuse many, and accept the rest.
+//! Random requests on a few packs and units of the demo region. The rules reject many of them.
 
 use crate::{chance::Chance, http_alone::Alone};
 use medproof_core::identity::{MemberId, ProductCode, Sscc};
@@ -17,7 +17,7 @@ const PACKS: u64 = 40;
 
 pub(super) struct Random {
     chance: Chance,
-    /// The paths of the calls that were accepted.
+    /// The paths of the accepted requests.
     pub(super) accepted: BTreeSet<String>,
 }
 
@@ -56,7 +56,7 @@ impl Random {
                 6 => ("units/unpack".into(), json!({ "sscc": sscc(unit) })),
                 _ => (format!("packs/{}", DEEDS[self.chance.below(DEEDS.len() as u64) as usize]), json!([item])),
             };
-            // One of the two holds it.
+            // Try both members, since either may hold the item.
             for (member, other) in [(HOSPITAL, "14"), (MemberId(14), "13")] {
                 self.post(node, member, &format!("/v1/{}", path.replace("OTHER", other)), &body).await;
             }
@@ -72,7 +72,7 @@ impl Random {
     }
 }
 
-/// The packs, then the units.
+/// Returns the scans of all packs, followed by those of the units.
 pub(super) fn scans() -> Vec<String> {
     (0..PACKS)
         .map(|pack| format!("(01){GTIN}(21)S{pack}"))

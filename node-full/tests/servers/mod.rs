@@ -1,4 +1,4 @@
-//! Other people's servers, on loopback, until they are dropped. `cargo xtask setup servers` installs them.
+//! Third-party servers that run on loopback until dropped. `cargo xtask setup servers` installs them.
 #![allow(dead_code, reason = "tests and the benchmark each use a part of it")]
 
 pub(crate) mod postgres;
@@ -15,7 +15,7 @@ use std::{
 
 pub(crate) const PASSWORD: &str = "pass/word+1";
 
-/// A process that may be killed and started again.
+/// A process that can be killed and restarted.
 pub(crate) struct Server {
     child: Child,
     command: Command,
@@ -30,7 +30,8 @@ impl Server {
         Self { child: command.spawn().unwrap(), command, log }
     }
 
-    /// Starts it again as often as it ends: what a killed one held may not be free yet.
+    /// Restarts the process whenever it exits, until it is ready. A killed process may not have released its resources
+    /// yet.
     pub(crate) fn run_until(&mut self, is_ready: impl Fn() -> bool) {
         let start = Instant::now();
         loop {
@@ -44,10 +45,10 @@ impl Server {
         }
     }
 
-    /// Kills it with its children.
+    /// Kills the process and its children.
     pub(crate) fn kill(&mut self) {
         let id = self.child.id().to_string();
-        // Stopped, it neither makes a child nor gives the number of one free.
+        // Stop it first, so that it can neither fork nor reap a child, which would free that PID.
         self.signal("-STOP");
         let children = Command::new("pgrep").args(["-P", &id]).output().unwrap().stdout;
         Command::new("kill")
@@ -86,7 +87,7 @@ impl Drop for Server {
     }
 }
 
-/// A program on the PATH or where Debian puts it. Reports one that is absent.
+/// Finds a program on `PATH` or in Debian's install locations. Reports it if it is missing.
 pub(crate) fn program(name: &str) -> Option<PathBuf> {
     let debian = fs::read_dir("/usr/lib/postgresql")
         .into_iter()
@@ -102,16 +103,16 @@ pub(crate) fn program(name: &str) -> Option<PathBuf> {
     found
 }
 
-/// A port that the system chose. These servers come back on theirs, so they cannot take port 0 themselves.
+/// Returns a free port. These servers must restart on the same port, so they cannot bind port 0 themselves.
 pub(crate) fn free_port() -> u16 {
     TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
 
-/// A folder with `secret`, and `certificate.pem` and `key.pem` for 127.0.0.1.
+/// Creates a directory with `secret`, and with `certificate.pem` and `key.pem` for 127.0.0.1.
 pub(crate) fn place() -> tempfile::TempDir {
     let place = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o755)).tempdir().unwrap();
     let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
-    // The secret as an editor on Windows saves it.
+    // Write the secret with a BOM and CRLF, as a Windows editor would.
     for (name, text) in [
         ("secret", format!("\u{feff}{PASSWORD}\r\n")),
         ("certificate.pem", made.cert.pem()),
@@ -122,7 +123,7 @@ pub(crate) fn place() -> tempfile::TempDir {
     place
 }
 
-/// What a command that succeeds prints.
+/// Runs a command that must succeed and returns its standard output.
 pub(crate) fn printed(command: &mut Command) -> String {
     let output = command.stdin(Stdio::null()).output().unwrap();
     assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));

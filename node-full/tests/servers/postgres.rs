@@ -1,4 +1,4 @@
-//! A PostgreSQL server with the database `medproof`. Its owner has a password and is no superuser.
+//! A PostgreSQL server with the database `medproof`, whose owner has a password and is not a superuser.
 
 use super::{PASSWORD, Server, free_port, place, printed, program};
 use medproof_node::ledger::config::{self, ServerRole};
@@ -15,7 +15,7 @@ pub(crate) struct Postgres {
 }
 
 impl Postgres {
-    /// `settings` are like `--shared_buffers=1GB`.
+    /// Starts the server. `settings` are flags such as `--shared_buffers=1GB`.
     pub(crate) fn start(settings: &[&str]) -> Option<Self> {
         let (mut init, mut run) = (Command::new(program("initdb")?), Command::new(program("postgres")?));
         let (place, port) = (place(), free_port());
@@ -56,7 +56,7 @@ impl Postgres {
         self.server.run_until(|| psql(self.port, "postgres").args(["-c", ""]).output().unwrap().status.success());
     }
 
-    /// The rows that a superuser gets, with `|` between their columns.
+    /// Runs `sql` as the superuser and returns the rows, with columns separated by `|`.
     pub(crate) fn rows(&self, sql: &str) -> Vec<String> {
         printed(psql(self.port, "medproof").args(["-c", sql])).lines().map(String::from).collect()
     }
@@ -65,7 +65,7 @@ impl Postgres {
         format!("postgresql://medproof@127.0.0.1:{}/medproof", self.port)
     }
 
-    /// The writer uses TLS.
+    /// Returns the node configuration for `role`. The writer uses TLS.
     pub(crate) fn settings(&self, role: ServerRole) -> config::Postgres {
         let (file, tls) = (
             |name| Some(self.place.path().join(name)),

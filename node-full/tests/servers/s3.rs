@@ -1,4 +1,4 @@
-//! Versity's S3 gateway with the bucket `medproof`, over TLS. It checks signatures, and keeps each object as a file.
+//! Versity's S3 gateway with the bucket `medproof`, over TLS. It checks signatures and stores each object as a file.
 
 use super::{PASSWORD, Server, free_port, place, program};
 use medproof_node::ledger::config::{Objects, ServerRole};
@@ -36,7 +36,7 @@ impl S3 {
         self.server.run_until(|| TcpStream::connect(("127.0.0.1", self.port)).is_ok());
     }
 
-    /// Where the objects of [`Self::settings`] lie.
+    /// Returns the directory that holds the objects of [`Self::settings`].
     pub(crate) fn files(&self) -> PathBuf {
         self.place.path().join("buckets/medproof/region")
     }

@@ -1,4 +1,4 @@
-//! Steady work at every node of a test network, and the comparison of all ledgers with what was acknowledged.
+//! Steady load on every node of a test network, and a check of all ledgers against the acknowledged requests.
 
 use super::{Member, Testnet, until};
 use medproof_core::{hash::Digest, header::Height, log::LeafIndex};
@@ -13,7 +13,7 @@ use std::{
     time::Duration,
 };
 
-/// One caller at each node. They end when this is dropped.
+/// One client thread per node. The threads stop when this is dropped.
 pub(crate) struct Load {
     alive: Arc<()>,
     callers: Vec<JoinHandle<usize>>,
@@ -29,11 +29,11 @@ impl Load {
         Self { callers: net.nodes.iter().cloned().map(caller).collect(), alive }
     }
 
-    /// Ends the work and the network. Every ledger must have the same blocks, and one event for each acknowledged call.
-    /// Returns the numbers of blocks and calls.
+    /// Stops the load and the network, then checks that all ledgers have the same blocks and one event per acknowledged
+    /// request. Returns the numbers of blocks and requests.
     pub(crate) fn compare(self, net: &mut Testnet) -> (u64, usize) {
         drop(self.alive);
-        // Two more at each node: its product and its lot.
+        // Each node has two more requests, for its product and its lot.
         let calls: usize = self.callers.into_iter().map(|caller| caller.join().expect("no call is refused") + 2).sum();
         let height = net.nodes.iter().map(Member::height).max().unwrap();
         until("all nodes have all blocks", || net.nodes.iter().all(|node| node.height() >= height));
@@ -47,7 +47,7 @@ impl Load {
     }
 }
 
-/// Registers packs and sends orders. No rule refuses a second order, so only the node keeps it from counting twice.
+/// Registers packs and sends orders. No rule rejects a duplicate order, so only the node's idempotency prevents one.
 fn work(node: &Member, alive: &Weak<()>) -> usize {
     let mut calls = 0;
     while alive.strong_count() > 0 && calls < MOST_CALLS {
@@ -67,13 +67,13 @@ fn work(node: &Member, alive: &Weak<()>) -> usize {
     calls
 }
 
-/// The hashes of its headers up to `height`, and the call behind each event that has one.
+/// Returns the node's header hashes up to `height`, and the idempotency key of each event that has one.
 fn read(node: &Member, height: u64) -> (Vec<Digest>, Vec<Digest>) {
     let folder = Folder::new(&node.data);
     let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &Options::default()).unwrap();
     let view = store.view();
     let events = (0..view.log_size().0).map(|place| Index::new(&view).event(LeafIndex(place)).unwrap().unwrap());
-    // The test itself approves new rules, with a call that is none of the callers'.
+    // Skip the rules upgrade, which the test itself submits.
     let events = events.filter(|event| event.head().kind != number::RULES_VERSION);
     let calls = events.map(|event| Body::decode(event.head().kind, event.body()).unwrap().idempotency);
     let hashes = (0..=height).map(|height| view.header(Height(height)).unwrap().unwrap().hash());

@@ -1,4 +1,4 @@
-//! `medproof testnet` under the hands of a test or a benchmark, and its nodes as commands and programs call them.
+//! A driver for `medproof testnet` in tests and benchmarks, with CLI and HTTP access to its nodes.
 #![allow(dead_code, reason = "tests and the benchmark each use a part of it")]
 
 pub(crate) mod load;
@@ -16,7 +16,7 @@ use std::{
 
 pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_medproof");
 
-/// Ends with all its nodes when it is dropped.
+/// A running test network. Dropping it stops all nodes.
 pub(crate) struct Testnet {
     process: Child,
     answers: BufReader<PipeReader>,
@@ -24,7 +24,7 @@ pub(crate) struct Testnet {
     place: tempfile::TempDir,
 }
 
-/// A member's data folder, and the node on it.
+/// A member's data directory and the node that runs on it.
 #[derive(Clone)]
 pub(crate) struct Member {
     pub(crate) number: usize,
@@ -34,13 +34,13 @@ pub(crate) struct Member {
 }
 
 impl Testnet {
-    /// Four validators and `followers`. Each member has a product with the lot L1.
+    /// Starts four validators and `followers` followers. Each member has a product with the lot L1.
     pub(crate) fn start(followers: usize, program: Option<&Path>) -> Self {
         let place = tempfile::tempdir().unwrap();
         let nodes: Vec<_> = (1..=4 + followers).map(|number| Member::new(place.path(), number)).collect();
         for node in &nodes {
             fs::create_dir(&node.data).unwrap();
-            // One caller stands for a whole region.
+            // Raise the quotas, because one client simulates a whole region.
             fs::write(
                 node.data.join("config.toml"),
                 format!("[member]\nnumber = {}\n[api.limits]\nquery = 6000000\nchange = 6000000\n", node.number),
@@ -58,18 +58,18 @@ impl Testnet {
         net
     }
 
-    /// Types a line, and waits until it is done.
+    /// Sends a command to the testnet and waits until it is done.
     pub(crate) fn order(&mut self, line: &str) {
         writeln!(self.process.stdin.as_mut().unwrap(), "{line}").unwrap();
         self.expect("done");
     }
 
-    /// Waits until no node finds fault with any.
+    /// Waits until `status` succeeds on every node.
     pub(crate) fn settle(&self) -> Duration {
         until("all nodes are well", || self.nodes.iter().all(|node| node.call("status").status.success()))
     }
 
-    /// Ends all nodes; their folders stay.
+    /// Stops all nodes and keeps their directories.
     pub(crate) fn end(&mut self) {
         drop(self.process.stdin.take());
         self.process.wait().unwrap();
@@ -100,7 +100,7 @@ impl Member {
         Self { number, data: place.join(format!("node-{number}")), agent, token: Arc::default() }
     }
 
-    /// The words of `line`, typed in the folder above the data folder.
+    /// Builds a command from the words of `line`, to run in the parent of the data directory.
     pub(crate) fn command(&self, line: &str) -> Command {
         let mut command = Command::new(PROGRAM);
         command.args(line.split(' ')).env("MEDPROOF_DATA", &self.data).env("LANG", "C.UTF-8");
@@ -112,7 +112,7 @@ impl Member {
         self.command(line).output().unwrap()
     }
 
-    /// All that a command prints.
+    /// Runs a command and returns its standard output and standard error.
     pub(crate) fn said(&self, line: &str) -> String {
         let Output { stdout, stderr, .. } = self.call(line);
         String::from_utf8([stdout, stderr].concat()).unwrap()
@@ -123,7 +123,7 @@ impl Member {
         until(&format!("`{line}` at node {} says `{text}`", self.number), || self.said(line).contains(text))
     }
 
-    /// The JSON of a command that succeeds.
+    /// Runs a command that must succeed and returns its JSON output.
     pub(crate) fn json(&self, line: &str) -> Value {
         let Output { status, stdout, stderr } = self.call(&format!("{line} --json"));
         assert!(status.success(), "{line}: {}", String::from_utf8_lossy(&[stdout, stderr].concat()));
@@ -134,12 +134,12 @@ impl Member {
         fs::read_to_string(self.data.join("log.txt")).unwrap_or_default()
     }
 
-    /// Its `run.json`, while it runs.
+    /// Returns the node's `run.json` if the node is running.
     pub(crate) fn running(&self) -> Option<Value> {
         serde_json::from_slice(&fs::read(self.data.join("run.json")).ok()?).ok()
     }
 
-    /// Status and body, unless the node is away.
+    /// Returns the status and body, or `None` if the node is unreachable.
     pub(crate) fn get(&self, path: &str) -> Option<(u16, Vec<u8>)> {
         let request = self.agent.get(self.url(path)?).header("authorization", self.token());
         let accept = if path.starts_with("/v1/proofs") { "application/vnd.medproof.proof" } else { "application/json" };
@@ -152,11 +152,11 @@ impl Member {
         read(request.content_type("application/json").send(body.to_string()).ok()?)
     }
 
-    /// Repeats a change under one key until the ledger has it, as a hospital's system would.
+    /// Retries a request with the same idempotency key until the ledger records it, as a hospital system would.
     pub(crate) fn record(&self, path: &str, key: &str, body: &Value) {
         until(&format!("node {} records {key}", self.number), || match self.post(path, key, body) {
             Some((200 | 201, _)) => true,
-            // Another program may have the port of a node that has just ended.
+            // Another process may have taken the port of a node that has just stopped.
             None | Some((202 | 401 | 429 | 503, _)) => false,
             Some((status, body)) => panic!("node {}, {key}: {status} {}", self.number, String::from_utf8_lossy(&body)),
         });
@@ -175,12 +175,12 @@ impl Member {
         format!("(01){}(21){serial}", self.product())
     }
 
-    /// The body that registers packs of its lot.
+    /// Builds the request body that registers packs of the member's lot.
     pub(crate) fn packs(&self, serials: &[String]) -> Value {
         json!({ "product": self.product(), "lot": "L1", "serials": serials })
     }
 
-    /// Registers its product and lot.
+    /// Registers the member's product and lot.
     pub(crate) fn stock(&self) {
         let names =
             "--name-zh 阿莫西林 --name-en Amoxicillin --holder Maker --form capsule --strength 500mg --pack-size 24";
@@ -200,7 +200,7 @@ impl Member {
     }
 }
 
-/// Waits for `what`, and returns how long that took.
+/// Polls until the condition holds and returns how long that took.
 pub(crate) fn until(what: &str, mut is_so: impl FnMut() -> bool) -> Duration {
     let start = Instant::now();
     while !is_so() {
@@ -214,5 +214,5 @@ fn read(mut answer: ureq::http::Response<ureq::Body>) -> Option<(u16, Vec<u8>)> 
     Some((answer.status().as_u16(), answer.body_mut().read_to_vec().ok()?))
 }
 
-/// No aim: after this long nothing more will happen.
+/// A guard against hanging tests, not a performance target.
 const LIMIT: Duration = Duration::from_secs(120);

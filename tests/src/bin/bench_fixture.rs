@@ -1,6 +1,6 @@
-//! Writes what `tests/node/bench.mjs` verifies into the folder named by the first argument.
+//! Writes the fixture for `tests/node/bench.mjs` into the directory given as the first argument.
 //!
-//! A product of 2^20 packs among others, ten validators of whom seven signed.
+//! The ledger has a product with 2^20 packs, among other products, and ten validators, of which seven signed.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::{
@@ -66,9 +66,9 @@ fn pack(ledger: &Ledger, block: &Block, serial: &str) -> Value {
     })
 }
 
-/// Every input that a verifier of `proof` has to hash: paths, leaves, inner nodes, the header.
+/// Returns every input that a verifier of `proof` must hash: paths, leaves, inner nodes and the header.
 ///
-/// Of an inner node only the length is right, which is all that its time depends on.
+/// Inner nodes are placeholders of the right length, since hashing time depends only on length.
 fn hashed(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
     let (code, pack) = (product_code(1).to_wire(), pack_id(1, serial).to_wire());
     let (member, key) =
@@ -92,7 +92,7 @@ fn hashed(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
     inputs
 }
 
-/// How many inner nodes lie above the ends.
+/// Counts the inner nodes above the given proof ends.
 fn inner_nodes(ends: &[(Path, u8)]) -> usize {
     let mut nodes = std::collections::BTreeSet::new();
     for (path, depth_bits) in ends {

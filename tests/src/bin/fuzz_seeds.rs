@@ -1,4 +1,4 @@
-//! Writes the seeds of the fuzz targets to `core/fuzz/seeds`. Former findings there stay.
+//! Writes the seeds of the fuzz targets to `core/fuzz/seeds`. Earlier findings in that directory are kept.
 
 use medproof_tests::fuzz::{TARGETS, seeds};
 use std::{env, fs, io, path::Path};

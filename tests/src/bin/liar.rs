@@ -1,7 +1,7 @@
-//! `cargo run --package medproof-tests --bin liar`: the scripted lying node.
+//! `cargo run --package medproof-tests --bin liar`: a scripted dishonest node.
 //!
-//! Prints one line of JSON with its addresses, the anchor, scans and what to expect of them, and answers
-//! until its standard input ends.
+//! Prints one line of JSON with its addresses, the anchor, and scans with their expected results. It then serves
+//! requests until standard input closes.
 
 use medproof_tests::liar::{World, describe, now_ms, serve};
 use std::io::{Read, Write};

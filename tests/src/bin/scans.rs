@@ -1,7 +1,7 @@
-//! `cargo xtask test scans`: how each client reads the scans of bug reports, side by side.
+//! `cargo xtask test scans`: compares how each client parses the scans from bug reports.
 //!
-//! A real node has the packs that the table names. `MEDPROOF_NODE` names its program, `MEDPROOF_PYTHON` a Python that has the
-//! package, `MEDPROOF_NPM` a folder in which the npm package is installed.
+//! A real node holds the packs that the table lists. `MEDPROOF_NODE` is the node binary, `MEDPROOF_PYTHON` a Python
+//! interpreter with the package installed, and `MEDPROOF_NPM` a directory with the npm package installed.
 
 use medproof_tests::{
     report,
@@ -35,7 +35,8 @@ fn main() -> ExitCode {
     if wrong == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Prints a client's line, and what it read otherwise than the table or Rust; answers how many these are.
+/// Prints a client's summary and each result that differs from the table or from Rust. Returns the number of
+/// differences.
 fn compare(name: &str, cases: &[Case], answers: &[Answer], expected: &[Answer]) -> usize {
     assert_eq!(answers.len(), cases.len(), "{name}");
     let count = |is_kind: fn(&Answer) -> bool| answers.iter().filter(|answer| is_kind(answer)).count();

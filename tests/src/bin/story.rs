@@ -1,5 +1,5 @@
-//! The whole story in the terminal, on a chain made on the spot: what a patient, a buyer and a
-//! hospital get to know, and what a lying server cannot make them believe.
+//! A terminal demo on a freshly generated chain. It shows the verdicts that a patient, a buyer and a hospital get, and
+//! that a dishonest server cannot fool them.
 
 use medproof_core::{
     encoding::Message,
@@ -15,7 +15,7 @@ use medproof_tests::{
 };
 use serde_json::Value;
 
-/// The sentences, from the catalogue that every client uses.
+/// The message catalogue that every client uses.
 struct Messages {
     catalogue: Value,
     is_chinese: bool,
@@ -32,7 +32,7 @@ impl Messages {
         Self { catalogue: serde_json::from_str(catalogue).expect("the catalogue is JSON"), is_chinese }
     }
 
-    /// The words of the story itself, which no client uses.
+    /// Picks the English or Chinese text of the demo's own narration.
     fn say<'a>(&self, english: &'a str, chinese: &'a str) -> &'a str {
         if self.is_chinese { chinese } else { english }
     }

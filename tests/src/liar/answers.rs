@@ -1,4 +1,4 @@
-//! What a node answers to a request.
+//! The lying node's responses.
 
 use super::{
     behaviour::Behaviour,
@@ -21,7 +21,7 @@ use medproof_core::{
 use serde_json::{Value, json};
 use std::{borrow::Cow, collections::BTreeSet};
 
-/// A response: status, media type, body, and how many bytes more its length promises.
+/// An HTTP response. Its `Content-Length` overstates the body by `missing_bytes`.
 #[derive(Clone, Debug)]
 pub struct Answer {
     pub status: u16,
@@ -31,13 +31,13 @@ pub struct Answer {
     pub location: Option<&'static str>,
 }
 
-/// More packs than one bucket may hold.
+/// The maximum number of packs in one bucket.
 const BUCKET_LEAVES: usize = 1_024;
 
-/// The kind of a lot's path.
+/// The kind code in a lot's path.
 const KIND_LOT: u8 = 1;
 
-/// Answers a request for `path` (without the behaviour) with its query and body.
+/// Builds the response to a request. `path` excludes the behaviour prefix.
 pub fn respond(world: &World, behaviour: Behaviour, path: &str, query: &str, body: &[u8]) -> Answer {
     match behaviour {
         Behaviour::Error => Answer::problem(500, "node.failed", json!({})),
@@ -97,7 +97,7 @@ impl Node<'_> {
         answer.unwrap_or_else(|| Answer::problem(404, "request.not-found", json!({})))
     }
 
-    /// The moment that this node claims.
+    /// Returns the chain snapshot that this node presents as current.
     fn moment(&self) -> &Moment {
         match self.behaviour {
             Behaviour::Old => &self.world.old,
@@ -107,7 +107,7 @@ impl Node<'_> {
         }
     }
 
-    /// The ledger whose leaves this node shows.
+    /// Returns the ledger whose leaves this node serves.
     fn ledger(&self) -> &Ledger {
         if self.behaviour == Behaviour::Tampered { &self.world.rosy } else { &self.moment().ledger }
     }
@@ -152,7 +152,8 @@ impl Node<'_> {
         Some(Answer::of("proof", proof.to_bytes()))
     }
 
-    /// A proof with the name of its product. No timeline: the packs of this chain have no events.
+    /// Builds a bundle of a proof and its product information. It has no timeline, because this chain's packs have no
+    /// events.
     fn bundle(&self, scan: String) -> Option<Answer> {
         let number = (1..=PRODUCTS).find(|n| scan.contains(product_code(*n).code()));
         let proof = self.proof(&[scan])?.body;
@@ -160,7 +161,7 @@ impl Node<'_> {
         Some(Answer::of("bundle", bundle.to_bytes()))
     }
 
-    /// A proof about the member that states the domain, with its name.
+    /// Builds a bundle for the member that claims the domain, with its member information.
     fn seller(&self, domain: String) -> Option<Answer> {
         let is_lie = matches!(self.behaviour, Behaviour::Impostor | Behaviour::Renamed);
         let known = SELLERS.iter().find(|seller| is_lie || seller.domains.contains(&domain.as_str()))?;
@@ -175,7 +176,7 @@ impl Node<'_> {
         Some(Answer::of("bundle", bundle.to_bytes()))
     }
 
-    /// The order that recalled the lot.
+    /// Builds the notice of the order that recalled the lot.
     fn notice(&self, query: &str) -> Option<Answer> {
         let order = &self.world.recall;
         let is_asked =
@@ -207,7 +208,7 @@ impl Node<'_> {
     }
 }
 
-/// A proof without the leaf of a lot, or where none is required without the last leaf.
+/// Builds a proof that omits the lot's leaf, or the last leaf if no lot is required.
 fn incomplete(ledger: &Ledger, block: &Block, questions: &[Vec<Key>]) -> Option<Proof> {
     let paths: Vec<Path> = required_paths(&ledger.paths(), &ledger.tree, questions).ok()?.into_iter().collect();
     let is_lot =
@@ -219,7 +220,7 @@ fn incomplete(ledger: &Ledger, block: &Block, questions: &[Vec<Key>]) -> Option<
     Proof::new(keys.into_iter().collect(), Vec::new(), block.header.clone(), block.certificate.clone(), state).ok()
 }
 
-/// What each scan asks for; scans that cannot be read ask for nothing.
+/// Returns the ledger keys of each scan, skipping unreadable scans.
 fn questions(scans: &[String]) -> Option<Vec<Vec<Key>>> {
     let read = |scan: &String| match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => Some(scan_keys(&reading)),
@@ -245,7 +246,7 @@ fn codes(body: &[u8]) -> Option<Vec<String>> {
     body["codes"].as_array()?.iter().map(|code| code.as_str().map(String::from)).collect()
 }
 
-/// The decoded value of a parameter.
+/// Returns the percent-decoded value of a query parameter.
 fn parameter(query: &str, name: &str) -> Option<String> {
     let value = query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))?;
     let mut bytes = Vec::new();
@@ -276,7 +277,7 @@ impl Answer {
         Self { status: 200, media_type, body, missing_bytes: 0, location: None }
     }
 
-    /// A refusal by a stable code.
+    /// Builds a problem response with a stable error code.
     fn problem(status: u16, code: &str, mut more: Value) -> Self {
         more["type"] = json!(code);
         more["status"] = json!(status);

@@ -1,49 +1,49 @@
-//! How a node behaves.
+//! The scripted behaviours of the lying node.
 
 use std::time::Duration;
 
-/// What a node does to its answers.
+/// The way in which a node alters its responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Behaviour {
-    /// Answers as a node should.
+    /// Responds correctly.
     Honest,
-    /// Says that nothing was recalled or dispensed, under a header that says otherwise.
+    /// Claims that nothing was recalled or dispensed, under a header that contradicts this.
     Tampered,
-    /// As `Tampered` in a bucket, and fails when it is asked about one pack.
+    /// Serves buckets like `Tampered`, and fails requests for a single pack.
     ForgedThenError,
-    /// As `Tampered`, under a status of success that is not 200.
+    /// Responds like `Tampered`, but with a success status other than 200.
     OtherStatus,
-    /// Leaves out the leaf of the lot.
+    /// Omits the lot's leaf.
     Incomplete,
     /// Shows the chain as it was a day ago.
     Old,
-    /// Answers from another chain.
+    /// Serves another chain.
     OtherChain,
     /// Shows another header of the newest height, signed by the same quorum.
     Fork,
-    /// Refuses every question by the code of a fork, and shows none.
+    /// Rejects every request with the fork error code, without evidence of a fork.
     FalseAlarm,
     /// Shows a certificate with one signature too few.
     WeakQuorum,
-    /// Proves nothing about history.
+    /// Omits consistency proofs.
     NoHistory,
-    /// Answers after a client has given up.
+    /// Responds only after the client has timed out.
     Slow,
-    /// Breaks off in the middle of the answer.
+    /// Closes the connection in the middle of the response.
     CutOff,
-    /// Fails.
+    /// Returns HTTP 500.
     Error,
-    /// Sends a page in place of an answer, as a hotel's network does.
+    /// Returns an HTML page, like a captive portal.
     Garbage,
-    /// Sends more than any answer has.
+    /// Returns an oversized body.
     TooLarge,
-    /// Sends the client to another host.
+    /// Redirects the client to another host.
     Redirect,
-    /// Refuses every bucket, to learn which pack is asked about.
+    /// Rejects every bucket request, to learn which pack the client is checking.
     Nosy,
-    /// Answers about one seller, whichever is asked about.
+    /// Returns the same seller for every domain.
     Impostor,
-    /// Writes the domain that is asked about into the information of another seller.
+    /// Inserts the requested domain into another seller's information.
     Renamed,
 }
 
@@ -72,7 +72,7 @@ impl Behaviour {
         Self::Renamed,
     ];
 
-    /// The first part of its node's path.
+    /// Returns the first path segment, which selects this behaviour.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Honest => "honest",
@@ -98,13 +98,13 @@ impl Behaviour {
         }
     }
 
-    /// The behaviour that begins a path, and the rest of the path.
+    /// Splits a path into its behaviour and the remainder.
     pub fn of(path: &str) -> Option<(Self, &str)> {
         let (name, rest) = path.strip_prefix('/')?.split_once('/')?;
         Some((Self::ALL.into_iter().find(|behaviour| behaviour.name() == name)?, rest))
     }
 
-    /// How long it waits before it answers.
+    /// Returns the delay before the node responds.
     pub const fn delay(self) -> Duration {
         match self {
             Self::Slow => Duration::from_secs(30),

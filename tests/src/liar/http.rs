@@ -1,4 +1,4 @@
-//! As much of HTTP/1.1 as a client needs to be lied to: one request for each connection.
+//! A minimal HTTP/1.1 server for the lying node, with one request per connection.
 
 use super::{Answer, Behaviour, Running, World, respond};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -7,10 +7,10 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// Longer requests are not read: 10,000 codes fit.
+/// The maximum request size. It is enough for 10,000 codes.
 const MOST_BYTES: u64 = 2 << 20;
 
-/// Answers every connection until the process ends.
+/// Serves connections until the process exits.
 pub fn serve(listener: &TcpListener, world: World) {
     let world = Arc::new(Mutex::new(Running::new(world)));
     for stream in listener.incoming().filter_map(Result::ok) {
@@ -22,7 +22,7 @@ pub fn serve(listener: &TcpListener, world: World) {
     }
 }
 
-/// The time of this machine, in ms since 1970.
+/// Returns the system time in Unix ms.
 pub fn now_ms() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
 }
@@ -48,7 +48,7 @@ fn converse(mut stream: TcpStream, world: &Mutex<Running>) -> std::io::Result<()
     send(&mut stream, &respond(&world, behaviour, rest, query, &body))
 }
 
-/// The length of the body that follows the headers.
+/// Reads the headers and returns the body length.
 fn content_length(reader: &mut impl BufRead) -> std::io::Result<usize> {
     let mut length = 0;
     loop {

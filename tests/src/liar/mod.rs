@@ -1,7 +1,7 @@
-//! The scripted lying node: the open paths of a node, served from a synthetic chain, honestly or not.
+//! The scripted lying node. It serves a node's public routes from a synthetic chain, honestly or not.
 //!
-//! Every behaviour is a node of its own, told apart by the first part of the path: a client that is
-//! given `…/honest/` and `…/tampered/` asks two nodes of which the second lies.
+//! The first path segment selects the behaviour, so each behaviour acts as a separate node. A client configured with
+//! `…/honest/` and `…/tampered/` sees two nodes, of which the second lies.
 
 mod answers;
 mod behaviour;

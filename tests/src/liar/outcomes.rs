@@ -1,4 +1,4 @@
-//! What the honest node answers, and what is made of the others: for tests in every language.
+//! The verdicts expected from the honest node and from each lying one, shared by the tests in every language.
 
 use super::{
     Behaviour, World, respond,
@@ -15,11 +15,11 @@ use medproof_core::{
 };
 use serde_json::{Map, Value, json};
 
-/// A question to the honest node, with what the answer must be.
+/// A query to the honest node and its expected verdict.
 #[derive(Clone, Copy, Debug)]
 pub struct Outcome {
     pub name: &'static str,
-    /// Product, serial, and the lot as on the pack; no serial for the pallet.
+    /// The product, serial and lot as printed on the pack, or `None` for the pallet.
     pub pack: Option<(u32, &'static str, &'static str)>,
     pub purpose: &'static str,
     pub overall: &'static str,
@@ -34,7 +34,7 @@ const fn outcome(
     Outcome { name, pack: Some(pack), purpose, overall }
 }
 
-/// One for each answer that a person may get.
+/// One case for each verdict that a user may see.
 pub const OUTCOMES: [Outcome; 12] = [
     outcome("ok", (1, "GIVEN-OUT", LOT), "holder", "ok"),
     outcome("ok_buyer", (1, "ON-THE-SHELF", LOT), "buyer", "ok"),
@@ -51,22 +51,22 @@ pub const OUTCOMES: [Outcome; 12] = [
 ];
 
 impl Outcome {
-    /// The text of the scan.
+    /// Returns the scanned text.
     pub fn scan(&self) -> String {
         self.pack.map_or_else(|| unit_scan(1), |(n, serial, lot)| format!("]d201{}21{serial}\u{1d}10{lot}", gtin(n)))
     }
 }
 
-/// A scan that can be read in several ways, or was typed, with the answer that the honest node's ledger settles.
+/// An ambiguous or hand-typed scan, and the verdict that the honest node's ledger resolves it to.
 #[derive(Clone, Copy, Debug)]
 pub struct Several {
     pub name: &'static str,
-    /// The scan; `#` stands for product 1, `|` for a separator.
+    /// The scan, where `#` is the GTIN of product 1 and `|` is a separator.
     pub scan: &'static str,
     pub overall: &'static str,
-    /// The last reason.
+    /// The last reason of the verdict.
     pub reason: &'static str,
-    /// The serial of the reading that counts.
+    /// The serial of the chosen reading.
     pub serial: Option<&'static str>,
 }
 
@@ -79,7 +79,7 @@ const fn several(
     Several { name, scan, overall, reason, serial }
 }
 
-/// What scanners, keyboards and people do to a code, each asked about for a buyer.
+/// Codes altered by scanners, keyboards and typing, each verified for a buyer.
 pub const SEVERAL: [Several; 9] = [
     several("typed", "(01)#(21)ON-THE-SHELF(10)LOT-7A", ("ok", READ_AS), Some("ON-THE-SHELF")),
     several("typed_in_small_letters", "(01)#(21)on-the-shelf(10)lot-7a", ("ok", READ_AS), Some("ON-THE-SHELF")),
@@ -95,17 +95,16 @@ pub const SEVERAL: [Several; 9] = [
 const READ_AS: &str = "identifier.read-as";
 
 impl Several {
-    /// The text of the scan.
+    /// Returns the scanned text with its placeholders expanded.
     pub fn text(&self) -> String {
         self.scan.replace('#', &gtin(1)).replace('|', "\u{1d}")
     }
 }
 
-/// The nodes that a client asks about the pack of the outcome `ok`, and the answer it must give while it holds a proof
-/// from earlier.
+/// Lists of nodes, each with the expected verdict for the `ok` pack when the client also has a cached proof.
 ///
-/// That proof counts only if no node sends any. A forged answer is `cannot-tell`, whether its node or the next one then
-/// fails, unless another node proves an answer.
+/// The cached proof is used only if no node sends one. A forged response gives `cannot-tell`, even if that node or the
+/// next one then fails, unless another node sends a valid proof.
 pub const KEPT: [(&[Behaviour], &str); 23] = [
     (&[Behaviour::Error], "ok"),
     (&[Behaviour::FalseAlarm], "ok"),
@@ -132,8 +131,8 @@ pub const KEPT: [(&[Behaviour], &str); 23] = [
     (&[Behaviour::Error, Behaviour::Honest], "ok"),
 ];
 
-/// What a client answers about a recalled pack when it asks a node of this behaviour alone, and when it asks an honest one, too.
-/// Nothing is no answer: the node proved none, and sent nothing that could be refused.
+/// The expected verdict for a recalled pack with each behaviour: first with that node alone, then together with an
+/// honest node. `None` means no verdict: the node sent neither a valid proof nor one to reject.
 pub const ANSWERS: [(Behaviour, Option<&str>, &str); Behaviour::ALL.len()] = [
     (Behaviour::Honest, Some("do-not-use"), "do-not-use"),
     (Behaviour::Tampered, Some("cannot-tell"), "do-not-use"),
@@ -157,7 +156,7 @@ pub const ANSWERS: [(Behaviour, Option<&str>, &str); Behaviour::ALL.len()] = [
     (Behaviour::Renamed, Some("do-not-use"), "do-not-use"),
 ];
 
-/// Everything that a test needs to know, as one line of JSON.
+/// Describes the nodes, the anchor and all test cases as JSON.
 pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
     let node = |behaviour: Behaviour| (behaviour.name().to_owned(), json!(format!("{base}/{}/", behaviour.name())));
     let honest = OUTCOMES.iter().map(|outcome| {
@@ -205,14 +204,15 @@ pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
     })
 }
 
-/// What a client that knows only the anchor makes of the node's exact proof.
+/// Verifies the node's exact proof for `scan` with a client that knows only the anchor.
 pub fn ask(world: &World, behaviour: Behaviour, scan: &str, purpose: &str, now_ms: u64) -> Verdict {
     let code: String = scan.bytes().map(|byte| format!("%{byte:02x}")).collect();
     let proof = respond(world, behaviour, "v1/proofs", &format!("code={code}&have=0"), &[]).body;
     client(world).verify(scan, &proof, now_ms, &online(purpose)).expect("a known purpose")
 }
 
-/// How a client that knows only the anchor settles a scan by the honest node's proof about all its readings.
+/// Resolves an ambiguous scan with the honest node's proof for all its readings, using a client that knows only the
+/// anchor.
 pub fn settle(world: &World, scan: &str, now_ms: u64) -> Settled {
     let body = json!({ "codes": scan_codes(scan), "have": 0 }).to_string();
     let proof = respond(world, Behaviour::Honest, "v1/proofs", "", body.as_bytes()).body;

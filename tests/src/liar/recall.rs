@@ -1,4 +1,4 @@
-//! The order that recalled a lot, and the notice by which a node proves it.
+//! A recall order and the notice that proves it.
 
 use crate::{
     ledger::{Block, Ledger},
@@ -17,7 +17,7 @@ use medproof_core::{
     prove::prove,
 };
 
-/// An order on the ledger.
+/// A recall order on the ledger.
 #[derive(Clone, Debug)]
 pub struct Order {
     product: ProductCode,
@@ -26,11 +26,12 @@ pub struct Order {
     index: LeafIndex,
 }
 
-/// The event by which a member recalls a lot and says why.
+/// The event kind for a lot recall with a reason.
 const RECALLS_LOT: EventKind = EventKind(508);
 
 impl Order {
-    /// Appends to the log that `member`, a pharmacy, recalled a lot for the reason 2, with the severity 1, down to patients.
+    /// Appends an event in which `member`, a pharmacy, recalls a lot with reason 2 and severity 1, down to patient
+    /// level.
     pub fn append(ledger: &mut Ledger, member: MemberId, (product, lot): (ProductCode, Lot), day: Day) -> Self {
         let body = [&[0; 33][..], &product.to_wire(), &lot.to_wire(), &[1, 3, 2]].concat();
         let mut rng = Rng(u64::from(day.0));
@@ -49,7 +50,7 @@ impl Order {
         Self { product, lot, event, index }
     }
 
-    /// The product as clients ask for it.
+    /// Returns the product code in the form that clients request.
     pub fn product(&self) -> String {
         format!("{}:{}", self.product.scheme() as u8, self.product.code())
     }
@@ -62,7 +63,7 @@ impl Order {
         self.event.head().day.0
     }
 
-    /// The notice under the header of `block`, with leaves of `ledger`; nothing if the order is not in the log.
+    /// Builds the notice at `block` from the leaves of `ledger`. Returns `None` if the order is not in the log.
     pub fn notice(&self, ledger: &Ledger, log: &MemoryLog, block: &Block, sender: MemberInfo) -> Option<Notice> {
         let inclusion = log.inclusion_proof(self.index, log.size())?;
         let lot = Key::Lot(self.product.clone(), self.lot.clone());

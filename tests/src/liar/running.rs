@@ -1,18 +1,19 @@
-//! A world that goes on while clients ask, and stands still during one scan.
+//! A world that produces blocks over time, but never during a scan.
 
 use super::World;
 use std::sync::Arc;
 
-/// How long nobody must have asked before a block is made, in ms. Longer than a test's client waits for an answer.
+/// The idle time before a block is produced, in ms. It is longer than a test client's request timeout.
 const PAUSE_MS: u64 = 2_000;
 
-/// The age at which a block is made without such a pause, in ms. A minute later clients would call the newest one stale.
+/// The block age at which a new block is produced even without idle time, in ms. Clients would consider the block stale
+/// a minute later.
 const OLDEST_MS: u64 = 240_000;
 
-/// Makes its blocks in the pauses between scans.
+/// A [`World`] that produces its blocks in the pauses between scans.
 ///
-/// A client asks all nodes at once, and sees a fork only in two headers of one height. With a block between those requests, the
-/// forked header would be just an older one.
+/// A client queries all nodes at once and detects a fork only from two headers of the same height. If a block came
+/// between those requests, the forked header would merely look older.
 #[derive(Debug)]
 pub struct Running {
     world: Arc<World>,
@@ -20,12 +21,12 @@ pub struct Running {
 }
 
 impl Running {
-    /// Nobody has asked yet.
+    /// Wraps a world that has served no requests yet.
     pub fn new(world: World) -> Self {
         Self { world: Arc::new(world), asked_ms: 0 }
     }
 
-    /// The world from which to answer a request that comes at `now_ms`.
+    /// Returns the world for a request that arrives at `now_ms`.
     pub fn at(&mut self, now_ms: u64) -> Arc<World> {
         let is_pause = now_ms.saturating_sub(self.asked_ms) >= PAUSE_MS;
         if is_pause || self.world.age_ms(now_ms) >= OLDEST_MS {

@@ -1,4 +1,4 @@
-//! The chains that the lying node answers from.
+//! The chains that the lying node serves.
 
 use super::Order;
 use crate::{
@@ -16,31 +16,32 @@ use medproof_core::{
     state::Path,
 };
 
-/// A chain at one of its blocks.
+/// A snapshot of a chain at one block.
 #[derive(Clone, Debug)]
 pub struct Moment {
     pub ledger: Ledger,
     pub block: Block,
 }
 
-/// Everything that some behaviour answers from.
+/// All the data that the behaviours serve.
 #[derive(Clone, Debug)]
 pub struct World {
-    /// What the client trusts: three days old.
+    /// The client's trust anchor, three days old.
     pub anchor: Anchor,
     pub now: Moment,
-    /// A day ago: nothing recalled, nothing dispensed.
+    /// The chain a day ago, when nothing was recalled or dispensed.
     pub old: Moment,
     pub other: Moment,
-    /// The newest height with another header.
+    /// A conflicting block at the newest height.
     pub forked: Moment,
-    /// The present state with every recall and dispensing taken back; under the header of `now` it is a lie.
+    /// The current state without any recall or dispensing. It does not match the header of `now`.
     pub rosy: Ledger,
-    /// What recalled the lot.
+    /// The order that recalled the lot.
     pub recall: Order,
 }
 
-/// Product 1 has more packs than fit one bucket; its serials are random, as those of 2 are not.
+/// The number of products. Product 1 has more packs than fit in one bucket. Its serials are random, unlike those of
+/// product 2.
 pub const PRODUCTS: u32 = 3;
 
 /// A member with a web shop.
@@ -52,7 +53,8 @@ pub struct Seller {
     name_en: &'static str,
 }
 
-/// The pharmacy, also under a host that browsers find on this machine, and the hospital, which is suspended today.
+/// The sellers: a pharmacy, which also has a `.localhost` domain for browser tests, and a hospital that is now
+/// suspended.
 pub const SELLERS: [Seller; 2] = [
     Seller {
         domains: &["shop.example", "shop.localhost"],
@@ -64,7 +66,7 @@ pub const SELLERS: [Seller; 2] = [
 ];
 
 impl Seller {
-    /// Who it is.
+    /// Returns the seller's member information.
     pub fn info(&self) -> MemberInfo {
         let (name_zh, name_en) = (self.name_zh.into(), self.name_en.into());
         let domains = self.domains.iter().map(|&domain| domain.into()).collect();
@@ -79,16 +81,16 @@ impl Seller {
     }
 }
 
-/// How many packs beside those that are asked about, so that a bucket of all of them is too large.
+/// The number of filler packs, chosen so that a bucket of all packs is too large.
 const CROWD: usize = 2_000;
 
-/// How old the newest block may be before another is made, in ms.
+/// The block age at which another block is produced, in ms.
 const HEARTBEAT_MS: u64 = 20_000;
 
 const DAY_MS: u64 = 86_400_000;
 
 impl World {
-    /// A world whose newest block is a few seconds older than `now_ms`.
+    /// Creates a world whose newest block is a few seconds older than `now_ms`.
     pub fn new(now_ms: u64) -> Self {
         let mut ledger = Ledger::new("MedProof lying node", Quorum::new("liar", &[1; 4]));
         seal_at(&mut ledger, now_ms - 3 * DAY_MS);
@@ -108,12 +110,12 @@ impl World {
         Self { anchor, now: Moment { ledger, block }, old, other, forked, rosy, recall }
     }
 
-    /// How old the newest block is, in ms.
+    /// Returns the age of the newest block, in ms.
     pub fn age_ms(&self, now_ms: u64) -> u64 {
         now_ms.saturating_sub(self.now.block.header.time().0)
     }
 
-    /// Makes a block of each chain if the newest is too old.
+    /// Adds a block to each chain if the newest is too old.
     pub fn go_on(&mut self, now_ms: u64) {
         if self.age_ms(now_ms) < HEARTBEAT_MS {
             return;
@@ -125,7 +127,7 @@ impl World {
     }
 }
 
-/// Another block on `ledger`, which says that something else happened.
+/// Builds a conflicting next block on top of `ledger`.
 fn fork_of(ledger: &Ledger, time_ms: u64) -> Moment {
     let mut ledger = ledger.clone();
     ledger.put_lot(1, leaf::Lot { lot: Lot::new("LOT-FORKED").expect("a lot"), ..stock::lot() });
@@ -138,7 +140,7 @@ fn seal_at(ledger: &mut Ledger, time_ms: u64) -> Block {
     ledger.seal(after_ms)
 }
 
-/// What is on every chain from the beginning.
+/// Registers the sellers, products, lots and packs that every chain starts with.
 fn register(ledger: &mut Ledger, now_ms: u64) {
     SELLERS.iter().for_each(|seller| seller.put(ledger, 1));
     for n in 1..=PRODUCTS {
@@ -149,7 +151,7 @@ fn register(ledger: &mut Ledger, now_ms: u64) {
             ledger.put_lot(n, leaf::Lot { lot: Lot::new(name).expect("a lot"), expiry, ..stock::lot() });
         }
     }
-    // The last two are one another's on a keyboard that exchanges two letters.
+    // The last two serials turn into each other on a keyboard that swaps Y and Z.
     for serial in ["GIVEN-OUT", "ON-THE-SHELF", "LOCKED-AWAY", "ON-ITS-WAY", "KZ47UM", "KY90TH", "KZ90TH"] {
         ledger.add_pack(1, serial);
     }
@@ -167,7 +169,7 @@ fn register(ledger: &mut Ledger, now_ms: u64) {
     crowd.into_iter().for_each(|path: Path| ledger.put(path, &leaf));
 }
 
-/// What happened since yesterday, with the order that recalled a lot.
+/// Applies the changes since yesterday and returns the recall order.
 fn happen(ledger: &mut Ledger, now_ms: u64) -> Order {
     let today = Day(u32::try_from(now_ms / DAY_MS).expect("a day"));
     for (serial, state, left) in [
@@ -188,12 +190,12 @@ fn happen(ledger: &mut Ledger, now_ms: u64) -> Order {
     Order::append(ledger, SELLERS[0].member, (product_code(1), lot), today)
 }
 
-/// The serials of the packs of product 3, which lie on one pallet.
+/// Returns the serials of product 3, whose packs are all on one pallet.
 pub fn pallet_serials() -> impl Iterator<Item = String> {
     (0..1_000).map(|number| format!("PALLET-{number:04}"))
 }
 
-/// What product `n` is called.
+/// Returns the product information of product `n`.
 pub fn info(n: u32) -> ProductInfo {
     let (name_zh, name_en, form) = match n {
         1 => ("阿莫西林", "Amoxicillin", "capsule"),
@@ -213,7 +215,7 @@ pub fn info(n: u32) -> ProductInfo {
     }
 }
 
-/// A header that nobody signed: the newest with one bit of its state root flipped.
+/// Returns an unsigned header: `header` with one bit of its state root flipped.
 pub fn flipped(header: &Header) -> Vec<u8> {
     let mut raw = header.raw().to_vec();
     let at = raw.len() - 20;

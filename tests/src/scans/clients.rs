@@ -1,4 +1,4 @@
-//! The clients that people use: each asks a node about scans, and says how it read them.
+//! Drivers for each client. Each one queries a node with scans and reports how it parsed them.
 
 use super::{Answer, node::Node};
 use medproof_core::plain::{Client, Policy, scan_codes};
@@ -8,7 +8,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-/// The crate `medproof-core`, with a proof about all readings.
+/// Runs the scans through `medproof-core`, with one proof for all readings of a scan.
 pub fn rust(node: &Node, scans: &[&str]) -> Vec<Answer> {
     let mut client = Client::new(&node.anchor).expect("an anchor");
     let policy = dispenser();
@@ -21,7 +21,7 @@ pub fn rust(node: &Node, scans: &[&str]) -> Vec<Answer> {
     scans.iter().map(|scan| settle(scan)).collect()
 }
 
-/// The policy of somebody who is about to give a pack out.
+/// Returns the policy for dispensing a pack.
 pub fn dispenser() -> Policy {
     Policy {
         purpose: "dispenser".into(),
@@ -32,7 +32,7 @@ pub fn dispenser() -> Policy {
     }
 }
 
-/// `POST /v1/packs/verify`, for programs that cannot verify.
+/// Runs the scans through `POST /v1/packs/verify`, the endpoint for programs that cannot verify proofs.
 pub fn http(node: &Node, scans: &[&str]) -> Vec<Answer> {
     let verify = |scan: &&str| {
         let body: Value = serde_json::from_slice(&node.post("/v1/packs/verify", &json!([scan]))).expect("JSON");
@@ -41,7 +41,7 @@ pub fn http(node: &Node, scans: &[&str]) -> Vec<Answer> {
     scans.iter().map(verify).collect()
 }
 
-/// `medproof query`.
+/// Runs the scans through `medproof query`.
 pub fn command_line(node: &Node, scans: &[&str]) -> Vec<Answer> {
     let query = |scan: &&str| {
         let output = node.call(&["query", "--json", "--", scan]);
@@ -51,7 +51,8 @@ pub fn command_line(node: &Node, scans: &[&str]) -> Vec<Answer> {
     scans.iter().map(query).collect()
 }
 
-/// A program in another language. It reads the node, the anchor and the scans as JSON, and writes one line for each scan.
+/// Runs the scans through a program in another language. It reads the node URL, the anchor and the scans as JSON, and
+/// writes one line per scan.
 pub fn program(command: &mut Command, node: &Node, scans: &[&str]) -> Vec<Answer> {
     use base64::{Engine, engine::general_purpose::STANDARD};
     let address = format!("http://{}/", node.address);
@@ -64,7 +65,7 @@ pub fn program(command: &mut Command, node: &Node, scans: &[&str]) -> Vec<Answer
     lines.map(|line| answer(&serde_json::from_slice(line).expect("JSON"))).collect()
 }
 
-/// From the reading that counts and the reasons, or the `type` of a refusal.
+/// Converts a client's output: the chosen reading and the reasons, or the `type` of an error.
 fn answer(said: &Value) -> Answer {
     let code = said["type"].as_str().or(said["reasons"][0].as_str()).unwrap_or_default();
     match &said["reading"] {

@@ -1,5 +1,5 @@
-//! Scans from public bug reports of pharmacies and hospital software, each with its right reading, and how each client
-//! reads them.
+//! Scans from public bug reports about pharmacy and hospital software, their correct readings, and drivers for each
+//! client.
 
 pub mod clients;
 pub mod node;
@@ -8,29 +8,29 @@ use crate::suites;
 use medproof_core::identity::Day;
 use serde_json::{Value, json};
 
-/// One line of the table.
+/// One row of the table.
 #[derive(Clone, Debug)]
 pub struct Case {
     pub id: String,
-    /// The text that a scanner or a person gave.
+    /// The text as it was scanned or typed.
     pub scan: String,
-    /// What it must be read as: `pack sn=A lot=B exp=2028-05-31`, `lot 09506000134352 L5`, `refused: …`.
+    /// The expected reading, such as `pack sn=A lot=B exp=2028-05-31`, `lot 09506000134352 L5` or `refused: …`.
     pub expected: String,
-    /// Whether it may be called ambiguous although one reading is expected.
+    /// Whether "ambiguous" is acceptable even though one reading is expected.
     is_hard: bool,
 }
 
-/// How a client read a scan. A reading is core's record as JSON, which is the same in every language.
+/// The result of parsing a scan in a client. A reading is core's record as JSON, which is the same in every language.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
     Read(Value),
-    /// With the readings, if the client names them.
+    /// The scan is ambiguous. Holds the readings if the client reports them.
     Ambiguous(Vec<Value>),
-    /// With the stable code of the reason.
+    /// The scan was rejected. Holds the stable error code.
     Refused(String),
 }
 
-/// The table; nothing, and a word about it, where it is absent.
+/// Loads the table. If it is missing, marks the test as skipped and returns `None`.
 pub fn table() -> Option<Vec<Case>> {
     let table = std::fs::read_to_string(suites::find("../cases/scans/scans.tsv")?).expect("a table");
     Some(table.lines().skip(1).map(Case::read).collect())
@@ -42,7 +42,7 @@ impl Case {
         Self { id: id.into(), scan: characters(scan), expected: expected.into(), is_hard: judged == "fine" }
     }
 
-    /// Whether this is the right reading or the right refusal.
+    /// Returns true if the outcome is the expected reading or rejection.
     pub fn allows(&self, answer: &Answer) -> bool {
         let has = |word: &str| self.expected.contains(word);
         match answer {
@@ -56,7 +56,7 @@ impl Case {
         }
     }
 
-    /// Whether a reading has all that the table wants of it.
+    /// Returns true if a reading has every value that the table expects.
     pub fn names(&self, reading: &Value) -> bool {
         let level = format!(" {} ", reading["level"].as_str().unwrap_or_default());
         let expected = format!(" {}", self.expected);
@@ -77,7 +77,7 @@ fn day(date: &str) -> Option<u32> {
     Day::from_date(parts.next()?, parts.next()?, parts.next()?).map(|day| day.0)
 }
 
-/// The text in which `\xNN` and `\uNNNN` are single characters.
+/// Decodes `\xNN` and `\uNNNN` escapes.
 fn characters(text: &str) -> String {
     let mut parts = text.split('\\');
     let mut out = parts.next().unwrap_or_default().to_string();

@@ -1,4 +1,4 @@
-//! A real node of this machine, on which the medicines, lots and packs are registered that the table names.
+//! A real local node that holds the medicines, lots and packs listed in the table.
 
 use super::Case;
 use medproof_core::{
@@ -16,22 +16,22 @@ use std::{
     process::{Child, Command, Output, Stdio},
 };
 
-/// A node on a folder of its own, until it is dropped.
+/// A node process with its own data directory. It stops on drop.
 #[derive(Debug)]
 pub struct Node {
     program: String,
     folder: PathBuf,
     process: Option<Child>,
-    /// Host and port of its interface.
+    /// The host and port of the HTTP API.
     pub address: String,
-    /// What clients trust.
+    /// The trust anchor for clients.
     pub anchor: Vec<u8>,
-    /// Allows a program to ask for verdicts.
+    /// A machine token that allows verdict requests.
     token: String,
 }
 
 impl Node {
-    /// Starts the node `program` and registers by a list what `cases` expect to be there.
+    /// Starts the node binary `program` and imports the packs that `cases` expect.
     pub fn start(program: &str, cases: &[Case]) -> Self {
         let folder = std::env::temp_dir().join(format!("medproof-scans-{}", std::process::id()));
         fs::create_dir_all(&folder).expect("a folder");
@@ -55,12 +55,12 @@ impl Node {
         node
     }
 
-    /// Runs a command of the node's program.
+    /// Runs a command of the node binary.
     pub fn call(&self, arguments: &[&str]) -> Output {
         self.command(arguments).output().expect("the program runs")
     }
 
-    /// The body that answers a POST, whatever the status is.
+    /// Sends a POST request and returns the response body, regardless of the status.
     pub fn post(&self, path: &str, body: &Value) -> Vec<u8> {
         let (body, mut answer) = (body.to_string(), Vec::new());
         let mut stream = TcpStream::connect(&self.address).expect("the node listens");
@@ -92,18 +92,18 @@ impl Node {
 
 impl Drop for Node {
     fn drop(&mut self) {
-        // It has ended already if it failed.
+        // The process has already exited if it failed.
         let _ = self.process.as_mut().map(|process| (process.kill(), process.wait()));
         let _ = fs::remove_dir_all(&self.folder);
     }
 }
 
-/// The clients ask for one proof after another, more often than people do.
+/// The node configuration. The quota is raised because the clients request proofs much faster than people do.
 const CONFIG: &str =
     "[api]\nlisten = \"127.0.0.1:0\"\n[api.limits]\nexact = 10000\n[consensus]\nlisten = \"127.0.0.1:0\"\n";
 
-/// A list, as a maker would have it, of the readings that `cases` expect with codes of one scheme. Of a scan that is to stay
-/// ambiguous each reading is registered.
+/// Builds a manufacturer's CSV list of the readings that `cases` expect, for codes of one scheme. If a scan should stay
+/// ambiguous, all its readings are listed.
 fn list_of(cases: &[Case], scheme: &str, heading: &str) -> String {
     let (mut expiries, mut rows) = (BTreeMap::new(), BTreeSet::new());
     for case in cases {
@@ -115,7 +115,7 @@ fn list_of(cases: &[Case], scheme: &str, heading: &str) -> String {
                 continue;
             };
             let (lot, serial) = (reading.lot.unwrap_or_else(|| "L5".into()), reading.serial.unwrap_or_default());
-            // A lot has one expiry, whatever another code says, and is registered before that.
+            // A lot has a single expiry date, even if its codes differ, and must not be expired when it is registered.
             let expiry = reading.expiry_day.unwrap_or_default().max(USUAL_EXPIRY).max(crate::calendar::today().0 + 30);
             let expiry = *expiries.entry((product.to_owned(), lot.clone())).or_insert(expiry) + SPREADSHEET_EPOCH;
             rows.insert([product.into(), "Medicine".into(), lot, expiry.to_string(), serial]);
@@ -126,7 +126,7 @@ fn list_of(cases: &[Case], scheme: &str, heading: &str) -> String {
     iter::once(format!("{heading},Name,Lot,Expiry,Serial")).chain(rows).collect::<Vec<_>>().join("\n")
 }
 
-/// Days from the one from which spreadsheets count to 1970-01-01.
+/// The number of days from the spreadsheet epoch to 1970-01-01.
 const SPREADSHEET_EPOCH: u32 = 25_569;
 
 /// 2028-05-31, the date in most of the scans.

@@ -1,4 +1,4 @@
-//! Leaves of every type.
+//! Seeded leaves of every type.
 
 use super::{Seeded, WireType};
 use crate::rng::Rng;
@@ -13,7 +13,7 @@ use medproof_core::{
     },
 };
 
-/// The values of the state tree, by type number from 1.
+/// The leaf types of the state tree, ordered by type number starting at 1.
 pub const LEAVES: [WireType; 16] = [
     leaf::<1>("leaf-product"),
     leaf::<2>("leaf-product-alias"),
@@ -64,7 +64,7 @@ fn of_type(number: u8, rng: &mut Rng) -> Leaf {
     }
 }
 
-/// States that this client knows, and now and then one that it does not.
+/// Generates mostly known states, and occasionally an unknown one.
 impl Seeded for StateCode {
     fn seeded(rng: &mut Rng) -> Self {
         if rng.below(8) == 0 { Self(rng.number::<u8>().max(1)) } else { Self(1 + rng.below(12) as u8) }

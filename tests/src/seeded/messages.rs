@@ -1,4 +1,4 @@
-//! Messages of every type. What only has to be well-formed is random; what is checked while decoding is honest.
+//! Seeded messages of every type. Fields are random unless the decoder validates them.
 
 use super::{Seeded, WireType, parts::CSET82};
 use crate::{
@@ -29,7 +29,7 @@ use medproof_core::{
     verdict::{Mode, Policy, Purpose},
 };
 
-/// What stands alone, with magic, type, version and suite before it.
+/// The top-level messages, which start with magic, type, version and suite.
 pub const MESSAGES: [WireType; 15] = [
     WireType::message::<Genesis>("genesis"),
     HEADER,
@@ -230,7 +230,7 @@ impl Seeded for Notice {
     }
 }
 
-/// A client that was shown packs and hand-overs, and now and then a fork.
+/// Generates a client that has seen packs and hand-overs, and occasionally a fork.
 impl Seeded for Client {
     fn seeded(rng: &mut Rng) -> Self {
         let mut ledger = ledger(rng);

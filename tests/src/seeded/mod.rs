@@ -1,6 +1,6 @@
-//! One random value of every wire type from a seed, and every decoder behind one interface.
+//! Seeded random values of every wire type, and one interface to all their decoders.
 //!
-//! The hashes of seeded encodings, the flipped bytes, the fuzz targets and their seeds are made from this.
+//! The encoding hashes, the byte-flipping tests, and the fuzz targets and their seeds are built on this module.
 
 mod leaves;
 mod messages;
@@ -13,22 +13,22 @@ pub use parts::PARTS;
 use crate::rng::Rng;
 use medproof_core::encoding::{Message, Wire};
 
-/// A value that follows from a seed.
+/// A type whose values can be generated from a seeded RNG.
 pub trait Seeded: Sized {
-    /// The next value.
+    /// Generates the next value.
     fn seeded(rng: &mut Rng) -> Self;
 }
 
-/// A kind of bytes with a decoder of its own.
+/// A wire format with its generator and decoder.
 #[derive(Clone, Copy, Debug)]
 pub struct WireType {
-    /// As the shared vectors name it.
+    /// The name used in the shared vectors.
     pub name: &'static str,
-    /// An encoding that is accepted.
+    /// Generates a valid encoding.
     pub seeded: fn(&mut Rng) -> Vec<u8>,
-    /// Decodes and does nothing else; whether the bytes are accepted.
+    /// Only decodes, and returns true if the bytes are accepted.
     pub decode: fn(&[u8]) -> bool,
-    /// Decodes and encodes again; `None` if the bytes are refused.
+    /// Decodes and re-encodes. Returns `None` if the bytes are rejected.
     pub reencode: fn(&[u8]) -> Option<Vec<u8>>,
 }
 
@@ -51,7 +51,7 @@ impl WireType {
         }
     }
 
-    /// Whether the bytes are accepted. Panics if a value has two encodings.
+    /// Returns true if the bytes are accepted. Panics if a value has two encodings.
     pub fn accepts(&self, bytes: &[u8]) -> bool {
         let Some(again) = (self.reencode)(bytes) else { return false };
         assert!(again == bytes, "{}: a second encoding is accepted: {bytes:02x?} for {again:02x?}", self.name);
@@ -59,18 +59,18 @@ impl WireType {
     }
 }
 
-/// Every wire type: messages, leaves by type, and parts of them.
+/// Returns every wire type: messages, leaves and their parts.
 pub fn all() -> impl Iterator<Item = WireType> {
     MESSAGES.into_iter().chain(LEAVES).chain(PARTS)
 }
 
-/// The wire type of that name.
+/// Returns the wire type with the given name.
 pub fn named(name: &str) -> WireType {
     all().find(|known| known.name == name).unwrap_or_else(|| panic!("there is no wire type `{name}`"))
 }
 
 impl Rng {
-    /// A number from 0 up to and including `last`, small ones and the last itself more often than by chance.
+    /// Returns a number in `0..=last`, biased towards small values and `last`.
     fn sized(&mut self, last: u64) -> u64 {
         match self.below(8) {
             0 => 0,
@@ -98,7 +98,7 @@ impl Rng {
         (0..len_bytes).map(|_| self.next_u64() as u8).collect()
     }
 
-    /// `min` to `max` characters of `alphabet`.
+    /// Returns `min` to `max` characters from `alphabet`.
     fn text(&mut self, alphabet: &str, min: u64, max: u64) -> String {
         let letters: Vec<char> = alphabet.chars().collect();
         let len = min + self.sized(max - min);

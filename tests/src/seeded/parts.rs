@@ -1,4 +1,4 @@
-//! Identities, keys, hashes, proofs: what messages are made of.
+//! Seeded message parts: identities, keys, hashes and proofs.
 
 use super::{Seeded, WireType};
 use crate::{rng::Rng, stock};
@@ -18,7 +18,7 @@ use medproof_core::{
     validators::{Validator, ValidatorSet},
 };
 
-/// What messages and leaves are made of.
+/// The parts that make up messages and leaves.
 pub const PARTS: [WireType; 25] = [
     WireType::part::<Digest>("digest"),
     WireType::part::<PublicKey>("public-key"),
@@ -74,7 +74,7 @@ impl Seeded for ProductCode {
         match rng.below(4) {
             0 => stock::product_code(rng.below(1_000_000) as u32),
             1 => {
-                // One number in eleven has no check digit.
+                // One number in eleven has no valid check digit.
                 let number = rng.below(10_000_000);
                 let code = (0..10).map(|check| format!("{number:07}{check}"));
                 let code = code.map(|code| Self::new(Scheme::Pzn, &code)).find_map(Result::ok);
@@ -180,7 +180,7 @@ impl Seeded for LogProof {
     }
 }
 
-/// A tree, and paths to ask: present ones, and absent ones near them.
+/// Builds a tree and paths to query: present ones, and absent ones close to them.
 fn tree(rng: &mut Rng) -> (MemoryTree, Vec<Path>) {
     let mut tree = MemoryTree::new();
     let leaves = rng.list(0, 40, |rng| (Path::seeded(rng), rng.one_of(&[1, 2, 30])));
@@ -255,7 +255,7 @@ impl Seeded for HeaderFields {
     }
 }
 
-/// One in four is of a version that nobody knows yet.
+/// One in four generated headers has an unknown future version.
 impl Seeded for Header {
     fn seeded(rng: &mut Rng) -> Self {
         let mut bytes = HeaderFields::seeded(rng).to_bytes();

@@ -1,4 +1,4 @@
-//! Going forward, and forks.
+//! Vectors for client updates and forks.
 
 use super::case::{base64, decimal, problem};
 use crate::ledger::{Block, GENESIS_MS, Ledger, Quorum, TRUSTING_PERIOD_MS};
@@ -15,7 +15,7 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// A chain of three sets with a log, and every block on the way.
+/// A chain with three validator sets and a log, and each of its blocks.
 struct Chain {
     ledger: Ledger,
     anchor: Vec<u8>,
@@ -147,7 +147,7 @@ pub(super) fn cases() -> Vec<Value> {
         update.header = newer.clone();
     });
     add("newer-header", &[&newer], now, &["trust.newer-client.header"]);
-    // What a refused update showed is not taken, but for the certified header itself.
+    // A rejected update changes nothing in the client, except that it remembers the certified header.
     let broken =
         |update: &Update| Update { certificate: c.certify(&update.header, &[0]), consistency: None, ..update.clone() };
     let short = "trust.certificate.power-short";
@@ -166,7 +166,7 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// A client whose log is empty: any history shows that it contains nothing, once.
+/// Builds cases for a client with an empty log. Any log is consistent with an empty one, but only for the first update.
 fn from_an_empty_log() -> Vec<Value> {
     let mut ledger = Ledger::new("empty log", Quorum::new("empty log", &[1]));
     let anchor = ledger.anchor().to_bytes();
@@ -208,7 +208,7 @@ fn from_an_empty_log() -> Vec<Value> {
     list.into_iter().map(case).collect()
 }
 
-/// Updates to a client that has a memory.
+/// Builds cases for a client that resumes from stored memory.
 fn from_memory() -> Vec<Value> {
     let chain = super::known::Chain::new();
     let anchor = chain.anchor.to_bytes();
@@ -232,7 +232,7 @@ fn from_memory() -> Vec<Value> {
     list.into_iter().map(case).collect()
 }
 
-/// Retired keys hand over 24 times, backdated, after the trusting period.
+/// Builds cases in which retired keys sign 24 backdated hand-overs after the trusting period.
 fn backdated(chain: &Chain) -> Vec<Value> {
     let mut ledger = chain.ledger.clone();
     let first_height = ledger.newest.height().0;

@@ -1,4 +1,4 @@
-//! Proofs that do not hold, each with the reason that it must give.
+//! Invalid proofs, each with the reason that it must be rejected for.
 
 use super::case::Case;
 use crate::{
@@ -67,14 +67,14 @@ impl Honest {
         Case::new(name, &self.anchor, &self.scan, proof.to_bytes(), self.now())
     }
 
-    /// The honest proof with another header and certificate.
+    /// Returns the honest proof with another header and certificate.
     fn with(&self, header: &Header, certificate: &Certificate) -> Proof {
         let honest = self.proof();
         Proof::new(honest.keys().to_vec(), Vec::new(), header.clone(), certificate.clone(), honest.state().clone())
             .expect("parts of a proof")
     }
 
-    /// The honest header changed and signed again by the real quorum.
+    /// Returns the honest proof with a modified header, signed again by the real quorum.
     fn resigned(&self, change: impl Fn(&mut HeaderFields)) -> Proof {
         let mut fields = self.block.header.fields().expect("this version");
         change(&mut fields);
@@ -137,7 +137,8 @@ fn certificates() -> Vec<Value> {
     cases
 }
 
-/// Every subset of four signers with powers 3, 1, 2, 1: more than two thirds of 7 is 5 and more.
+/// Builds a case for every subset of four signers with powers 3, 1, 2, 1. A quorum needs more than two thirds of 7, so
+/// at least 5.
 fn bitmaps() -> Vec<Value> {
     let honest = Honest::new("bitmaps", &[3, 1, 2, 1]);
     let quorum = &honest.ledger.quorum;
@@ -227,7 +228,7 @@ fn hand_overs() -> Vec<Value> {
             hand_over.header = header.clone();
         })
     };
-    // A header of the second range signed by the retired set, and one of the first range by the next.
+    // A header of the second range signed by the retired set, and one of the first range signed by the next set.
     let mut fields = block.header.fields().expect("this version");
     fields.set_hash = *a.set.hash();
     let retired = Block { certificate: a.certify(&Header::from(&fields), &[0, 1, 2]), header: Header::from(&fields) };
@@ -258,7 +259,7 @@ fn hand_overs() -> Vec<Value> {
     ]
 }
 
-/// A proof over exactly `paths`, whatever is required.
+/// Builds a proof over exactly `paths`, regardless of which paths are required.
 fn proof_over(ledger: &Ledger, block: &Block, scan: &str, paths: &[Path]) -> Proof {
     let state = ledger.tree.prove(paths).expect("paths");
     let mut keys = scan_keys(&read(scan));
@@ -266,7 +267,7 @@ fn proof_over(ledger: &Ledger, block: &Block, scan: &str, paths: &[Path]) -> Pro
     Proof::new(keys, Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("parts of a proof")
 }
 
-/// Every required leaf left out, replaced by a neighbour, and one added, for every shape of a pack.
+/// For every shape of pack, builds cases that omit each required leaf, replace it with another, or add an extra one.
 fn leaves() -> Vec<Value> {
     let mut ledger = Ledger::new("leaves", Quorum::new("leaves", &[1]));
     let anchor = ledger.anchor();
@@ -327,7 +328,7 @@ fn leaves() -> Vec<Value> {
     cases
 }
 
-/// The forged absence: one level deeper, the key's own leaf as sibling of nothing.
+/// Builds forged proofs of absence, which place the key's own leaf one level deeper as the sibling of an empty node.
 fn absence() -> Vec<Value> {
     let mut cases = Vec::new();
     for n in 0..12 {
@@ -353,7 +354,7 @@ fn absence() -> Vec<Value> {
     cases
 }
 
-/// A proof of `product` and of `pack`, whose leaf hangs one level deeper beside an empty place.
+/// Builds a proof of `product` and `pack` in which the pack's leaf is one level deeper, next to an empty node.
 fn forged_absence(ledger: &Ledger, product: &Path, pack: &Path) -> Vec<u8> {
     let mut naive = Naive::from_leaves(&ledger.values);
     let (node, depth) = naive.find(pack);
@@ -365,7 +366,7 @@ fn forged_absence(ledger: &Ledger, product: &Path, pack: &Path) -> Vec<u8> {
     naive.prove(&asked)
 }
 
-/// Trees that no honest chain makes, signed by a quorum all the same.
+/// Builds cases from trees that no honest chain produces but that a quorum has signed.
 fn malformed_trees() -> Vec<Value> {
     type Change = fn(&mut Ledger);
     let trees: [(&str, &str, &str, Change); 14] = [
@@ -447,7 +448,7 @@ fn malformed_trees() -> Vec<Value> {
     cases
 }
 
-/// The paths that a verifier asks for until it meets the fault.
+/// Returns the paths that a verifier looks up before it hits the defect.
 fn asked_until_the_fault(ledger: &Ledger, scan: &str) -> Vec<Path> {
     struct Asked<'a>(&'a Ledger, Vec<Path>);
     impl<'a> Source<'a> for Asked<'a> {
@@ -461,7 +462,7 @@ fn asked_until_the_fault(ledger: &Ledger, scan: &str) -> Vec<Path> {
     asked.1
 }
 
-/// The bytes around a proof that holds.
+/// Builds cases that corrupt the framing of a valid proof.
 fn envelopes() -> Vec<Value> {
     let honest = Honest::new("envelopes", &[1; 4]);
     let bytes = honest.proof().to_bytes();
@@ -491,7 +492,7 @@ fn envelopes() -> Vec<Value> {
     for len in [3, 6, 7, 8, 20, 60, 300, bytes.len() - 1] {
         cases.push(case(&format!("cut-at-{len}"), bytes[..len].to_vec()).fails("trust.message.truncated"));
     }
-    // The last sibling's last bit: the leaves fold to another root.
+    // Flip the last bit of the last sibling, so that the leaves hash to another root.
     let last = bytes.len() - 1;
     cases.push(case("last-bit", bent(last, bytes[last] ^ 1)).fails("trust.state.root"));
     for (name, scan) in
@@ -507,7 +508,7 @@ fn envelopes() -> Vec<Value> {
     cases
 }
 
-/// The QR form with answers left out, added and swapped.
+/// Builds QR proofs with omitted, added and swapped answers.
 fn short_forms() -> Vec<Value> {
     let honest = Honest::new("short forms", &[1; 4]);
     let short = QrProof::from_proof(&honest.proof()).expect("has a short form").to_bytes();
@@ -568,7 +569,7 @@ fn short_forms() -> Vec<Value> {
     cases
 }
 
-/// A short form that must be refused, for the reason that core gives.
+/// Builds a case for a QR proof that must be rejected, recording the reason that core gives.
 fn refused(honest: &Honest, name: &str, proof: Vec<u8>) -> Value {
     let policy = super::case::policy("dispenser", "online");
     let mut client = medproof_core::plain::Client::new(&honest.anchor.to_bytes()).expect("an anchor");

@@ -1,4 +1,4 @@
-//! Bundles: names and timelines that the leaves bear out, and those that they do not.
+//! Bundle vectors: names and timelines that match the proved leaves, and ones that do not.
 
 use super::case::{Case, base64, decimal};
 use crate::{
@@ -21,14 +21,14 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// A ledger whose packs and units have the chains that lead to their leaves.
+/// A ledger with the custody chains that lead to its pack and unit leaves.
 struct Shelf {
     ledger: Ledger,
     anchor: Anchor,
     chains: Vec<(Path, Chain)>,
 }
 
-/// One of each way of a pack through units, and its one block.
+/// One pack for each way of moving through units, sealed in one block.
 struct Journeys {
     shelf: Shelf,
     block: Block,
@@ -210,7 +210,7 @@ impl Journeys {
             shelf.happens(pack, 600, 0);
         }
         shelf.happens(loose, 903, 4);
-        // A pack travels in a case on a pallet and is taken out; another is put in, and on it goes.
+        // A pack travels in a case on a pallet and is taken out. Another is put in, and the pallet ships again.
         shelf.through(case, &[back], 700, 1);
         shelf.through(pallet, &[case], 700, 2);
         shelf.happens(pallet, 900, 3);
@@ -238,7 +238,7 @@ impl Journeys {
         self.shelf.ledger.paths().unit(parent(n, 1))
     }
 
-    /// A bundle with everything that belongs to `scan`, and the chains of `items`.
+    /// Builds a full bundle for `scan` with the custody chains of `items`.
     fn bundle(&self, scan: &str, items: &[Path]) -> Bundle {
         let proof = self.shelf.ledger.prove(&self.block, &[scan]).to_bytes();
         let chains = items.iter().map(|item| (*item, self.shelf.chain(item).clone())).collect();
@@ -285,12 +285,12 @@ impl Shelf {
         }
     }
 
-    /// An event of the item's own.
+    /// Records an event of the item itself.
     fn happens(&mut self, item: Path, kind: u16, days: u32) {
         self.append(item, Step::Own(entry(kind, days)));
     }
 
-    /// An event of the unit by which children join or leave it.
+    /// Records a unit event in which `children` join or leave the unit.
     fn through(&mut self, unit: Path, children: &[Path], kind: u16, days: u32) {
         self.happens(unit, kind, days);
         let head = self.chain(&unit).replay();
@@ -299,13 +299,13 @@ impl Shelf {
         }
     }
 
-    /// A pack leaves a dissolved unit by an event of its own.
+    /// Records a pack's own event that takes it out of a dissolved unit.
     fn settles(&mut self, unit: Path, pack: Path, kind: u16, days: u32) {
         let head = self.chain(&unit).replay();
         self.append(pack, Step::Unit(unit, head, entry(kind, days)));
     }
 
-    /// Writes the leaves to which the chains lead.
+    /// Writes the leaves that match the custody chains.
     fn write(&mut self, serials: &[&str]) {
         let holder = stock::commitment(MemberId(3));
         let held = UnitPlace::Holder(holder);

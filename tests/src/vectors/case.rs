@@ -1,4 +1,4 @@
-//! One case: its inputs, what it must give, and its form in JSON.
+//! A test vector: its inputs, its expected result and its JSON form.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::{
@@ -7,7 +7,7 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// The inputs of a case about one or more scans.
+/// The inputs of a case with one or more scans.
 #[derive(Clone, Debug)]
 pub(super) struct Case {
     pub(super) name: String,
@@ -21,7 +21,7 @@ pub(super) struct Case {
 }
 
 impl Case {
-    /// A case for a client that has the anchor only; a dispenser, online.
+    /// Creates a case for a client that has only the anchor, with the online dispenser policy.
     pub(super) fn new(name: &str, anchor: &impl Message, scan: &str, proof: Vec<u8>, now_ms: u64) -> Self {
         Self {
             name: name.to_string(),
@@ -50,7 +50,7 @@ impl Case {
         self
     }
 
-    /// The case with what it must give, which core has to agree with.
+    /// Asserts that core gives the expected verdict, and returns the case as JSON.
     pub(super) fn gives(&self, overall: &str, reasons: &[&str]) -> Value {
         let verdict = self.verdict();
         assert_eq!((verdict.overall, verdict.reasons.as_slice()), (overall, reasons), "{}: {verdict:?}", self.name);
@@ -60,7 +60,7 @@ impl Case {
         case
     }
 
-    /// As [`Case::gives`], for a bucket in place of a proof.
+    /// Works like [`Case::gives`], but verifies a bucket instead of a proof.
     pub(super) fn gives_bucket(&self, overall: &str, reasons: &[&str]) -> Value {
         let verdict =
             self.client().verify_bucket(&self.scan, &self.proof, self.now_ms, &self.policy).expect("a policy");
@@ -71,7 +71,7 @@ impl Case {
         case
     }
 
-    /// The inputs without the proof, for messages that stand in its place.
+    /// Returns the inputs without the proof, for cases that use another message instead.
     pub(super) fn without_proof(&self) -> Value {
         let mut case = self.inputs();
         case["scan"] = json!(self.scan);
@@ -79,12 +79,12 @@ impl Case {
         case
     }
 
-    /// As [`Case::gives`], for a case in which trust is not reached.
+    /// Works like [`Case::gives`], for a proof that must not be trusted.
     pub(super) fn fails(&self, code: &str) -> Value {
         self.gives("cannot-tell", &[code])
     }
 
-    /// The case about several scans.
+    /// Verifies several scans and returns the case as JSON with the result.
     pub(super) fn many(&self, scans: &[String]) -> (Value, Many) {
         let mut client = self.client();
         let many = client.verify_many(scans, &self.proof, self.now_ms, &self.policy).expect("a policy");
@@ -133,7 +133,7 @@ impl Case {
     }
 }
 
-/// A policy with the defaults of its purpose.
+/// Returns a policy with the defaults for its purpose.
 pub(super) fn policy(purpose: &str, mode: &str) -> Policy {
     Policy {
         purpose: purpose.to_string(),
@@ -148,12 +148,12 @@ pub(super) fn base64(bytes: &[u8]) -> String {
     STANDARD.encode(bytes)
 }
 
-/// A problem as vectors spell it.
+/// Serializes a problem in the vector format.
 pub(super) fn problem(problem: &Problem) -> Value {
     decimal(&json!(problem))
 }
 
-/// Every u64 as a decimal string, since JSON numbers are doubles in many languages.
+/// Converts u64 fields to decimal strings, because JSON numbers are doubles in many languages.
 pub(super) fn decimal(value: &Value) -> Value {
     const U64_NAMES: [&str; 5] = ["age_ms", "time_ms", "height", "expected", "found"];
     match value {

@@ -1,4 +1,4 @@
-//! Encodings of every message type, good and bad, and text forms.
+//! Valid and invalid encodings of every message type, and text forms.
 
 use super::case::base64;
 use crate::{
@@ -29,7 +29,7 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// The type's name, an honest example, and how its bytes read.
+/// A message type with its name, a valid example and a round-trip decoder.
 struct Kind {
     name: &'static str,
     bytes: Vec<u8>,
@@ -57,14 +57,14 @@ pub(super) fn cases() -> Vec<Value> {
             bent[offset] = value;
             add(format!("decode/{name}/{what}"), bent);
         }
-        // Cut at every eighth of the message, and just before its end.
+        // Truncate at every eighth of the message, and just before its end.
         let len = kind.bytes.len();
         for cut in
             (0..8).map(|eighth| len * eighth / 8).chain([3, 6, 7, len - 1]).collect::<std::collections::BTreeSet<_>>()
         {
             add(format!("decode/{name}/cut-{cut}"), kind.bytes[..cut].to_vec());
         }
-        // Bytes set to their extremes, close together in the beginning and further apart later.
+        // Set bytes to extreme values, densely at the start and more sparsely later.
         let mut offset = 7;
         while offset < len {
             for (value, what) in [(0x00, "00"), (0xff, "ff"), (kind.bytes[offset] ^ 0x80, "flip")] {
@@ -83,13 +83,14 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Messages that are cut off behind a value which would be refused later: that they are cut off is said.
+/// Builds messages that are truncated after a value that a later check would reject. The truncation must be reported
+/// first.
 fn cut_and_wrong() -> Vec<Value> {
     let bytes_of = |name: &str| kinds().into_iter().find(|kind| kind.name == name).expect("a kind").bytes;
     let mut anchor = bytes_of("anchor");
     anchor[7] ^= 1;
     anchor.truncate(anchor.len() - 9);
-    // Five keys are stated, of which the input cannot pay for one; the first is of an unknown kind.
+    // The count says five keys, but the input is too short for even one. The first key has an unknown kind.
     let qr = [&bytes_of("qr-proof")[..7], &[5, 7]].concat();
     let case = |(kind, name, bytes): (&str, &str, Vec<u8>)| {
         let found = kinds().into_iter().find(|known| known.name == kind).map(|known| (known.read)(&bytes));
@@ -99,7 +100,7 @@ fn cut_and_wrong() -> Vec<Value> {
     vec![case(("anchor", "other-chain-and-cut", anchor)), case(("qr-proof", "unpaid-keys", qr))]
 }
 
-/// State proofs inside a proof and a bucket, with faults that no single byte makes.
+/// Builds state proofs, inside a proof or a bucket, with defects that no single-byte change produces.
 fn state_proofs() -> Vec<Value> {
     let kinds = kinds();
     let of = |name: &str| kinds.iter().find(|kind| kind.name == name).expect("a kind");
@@ -160,8 +161,8 @@ fn state_proofs() -> Vec<Value> {
     cases.into_iter().map(case).collect()
 }
 
-/// A state proof of `count` ends *nothing* at `depth`, side by side from the left in their first 16 bits, every sibling
-/// empty.
+/// Builds a state proof with `count` empty ends at `depth`. They are adjacent from the left in their first 16 bits, and
+/// every sibling is empty.
 fn nothings(count: u16, depth: u8) -> Vec<u8> {
     let mut bytes = count.to_be_bytes().to_vec();
     let mut bits = u32::from(depth);
@@ -181,13 +182,13 @@ fn nothings(count: u16, depth: u8) -> Vec<u8> {
     bytes
 }
 
-/// Client memories with a fork, and with entries that stand twice.
+/// Builds client memories with a fork or with duplicate entries.
 fn memories() -> Vec<Value> {
     let chain = super::known::Chain::new();
     let memory = chain.memory();
     let evidence = chain.forked(true);
     let twice = |at: usize, entry: &[u8]| {
-        // The list's count is the two bytes before its one entry.
+        // The list's count is in the two bytes before its only entry.
         [&memory[..at - 2], &[0, 2], entry, entry, &memory[at + entry.len()..]].concat()
     };
     let certified = [chain.update().header.to_wire(), chain.update().certificate.to_wire()].concat();

@@ -1,4 +1,4 @@
-//! Scans with several readings and a proof about the first alone, as clients ask that know no others.
+//! Scans with several readings and a proof for only the first, as requested by clients that know no other reading.
 
 use super::case::Case;
 use crate::{

@@ -1,4 +1,4 @@
-//! Proofs that hold: every level, every override, aliases, units, ages.
+//! Valid proofs: every level, every override, aliases, units and ages.
 
 use super::case::Case;
 use crate::{
@@ -20,7 +20,7 @@ use medproof_core::{
 };
 use serde_json::Value;
 
-/// A ledger with one of everything, and its one block.
+/// A ledger with an example of everything, sealed in one block.
 struct Shelf {
     ledger: Ledger,
     anchor: Anchor,
@@ -51,7 +51,7 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// A ledger for one case, with a change to it.
+/// Builds a case on its own small ledger, modified by `change`.
 pub(super) fn changed(name: &str, scan: &str, change: impl Fn(&mut Ledger)) -> Case {
     let mut ledger = Ledger::new(name, Quorum::new(name, &[1]));
     let anchor = ledger.anchor();
@@ -78,7 +78,7 @@ fn shelf() -> Shelf {
     Shelf { ledger, anchor, block }
 }
 
-/// Product 2 recalled, product 3 with a recalled lot, product 4 expired, a retired pack of product 1.
+/// Recalls product 2, recalls the lot of product 3, expires the lot of product 4, and adds a retired pack of product 1.
 fn stock_states(ledger: &mut Ledger) {
     ledger.put_product(2, Product { state: State::Recalled.into(), ..stock::product() });
     ledger.add_pack(2, "S2");
@@ -98,8 +98,8 @@ fn stock_states(ledger: &mut Ledger) {
     ledger.put(path, &Leaf::RetiredPack(retired));
 }
 
-/// Lots of product 5 by members with trouble: 11 compromised before release, 12 after, 13 suspended,
-/// 14 revoked key, 15 whose second key, compromised, registered a pack.
+/// Adds lots of product 5 from problematic members: 11 was compromised before the release and 12 after it, 13 is
+/// suspended, 14 has a revoked key, and 15 registered a pack with a compromised second key.
 fn stock_issuers(ledger: &mut Ledger) {
     let released = stock::day((2026, 1, 2)).end_ms();
     let never = Key { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at: None, compromised_since: None };
@@ -109,7 +109,7 @@ fn stock_issuers(ledger: &mut Ledger) {
         (13, 2, never.clone()),
         (14, 1, Key { revoked_at: Some(UnixMillis(released)), ..never.clone() }),
         (15, 1, never.clone()),
-        // After the header, and before the moment of the question.
+        // Revoked after the header, but before the time of verification.
         (16, 1, Key { revoked_at: Some(UnixMillis(crate::ledger::GENESIS_MS + 60_001)), ..never.clone() }),
     ];
     for (number, state, key) in issuers {
@@ -131,7 +131,8 @@ fn stock_issuers(ledger: &mut Ledger) {
     ledger.put(second, &Leaf::Key(Key { compromised_since: Some(UnixMillis(1)), ..never }));
 }
 
-/// A Chinese and a French code for product 1, a pack alias, and a pack under a national code only.
+/// Adds a Chinese and a French code for product 1, pack aliases, and a pack that is reached through the product alias
+/// alone.
 fn stock_aliases(ledger: &mut Ledger) {
     let chain_id = ledger.chain_id;
     let paths = leaf::Paths::new(&chain_id);
@@ -141,7 +142,7 @@ fn stock_aliases(ledger: &mut Ledger) {
     ledger.put(paths.pack(&alias), &Leaf::PackAlias(pack_id(1, "S1")));
     let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
     ledger.put(paths.product(&france), &Leaf::ProductAlias(product_code(1)));
-    // The French code's serial S9 is an alias of another pack than GTIN 1, serial S9.
+    // Under the French code, serial S9 is an alias of a different pack than serial S9 under the GTIN.
     ledger.add_pack(1, "S9");
     ledger.add_pack(1, "S8");
     let other = PackId { product: france, serial: Serial::new("S9").expect("a serial") };
@@ -149,7 +150,7 @@ fn stock_aliases(ledger: &mut Ledger) {
     ledger.add_pack(1, "0000000000777");
 }
 
-/// Nested packs of product 6 one to four deep, a recalled, a stolen, a dissolved unit.
+/// Adds packs of product 6 that are nested one to four units deep, and units that are recalled, stolen or dissolved.
 fn stock_units(ledger: &mut Ledger) {
     for depth in 1..=4 {
         ledger.add_nested(6, &format!("D{depth}"), depth * 10, depth);
@@ -181,7 +182,7 @@ fn stock_units(ledger: &mut Ledger) {
     ledger.put_unit(65, 1, unit_held);
     let leaf = inside(ledger, 65);
     ledger.put_pack(6, "H65", leaf);
-    // A second generation of a dissolved SSCC: the old generation's pack does not follow it.
+    // Reuse a dissolved SSCC. The pack of the old generation is not affected by the new one.
     ledger.put_unit(63, 2, leaf::Unit { state: State::Recalled.into(), ..unit(0, UnitPlace::Holder(holder)) });
     let quarantined_top = UnitPlace::Holder(holder);
     ledger.put_unit(71, 1, leaf::Unit { state: State::Quarantined.into(), ..unit(1, quarantined_top) });
@@ -190,7 +191,7 @@ fn stock_units(ledger: &mut Ledger) {
     ledger.put_pack(6, "Q6", leaf);
 }
 
-/// Leaves and states that only a newer client understands.
+/// Adds leaves and states that only a newer client understands.
 fn stock_newer(ledger: &mut Ledger) {
     let state = StateCode(13);
     let pack = Pack { state, ..stock::pack(ledger, 7, MemberId(4)) };
@@ -287,7 +288,7 @@ fn overrides(shelf: &Shelf) -> Vec<Value> {
             .gives("do-not-use", &["state.active", "issuer.key-compromised"]),
         shelf.case("issuer/unknown-role", &pack_scan(9, "R77")).gives("ok", &["state.active"]),
     ];
-    // The last and the first millisecond around 24:00 UTC of the expiry day.
+    // Test the milliseconds on both sides of the end of the trusting period.
     let carried = |name: &str, now: u64| {
         let mut case = at(shelf.case(name, &pack_scan(1, "S1")).policy("dispenser", "carried"), now);
         case.policy.max_age_carried_ms = Some(u64::MAX);
@@ -301,7 +302,7 @@ fn overrides(shelf: &Shelf) -> Vec<Value> {
     cases
 }
 
-/// In date to 24:00 UTC of the expiry day.
+/// Builds cases that show a lot is valid until 24:00 UTC on its expiry day.
 fn last_day() -> Vec<Value> {
     let mut ledger = Ledger::new("last day", Quorum::new("last day", &[1]));
     let anchor = ledger.anchor();
@@ -316,14 +317,14 @@ fn last_day() -> Vec<Value> {
     let case = |name: &str, now| Case::new(name, &anchor, &scan, proof.clone(), now);
     let block_after = ledger.seal(2_000);
     let after = ledger.prove(&block_after, &[&scan]);
-    // A client that lacks the hand-over stays where it was, and knows the time all the same.
+    // A client that lacks the hand-over does not advance, but still learns the time from the header.
     let handed = ledger.hand_over(2_000, Quorum::new("next day", &[1]));
     let last_block = Block { header: handed.header, certificate: handed.certificate };
     let last = ledger.prove(&last_block, &[&scan]);
     vec![
         case("expiry/last-ms", end - 1).gives("ok", &["state.active"]),
         case("expiry/first-ms-after", end).gives("do-not-use", &["state.active", "expiry.expired"]),
-        // A device clock that is behind does not make a lot younger than the header.
+        // A slow device clock cannot make a lot valid that has expired by the header's time.
         Case::new("expiry/device-clock-behind", &anchor, &scan, after.to_bytes(), end - 1_000)
             .gives("do-not-use", &["state.active", "expiry.expired"]),
         Case::new("expiry/device-clock-behind-new-set", &anchor, &scan, last.to_bytes(), end - 1_000)
@@ -353,7 +354,7 @@ fn aliases(shelf: &Shelf) -> Vec<Value> {
     ]
 }
 
-/// A pack of one product, under a box's main code or under the French one, beside the code of another product.
+/// Builds a case for a box whose main code and French code belong to different products.
 fn foreign_code(name: &str, main: u32, french: u32) -> Value {
     let scan = format!("]d201{}21S1\u{1d}7113400930000001", gtin(main));
     let case = changed(&format!("alias/{name}"), &scan, |ledger| {
@@ -375,7 +376,7 @@ fn units(shelf: &Shelf) -> Vec<Value> {
         let case = shelf.case(&format!("unit/scan-depth-{depth}"), &scan).policy("receiver", "online");
         cases.push(case.gives("ok", &["identifier.unit-only"]));
     }
-    // What is in it was not looked at: nobody who would take it for a pack is told that all is well.
+    // The contents were not checked, so a user who may mistake the unit for a pack gets a warning.
     for purpose in ["holder", "buyer", "dispenser"] {
         let case = shelf.case(&format!("unit/scan-{purpose}"), &unit_scan(10)).policy(purpose, "online");
         cases.push(case.gives("warn", &["identifier.unit-only"]));
@@ -501,7 +502,7 @@ fn short_forms(shelf: &Shelf) -> Vec<Value> {
     cases
 }
 
-/// Cases that depend on what the client saw before.
+/// Builds cases that depend on what the client has seen before.
 fn remembered() -> Vec<Value> {
     let mut ledger = Ledger::new("memory", Quorum::new("memory", &[1; 4]));
     let anchor = ledger.anchor();
@@ -539,7 +540,7 @@ fn remembered() -> Vec<Value> {
         case("memory/older-header", &other, old_other.to_bytes()).gives("ok", &["trust.older-header", "state.active"]),
         Case::new("memory/older-without-memory", &anchor, &scan, old_proof.to_bytes(), now)
             .gives("ok", &["state.active"]),
-        // The device's clock was set back; what the client knows is a day ahead of it.
+        // The device clock was set back, and the client already knows a header from a day later.
         Case::new("memory/clock-set-back", &anchor, &other, old_other.to_bytes(), old.header.time().0 + 1_000)
             .have(later_memory.clone())
             .gives("cannot-tell", &["trust.older-header", "freshness.stale", "state.active"]),

@@ -1,4 +1,4 @@
-//! What a client knows already: hand-overs and headers repeated, contradicted, or found in its memory.
+//! Vectors for a client with memory: hand-overs and headers that repeat or contradict what it already knows.
 
 use super::case::Case;
 use crate::{
@@ -16,7 +16,7 @@ use medproof_core::{
 };
 use serde_json::Value;
 
-/// A chain whose set changes twice, with one pack, and the memory of a client that went along.
+/// A chain with one pack and two validator changes, and the memory of a client that followed it.
 pub(super) struct Chain {
     ledger: Ledger,
     pub(super) anchor: Anchor,
@@ -52,7 +52,7 @@ impl Chain {
         vec![self.first.clone(), self.second.clone()]
     }
 
-    /// An update to the last header, without consistency.
+    /// Returns an update to the last header, without a consistency proof.
     pub(super) fn update(&self) -> Update {
         Update {
             hand_overs: self.hand_overs(),
@@ -62,12 +62,12 @@ impl Chain {
         }
     }
 
-    /// The proof with another header, signed by the set number `by`.
+    /// Builds the proof under a modified header, signed by the set at `set_index`.
     fn proof_under(&self, by: usize, from: &Header, change: &dyn Fn(&mut HeaderFields)) -> Vec<u8> {
         self.proof(Vec::new(), &self.changed(by, from, change))
     }
 
-    /// `from` changed and signed by the set number `by`.
+    /// Modifies the header `from` and signs it with the set at `set_index`.
     pub(super) fn changed(&self, by: usize, from: &Header, change: &dyn Fn(&mut HeaderFields)) -> Block {
         let mut fields = from.fields().expect("this version");
         change(&mut fields);
@@ -84,7 +84,7 @@ impl Chain {
         Case::new(&format!("known/{name}"), &self.anchor, &self.scan, proof, self.now())
     }
 
-    /// The memory of a client that took the update, its newest header certified.
+    /// Returns the memory of a client that accepted the update and certified its newest header.
     pub(super) fn memory(&self) -> Vec<u8> {
         self.client().to_bytes()
     }
@@ -95,7 +95,7 @@ impl Chain {
         client
     }
 
-    /// The memory after a fork at the last header, with evidence or without.
+    /// Returns the client's memory after a fork, with or without evidence.
     pub(super) fn forked(&self, with_evidence: bool) -> Vec<u8> {
         let mut client = self.client();
         let (by, from) = if with_evidence { (2, &self.last.header) } else { (0, &self.first.header) };
@@ -115,7 +115,7 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Hand-overs and headers that the client took before.
+/// Builds cases with hand-overs and headers that the client has already accepted.
 fn repeated(chain: &Chain) -> Vec<Value> {
     let case = |name: &str, proof| chain.case(name, proof).have(chain.memory());
     let with_first = |change: &dyn Fn(&mut HandOver)| {
@@ -172,7 +172,7 @@ fn repeated(chain: &Chain) -> Vec<Value> {
                 chain.proof(vec![of_the_anchor], &chain.changed(0, &chain.before.header, &|_| {})),
             )
             .gives("ok", active),
-        // The certificate of a header that was certified before is not looked at again.
+        // The client does not check the certificate of a header that it has already certified.
         case("certified-header-again", chain.proof(Vec::new(), &broken)).gives("ok", active),
         chain
             .case("certified-header-without-memory", chain.proof(chain.hand_overs(), &broken))
@@ -180,7 +180,7 @@ fn repeated(chain: &Chain) -> Vec<Value> {
     ]
 }
 
-/// Another certified header at each height that the client knows.
+/// Builds cases with a conflicting certified header at each height that the client knows.
 fn forks(chain: &Chain) -> Vec<Value> {
     let memory = chain.memory();
     let case = |name: &str, proof| chain.case(name, proof).have(memory.clone());
@@ -196,7 +196,7 @@ fn forks(chain: &Chain) -> Vec<Value> {
         let bent = HandOver { header, certificate, ..chain.first.clone() };
         chain.proof(vec![bent, chain.second.clone()], &chain.last)
     };
-    // The newest header known only as such: the certified headers were forgotten.
+    // The client still knows the newest header, but its list of certified headers is empty.
     let forgotten = without_certified(&memory, &chain.last);
     let unsigned = {
         let block = chain.changed(2, &chain.last.header, other);
@@ -217,11 +217,11 @@ fn forks(chain: &Chain) -> Vec<Value> {
         case("fork-unsigned", unsigned).fails("trust.certificate.power-short"),
         chain.case("memory-with-a-fork", honest.clone()).have(chain.forked(true)).fails(fork),
         chain.case("memory-with-a-fork-without-evidence", honest.clone()).have(chain.forked(false)).fails(fork),
-        // A fork is told before anything else, the end of the trusting period included.
+        // A fork is reported before anything else, including the end of the trusting period.
         Case { now_ms: u64::MAX, ..chain.case("memory-with-a-fork-late", honest.clone()).have(chain.forked(true)) }
             .fails(fork),
         chain.case("memory-without-certified", honest.clone()).have(forgotten).gives("ok", &["state.active"]),
-        // A memory of another anchor is as none: the hand-overs are missing.
+        // Memory for another anchor is ignored, so the hand-overs are missing.
         {
             let other = Ledger::new("known elsewhere", Quorum::new("known a", &[1; 4]));
             let memory = Client::new(other.anchor()).to_bytes();
@@ -230,7 +230,7 @@ fn forks(chain: &Chain) -> Vec<Value> {
     ]
 }
 
-/// `memory` with an empty list of certified headers in place of the one that holds `block`.
+/// Returns `memory` with its list of certified headers, which holds only `block`, emptied.
 fn without_certified(memory: &[u8], block: &Block) -> Vec<u8> {
     use medproof_core::encoding::Wire;
     let entry = [block.header.to_wire(), block.certificate.to_wire()].concat();
@@ -238,7 +238,7 @@ fn without_certified(memory: &[u8], block: &Block) -> Vec<u8> {
     [&memory[..at - 2], &[0, 0], &memory[at + entry.len()..]].concat()
 }
 
-/// Heights and times at the edges of ranges.
+/// Builds cases with heights and times at the edges of validator set ranges.
 fn boundaries(chain: &Chain) -> Vec<Value> {
     let active: &[&str] = &["state.active"];
     let none: &dyn Fn(&mut HeaderFields) = &|_| {};
@@ -259,7 +259,7 @@ fn boundaries(chain: &Chain) -> Vec<Value> {
     idle.certificate = chain.sets[0].certify(&idle.header, &[0, 1, 2]);
     let foreign = chain.changed(0, anchor, &|fields| fields.set_hash = *chain.sets[1].set.hash());
     let below = {
-        // A client whose anchor stands above: the first block lies before it.
+        // The client's anchor is later than the proof's block.
         let mut ledger = Ledger::new("known", Quorum::new("known a", &[1; 4]));
         ledger.add_product(1);
         ledger.add_pack(1, "S1");
@@ -269,7 +269,7 @@ fn boundaries(chain: &Chain) -> Vec<Value> {
         Case::new("known/below-the-anchor", &ledger.anchor(), &chain.scan, proof, chain.now())
     };
     vec![
-        // A hand-over's header is the last of its range: its time is the range's end.
+        // A hand-over's header is the last of its range, so its time is the end of the range.
         chain
             .case(
                 "header-of-a-hand-over",
@@ -288,7 +288,7 @@ fn boundaries(chain: &Chain) -> Vec<Value> {
                 proof_of_hand_over(chain, chain.hand_overs(), &of_hand_over(&chain.first)),
             )
             .gives("ok", active),
-        // The anchor's own header, if its set signed it, is not held to be after itself.
+        // The anchor's own header, signed by its set, need not be later than the anchor.
         chain
             .case("header-of-the-anchor", chain.ledger_at_genesis(&own))
             .gives("unknown", &["identifier.unknown-product"]),
@@ -336,7 +336,7 @@ fn boundaries(chain: &Chain) -> Vec<Value> {
     ]
 }
 
-/// A proof under the header of the first hand-over, whose state is that of its block.
+/// Builds a proof under the header of the first hand-over, with the state of that block.
 fn proof_of_hand_over(chain: &Chain, hand_overs: Vec<HandOver>, block: &Block) -> Vec<u8> {
     let mut ledger = Ledger::new("known", Quorum::new("known a", &[1; 4]));
     ledger.add_product(1);
@@ -348,7 +348,7 @@ fn proof_of_hand_over(chain: &Chain, hand_overs: Vec<HandOver>, block: &Block) -
 }
 
 impl Chain {
-    /// A proof under the anchor's header, whose state is that of genesis.
+    /// Builds a proof under the anchor's header, with the genesis state.
     fn ledger_at_genesis(&self, block: &Block) -> Vec<u8> {
         Ledger::new("known", Quorum::new("known a", &[1; 4])).prove(block, &[&self.scan]).to_bytes()
     }

@@ -1,4 +1,4 @@
-//! Several scans in one proof, and disclosed records.
+//! Vectors for multi-scan proofs, record disclosures and buckets.
 
 use super::case::{Case, base64, problem};
 use crate::{
@@ -60,14 +60,14 @@ pub(super) fn cases() -> Vec<Value> {
     let loose_case = vec![unit_scan(300), pack_scan(1, "C00"), pack_scan(1, "C10")];
     let one_case = [loose_case.as_slice(), &[unit_scan(301)]].concat();
     let whole = pallet(300, &["C00", "C01", "C02", "C10", "C11", "C12"]);
-    // One box with the codes of two of the pallet's packs stands for neither.
+    // A box with the codes of two of the pallet's packs counts as neither.
     let mut two_codes = pallet(200, &["F0", "F1", "F2", "F3"]);
     two_codes.push(format!("]d201{}21F4\u{1d}7113400930000001", gtin(1)));
     let lists: [(&str, Vec<String>, Vec<bool>); 12] = [
         ("one-box-two-packs", two_codes, vec![false]),
         ("all-packs-of-unscanned-units", whole.clone(), vec![true]),
         ("all-packs-of-unscanned-units-but-one", whole[..6].to_vec(), vec![false]),
-        // The units that stand above the scanned packs were not scanned themselves: they are not seen.
+        // The units that contain the scanned packs were not scanned, so they do not count as seen.
         ("units-above-packs-only", loose_case, vec![false]),
         ("one-of-two-units", one_case, vec![false, false]),
         ("unit-twice", vec![unit_scan(300), unit_scan(301), unit_scan(301)], vec![false, false, false]),
@@ -104,7 +104,7 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// A record of five fields, of which some are shown.
+/// Builds cases that disclose some fields of a five-field record.
 pub(super) fn disclosure_cases() -> Vec<Value> {
     let mut rng = Rng(9);
     let (id, other_id) = (rng.bytes32(), rng.bytes32());
@@ -187,7 +187,7 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     cases
 }
 
-/// Buckets with packs, aliases and nothing in them, and buckets that must be refused.
+/// Builds cases for buckets that hold packs, aliases or nothing, and for buckets that must be rejected.
 pub(super) fn bucket_cases() -> Vec<Value> {
     let mut ledger = Ledger::new("buckets", Quorum::new("buckets", &[1; 4]));
     let anchor = ledger.anchor();
@@ -231,7 +231,7 @@ pub(super) fn bucket_cases() -> Vec<Value> {
     add(case("of-another-product", 2, "P0", &bucket), fails, &["trust.proof.other-scan"]);
     let guessable = bucket_of(2, "P0", 40);
     add(case("guessable-serials", 2, "P0", &guessable), fails, &["trust.bucket.refused"]);
-    // A bucket that says less, or more, than it should: the proof of a longer prefix, or with a path more.
+    // Buckets that prove too little or too much: the proof for a longer prefix, or one with an extra path.
     let mut shorter = bucket_of(1, &serials[3], 32);
     shorter.state = bucket_of(1, &serials[3], 34).state;
     add(case("part-of-the-prefix", 1, &serials[3], &shorter), fails, &["trust.proof.incomplete"]);
@@ -249,7 +249,7 @@ pub(super) fn bucket_cases() -> Vec<Value> {
         more.state = ledger.tree.prove_bucket(&more.prefix, &fewer).expect("a bucket");
         add(case(&format!("without-{index}"), 1, &serials[3], &more), fails, &["trust.proof.incomplete"]);
     }
-    // All packs of the product in a subtree, though only those under a longer prefix are asked for.
+    // The subtree holds all packs of the product, although only a longer prefix was requested.
     let mut wider = bucket_of(1, &serials[3], 40);
     wider.state = bucket_of(1, &serials[3], 32).state;
     add(case("subtree-of-a-shorter-prefix", 1, &serials[3], &wider), fails, &["trust.proof.superfluous"]);
@@ -260,7 +260,7 @@ pub(super) fn bucket_cases() -> Vec<Value> {
     cases
 }
 
-/// Buckets of a product with one pack, and with a pack beside one that only a newer client reads.
+/// Builds buckets for a product with one pack, and for one that also has a leaf that only a newer client can read.
 fn small_buckets() -> Vec<Value> {
     let mut ledger = Ledger::new("small buckets", Quorum::new("small buckets", &[1]));
     let anchor = ledger.anchor();
@@ -280,7 +280,7 @@ fn small_buckets() -> Vec<Value> {
         Case::new(&format!("bucket/{name}"), &anchor, &pack_scan(n, serial), bucket.to_bytes(), now)
     };
     let one = bucket_of(1);
-    // The only pack is shown by its hash alone.
+    // The only pack is represented by its hash instead of its value.
     let mut hidden = one.clone();
     let absent = [ledger.paths().product(&product_code(1)), ledger.paths().pack(&pack_id(1, "NONE"))];
     let shown = ledger.tree.prove(&absent).expect("paths");
@@ -302,8 +302,8 @@ fn small_buckets() -> Vec<Value> {
         case("one-other-pack", 1, "NONE", &one).gives_bucket("do-not-use", &["identifier.absent-pack"]),
         case("only-pack-withheld", 1, "NONE", &hidden).gives_bucket("cannot-tell", &["trust.state.withheld"]),
         case("asked-pack-withheld", 1, "S1", &hidden).gives_bucket("cannot-tell", &["trust.proof.incomplete"]),
-        // Beside a leaf that only a newer client reads, the verdict is about the scanned pack all the same, and
-        // what else that client would ask for is not superfluous.
+        // A leaf that only a newer client can read does not affect the verdict for the scanned pack. Extra leaves that
+        // such a client might need do not count as superfluous.
         case("beside-a-newer-leaf", 2, "S2", &two).gives_bucket("ok", cell),
         case("beside-a-newer-leaf-and-more", 2, "S2", &more).gives_bucket("ok", cell),
         case("apart-from-a-newer-leaf", 2, "S2", &apart).gives_bucket("ok", cell),

@@ -1,7 +1,7 @@
-//! The shared vectors: what every implementation has to answer, case by case.
+//! The shared test vectors, which every implementation must pass.
 //!
-//! Each case states what it must give; the generator refuses to write a case that core answers
-//! otherwise. The full axes are then recorded from core.
+//! Each case states its expected verdict, and the generator fails if core disagrees. The full axes are then recorded
+//! from core.
 
 mod advance;
 mod bad;
@@ -24,7 +24,7 @@ mod unread;
 use serde_json::{Value, json};
 use std::path::Path;
 
-/// Writes every file into `folder` and returns the number of cases of each.
+/// Writes all vector files into `folder` and returns the number of cases in each.
 pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
     std::fs::create_dir_all(folder)?;
     let mut verify = table::cases();
@@ -58,7 +58,7 @@ pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
     Ok(counts)
 }
 
-/// One case a line, so that a change shows as the cases that changed.
+/// Writes one case per line, so that diffs show which cases changed.
 fn write(path: &Path, cases: &[Value]) -> std::io::Result<()> {
     let mut names: Vec<&Value> = cases.iter().map(|case| &case["name"]).collect();
     names.sort_by_key(|name| name.to_string());

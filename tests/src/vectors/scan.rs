@@ -1,4 +1,4 @@
-//! Scans in every form, readable, damaged and hostile.
+//! Scans in every format: valid, damaged and malicious.
 
 use crate::stock::{gtin, unit_scan};
 use medproof_core::plain::parse_scan;
@@ -22,7 +22,7 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Texts at the edges of what is dropped, exchanged and restored.
+/// Returns edge cases for the characters that the parser drops, replaces or restores.
 fn edges(g: &str) -> Vec<(&'static str, String, &'static str, &'static str)> {
     let gs = "\u{1d}";
     let (empty, ambiguous, read) = ("identifier.scan.empty", "ambiguous", "read");
@@ -97,14 +97,14 @@ fn edges(g: &str) -> Vec<(&'static str, String, &'static str, &'static str)> {
     ]
 }
 
-/// Links, URNs and envelopes whose faults come in an order, and those of older editions.
+/// Returns links, URNs and envelopes that test the order of errors, and forms from older editions of the standards.
 fn links_and_urns(g: &str) -> Vec<(&'static str, String, &'static str, &'static str)> {
     let (gs, rs) = ("\u{1d}", "\u{1e}");
     let (link, no_key, bad, urn, read) =
         ("identifier.scan.link", "identifier.scan.no-key", "identifier.scan.bad-value", "identifier.scan.urn", "read");
     let order = "identifier.scan.link-order";
     let (envelope, too_long) = ("identifier.scan.envelope", "identifier.scan.too-long");
-    // So many measures do not belong together; that is looked at when all are read.
+    // These measures cannot be combined. That is checked only after all elements are parsed.
     let pairing = "identifier.scan.pairing";
     vec![
         ("link-bad-host-without-path", "https://a@b".to_string(), link, link),
@@ -154,30 +154,31 @@ fn links_and_urns(g: &str) -> Vec<(&'static str, String, &'static str, &'static 
     ]
 }
 
-/// An envelope of format 06.
+/// Wraps `text` in a format 06 envelope.
 fn fields(text: &str) -> String {
     format!("[)>\u{1e}06\u{1d}{text}\u{1e}\u{4}")
 }
 
-/// Fields that name nothing, each with a separator before it.
+/// Returns `count` fields that identify nothing, each preceded by a separator.
 fn other_fields(count: u8) -> String {
     (1..=count).map(|number| format!("\u{1d}{number}Qx")).collect()
 }
 
-/// Attributes for the query of a link, each another measure.
+/// Returns `count` query attributes for a link, each a different measure.
 fn attributes(count: usize) -> String {
     let measures = (310..=316).chain(320..=329).flat_map(|measure| (0..=5).map(move |places| measure * 10 + places));
     let texts: Vec<String> = measures.take(count).map(|ai| format!("{ai}=000001")).collect();
     texts.join("&")
 }
 
-/// A GTIN with another check digit.
+/// Returns the GTIN with a wrong check digit.
 fn wrong_check(gtin: &str) -> String {
     let (start, check) = gtin.split_at(gtin.len() - 1);
     format!("{start}{}", (check.parse::<u8>().expect("a digit") + 1) % 10)
 }
 
-/// Name, text, and the result in strict and in tolerant mode: `read`, `ambiguous`, or the code.
+/// Returns each case's name, text and expected results in strict and tolerant mode: `read`, `ambiguous` or an error
+/// code.
 fn texts() -> Vec<(&'static str, String, &'static str, &'static str)> {
     let g = gtin(1);
     let gs = "\u{1d}";
@@ -238,7 +239,7 @@ fn texts() -> Vec<(&'static str, String, &'static str, &'static str)> {
     texts.extend(edges(&g));
     texts.extend(links_and_urns(&g));
     texts.extend(super::scan_faults::texts(&g));
-    // Where nothing is stated the case pins what the parser says today; the page decides.
+    // If no result is given, pin the parser's current result. The specification remains authoritative.
     for (_, text, strict, tolerant) in &mut texts {
         for (result, is_strict) in [(strict, true), (tolerant, false)] {
             if result.is_empty() {

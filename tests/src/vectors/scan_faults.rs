@@ -1,8 +1,8 @@
-//! Codes as scanners send them and people type them.
+//! Codes as scanners send them and as people type them.
 
 use medproof_core::scan::write::with_check_digit;
 
-/// A name, the text, and what strict and tolerant reading give.
+/// A name, the text, and the expected results in strict and tolerant mode.
 type Case = (&'static str, String, &'static str, &'static str);
 
 pub(super) fn texts(g: &str) -> Vec<Case> {

@@ -1,4 +1,4 @@
-//! Sellers: a member whose proved information holds the domain, and everything that is less.
+//! Seller vectors: a member whose proved information lists the domain, and every way in which that check can fail.
 
 use super::case::{Case, base64, decimal};
 use crate::{
@@ -39,7 +39,7 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// A seller's proof answers no scan.
+/// Builds cases that show a seller's proof is not valid for any scan.
 pub(super) fn scan_cases() -> Vec<Value> {
     let street = Street::new(|_| {});
     let proof = street.prove(&[PHARMACY]);
@@ -147,7 +147,7 @@ fn about_time() -> Vec<Value> {
         gives(&at("carried-too-long", time + 86_400_001).policy("buyer", "carried"), DOMAIN, Some("seller.stale")),
         gives(&at("period-over", time + 8_000_000_000), DOMAIN, Some("trust.needs-new-anchor")),
     ];
-    // Suspended a minute later, and seen to be: what a node still shows of before does not count.
+    // Once the client has seen the later suspension, it rejects a proof from before it.
     let mut later = Street::new(|_| {});
     let path = later.ledger.paths().member(PHARMACY);
     later.ledger.put(path, &Leaf::Member(Member { state: 2, ..pharmacy() }));
@@ -257,7 +257,7 @@ impl Street {
         Bundle { proof, product: None, issuer: Some(info()), chains: Vec::new() }
     }
 
-    /// A case whose scan is the domain and whose proof the bundle.
+    /// Builds a case with the domain in place of the scan and the bundle in place of the proof.
     fn case(&self, name: &str, domain: &str, bundle: &[u8]) -> Case {
         let name = format!("seller/{name}");
         Case::new(&name, &self.anchor, domain, bundle.to_vec(), self.now()).policy("buyer", "online")
@@ -268,7 +268,7 @@ impl Street {
     }
 }
 
-/// The case with what it must give: proved, or not for this reason.
+/// Asserts that the seller is proved, or rejected for `reason`, and returns the case as JSON.
 fn gives(case: &Case, domain: &str, reason: Option<&str>) -> Value {
     let seller: Seller = case.client().verify_seller(domain, &case.proof, case.now_ms, &case.policy).expect("a policy");
     assert_eq!((seller.proved, seller.reason), (reason.is_none(), reason), "{}: {seller:?}", case.name);

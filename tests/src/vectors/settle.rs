@@ -1,4 +1,4 @@
-//! Scans with several readings, one proof about all of them, and the answer that the ledger settles.
+//! Scans with several readings, one proof for all of them, and the verdict that the ledger resolves them to.
 
 use super::case::{Case, decimal};
 use crate::{

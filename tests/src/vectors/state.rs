@@ -1,4 +1,4 @@
-//! State proofs that say less than they seem to, in full and in compact form.
+//! State proofs that prove less than they appear to, in full and compact form.
 
 use super::case::Case;
 use crate::{
@@ -26,7 +26,8 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Proofs around a leaf that only a newer client reads: what that client would ask for is not superfluous.
+/// Builds proofs that contain a leaf that only a newer client can read. Extra leaves that such a client might need do
+/// not count as superfluous.
 fn newer() -> Vec<Value> {
     let mut ledger = Ledger::new("newer beside", Quorum::new("newer beside", &[1]));
     let anchor = ledger.anchor();
@@ -42,7 +43,8 @@ fn newer() -> Vec<Value> {
     let more = [asked.as_slice(), &[shelf.ledger.paths().pack(&pack_id(1, "S5"))]].concat();
     let more = shelf.ledger.tree.prove(&more).expect("paths");
     let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
-    // Prelude, keys, the fields before the flag; flag, round, one signer of one; the answers.
+    // Skip the prelude, the keys and the fields before the flag. The flag, the round and the single signer then precede
+    // the answers.
     let flag_at = 7 + 1 + scan_keys(&read(&scan))[0].to_wire().len() + 8 + 8 + 32 + 8 + 32 + 4;
     let answers_at = flag_at + 1 + 4 + 2 + 1 + 64;
     let mut end = answers_at + 1;
@@ -63,7 +65,7 @@ fn newer() -> Vec<Value> {
     ]
 }
 
-/// A ledger with enough packs for proofs of several depths, and its block.
+/// A sealed ledger with enough packs for proofs of several depths.
 struct Shelf {
     ledger: Ledger,
     anchor: Anchor,
@@ -94,7 +96,7 @@ impl Shelf {
     }
 }
 
-/// The ends of a proof one by one, and the bytes behind them.
+/// Splits a proof into its encoded ends and the bytes after them.
 fn parts(state: &StateProof) -> (Vec<Vec<u8>>, Vec<u8>) {
     let ends: Vec<Vec<u8>> = state
         .ends()
@@ -125,7 +127,7 @@ fn other(depth_bits: u8, path: &Path, hash: &ValueHash) -> Vec<u8> {
     [&[2, depth_bits], path.as_bytes().as_slice(), hash.as_bytes().as_slice()].concat()
 }
 
-/// Each leaf of the answer in turn only by its hash: the root is right and the answer is withheld.
+/// Replaces each leaf in turn with its hash. The root still matches, but the value is withheld.
 fn hidden(shelf: &Shelf) -> Vec<Value> {
     let scan = pack_scan(1, "S3");
     let proof = shelf.proof(&scan);
@@ -143,7 +145,8 @@ fn hidden(shelf: &Shelf) -> Vec<Value> {
     cases
 }
 
-/// Two faults in one proof: the root counts before the leaves, the leaves before what is superfluous.
+/// Builds proofs with two defects each. A wrong root is reported before missing leaves, and missing leaves before
+/// superfluous ones.
 fn order(shelf: &Shelf) -> Vec<Value> {
     let scan = pack_scan(1, "S3");
     let paths = shelf.ledger.paths();
@@ -168,10 +171,10 @@ fn order(shelf: &Shelf) -> Vec<Value> {
     ]
 }
 
-/// An end of a compact proof: its depth, and what follows where no asked path under it is present.
+/// An end of a compact proof: its depth, and the fields that follow if no queried path under it is present.
 type Short = (u8, Vec<u8>);
 
-/// Compact proofs that do not deal the asked paths as they must.
+/// Builds compact proofs that assign the queried paths to their ends incorrectly.
 fn compact(shelf: &Shelf) -> Vec<Value> {
     let mut cases = Vec::new();
     for (which, scan) in [("present", pack_scan(1, "S3")), ("absent", pack_scan(1, "NONE"))] {
@@ -226,7 +229,7 @@ fn compact(shelf: &Shelf) -> Vec<Value> {
         }
         add("other-is-asked", bent(absent, (depth, others(&pack))), "trust.message.value");
         add("other-is-elsewhere", bent(absent, (depth, others(&asked[0]))), "trust.message.value");
-        // The absent path is named as absent at another depth: the rest no longer folds to a signed root.
+        // Claim that the absent path ends in an empty node, so the proof no longer hashes to a signed root.
         add("other-of-nothing", bent(absent, (depth, vec![0])), "trust.state.forged");
     }
     cases
@@ -237,7 +240,8 @@ fn short_state(count: u8, ends: &[Short], behind: &[u8]) -> Vec<u8> {
     [&[count], ends.as_slice(), behind].concat()
 }
 
-/// A pack alias whose target is of another product than the scanned code's: that product is asked for as well.
+/// Builds cases for a pack alias whose target belongs to another product than the scanned code. That product's leaf is
+/// required too.
 fn aliases() -> Vec<Value> {
     let ledger_with = |recalled: bool| {
         let mut ledger = Ledger::new("alias product", Quorum::new("alias product", &[1]));

@@ -1,4 +1,4 @@
-//! A case for each cell of the verdict table, and each override on its own.
+//! One case for each cell of the verdict table, and one for each override.
 
 use super::case::Case;
 use crate::{
@@ -18,7 +18,7 @@ const MODES: [(&str, u64, Option<&str>); 3] = [
     ("online", 6 * 60_000, Some(codes::STALE)),
 ];
 
-/// State × purpose × freshness.
+/// Builds a case for every combination of state, purpose and freshness.
 pub(super) fn cases() -> Vec<Value> {
     let mut ledger = Ledger::new("table", Quorum::new("table", &[1]));
     let anchor = ledger.anchor();

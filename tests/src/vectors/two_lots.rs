@@ -1,4 +1,4 @@
-//! Two codes on one pack that name packs of two lots, by two issuers.
+//! Two codes on one box that identify packs of two lots from two issuers.
 
 use super::good::changed;
 use crate::stock::{self, LOT, gtin, pack_id, product_code};
@@ -23,7 +23,7 @@ pub(super) fn cases() -> Vec<Value> {
             ledger.put(at, &Leaf::Member(leaf));
             let header_ms = crate::ledger::GENESIS_MS + 60_000;
             let revoked_at = Some(UnixMillis(if early { header_ms + 1 } else { header_ms }));
-            // Compromised from the first moment after the day of the registration: no longer that day.
+            // The compromise starts just after the day of registration, so that day is not affected.
             let compromised_since = early.then(|| UnixMillis(stock::day((2026, 1, 3)).end_ms()));
             let key = Key { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at, compromised_since };
             ledger.put(key_at, &Leaf::Key(key));
@@ -37,7 +37,7 @@ pub(super) fn cases() -> Vec<Value> {
             ledger.put_pack(2, "S2", pack);
         })
     };
-    // The keys ascend: the PZN comes before the French code, though it stands behind it.
+    // Keys are sorted, so the PZN comes before the French code although it follows it in the scan.
     let order = format!("]d201{}21S1\u{1d}7113400930000001\u{1d}71012345684", gtin(1));
     let ordered = changed("two-lots/order-of-the-keys", &order, |ledger| {
         let pzn = ProductCode::new(Scheme::Pzn, "12345684").expect("a code");

@@ -1,4 +1,4 @@
-//! Leaves that only a newer client reads, at each place where one may stand, and unknown states.
+//! Unknown states, and leaves that only a newer client can read, in every position where they may occur.
 
 use super::good::changed;
 use crate::{
@@ -115,7 +115,7 @@ pub(super) fn cases() -> Vec<Value> {
             ledger.put_lot(1, leaf::Lot { state: StateCode(13), ..stock::lot() });
         })
         .gives("cannot-tell", &[newer]),
-        // What an undo or the lifting of a hold would go back to is no state of the pack.
+        // The state that an undo or a released hold would restore is not the pack's current state.
         changed("newer/state-before-an-undo", &pack, |ledger| {
             with(ledger, |leaf| {
                 let place = stock::commitment(MemberId(3));
@@ -130,7 +130,7 @@ pub(super) fn cases() -> Vec<Value> {
             });
         })
         .gives("do-not-use", &["state.locked-pack"]),
-        // An unread pack beside one that is recalled: the first may be another alias of the second.
+        // An unreadable pack leaf next to a recalled pack may be another alias of that pack.
         changed("newer/pack-beside-a-recalled-one", &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)), |ledger| {
             ledger.add_pack_in(1, "S1", State::Recalled);
             let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");

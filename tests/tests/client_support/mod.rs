@@ -1,4 +1,4 @@
-//! What the client's suites share: a small chain, questions to it, and state proofs taken apart.
+//! Shared fixtures for the client tests: a small chain, verification helpers and editable state proofs.
 
 #![allow(dead_code, reason = "each test file uses a part")]
 
@@ -27,7 +27,7 @@ pub(crate) struct Scene {
 }
 
 impl Scene {
-    /// A chain signed by one validator, whose first block writes what `fill` does.
+    /// Creates a chain with one validator, whose first block contains the changes made by `fill`.
     pub(crate) fn new(fill: impl FnOnce(&mut Ledger)) -> Self {
         Self::signed_by(Quorum::new("v", &[1]), fill)
     }
@@ -40,7 +40,7 @@ impl Scene {
         Self { ledger, anchor, block }
     }
 
-    /// A second after the block.
+    /// Returns the time one second after the block.
     pub(crate) fn now(&self) -> UnixMillis {
         after(&self.block.header, 1_000)
     }
@@ -49,7 +49,7 @@ impl Scene {
         Client::new(self.anchor.clone())
     }
 
-    /// A client that has checked the block's certificate already.
+    /// Returns a client that has already checked the block's certificate.
     pub(crate) fn warm_client(&self) -> Client {
         let mut client = self.client();
         let update = self.ledger.update(Vec::new(), &self.block, None);
@@ -57,36 +57,36 @@ impl Scene {
         client
     }
 
-    /// The honest proof.
+    /// Returns the honest proof for a scan.
     pub(crate) fn prove(&self, text: &str) -> Proof {
         self.ledger.prove(&self.block, &[text])
     }
 
-    /// What a new client of a dispenser says, online.
+    /// Verifies a proof with a new client and the online dispenser policy.
     pub(crate) fn ask(&self, text: &str, proof: &[u8]) -> Verdict {
         ask(&mut self.client(), text, proof, self.now(), &policy(Purpose::Dispenser))
     }
 
-    /// Every path that a verifier will ask for.
+    /// Returns every path that a verifier requires for the scan.
     pub(crate) fn required(&self, text: &str) -> Vec<Path> {
         let paths = Paths::new(&self.ledger.chain_id);
         let asked = required_paths(&paths, &self.ledger.tree, &[keys(text)]).expect("the leaves hang together");
         asked.into_iter().collect()
     }
 
-    /// A proof for `text` with a true multiproof about `paths`, whatever they are.
+    /// Builds a proof for `text` with a valid multiproof of arbitrary `paths`.
     pub(crate) fn prove_paths(&self, text: &str, paths: &[Path]) -> Proof {
         prove_paths(&self.ledger.tree, &self.block, text, paths)
     }
 }
 
-/// As [`Scene::prove_paths`], from any tree and block.
+/// Works like [`Scene::prove_paths`], for any tree and block.
 pub(crate) fn prove_paths(tree: &MemoryTree, block: &Block, text: &str, paths: &[Path]) -> Proof {
     let state = tree.prove(paths).expect("some paths");
     Proof::new(keys(text), Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("sorted keys")
 }
 
-/// The keys of a scan, ascending.
+/// Returns the keys of a scan, sorted.
 pub(crate) fn keys(text: &str) -> Vec<Key> {
     let mut keys = scan_keys(&read(text));
     keys.sort();
@@ -105,37 +105,37 @@ pub(crate) const fn policy(purpose: Purpose) -> Policy {
     Policy::new(purpose, Mode::Online)
 }
 
-/// `ms` after the time of `header`.
+/// Returns the time `ms` after that of `header`.
 pub(crate) fn after(header: &Header, ms: u64) -> UnixMillis {
     UnixMillis(header.time().0 + ms)
 }
 
-/// Another header at the place of `header`, certified by `quorum`.
+/// Returns a modified copy of `header`, certified by `quorum`.
 pub(crate) fn rival(quorum: &Quorum, header: &Header, change: impl FnOnce(&mut HeaderFields)) -> Block {
     let mut fields = header.fields().expect("a header of this version");
     change(&mut fields);
     certified(quorum, Header::from(&fields))
 }
 
-/// `header` with the fewest signatures of `quorum`.
+/// Certifies `header` with a minimal quorum.
 pub(crate) fn certified(quorum: &Quorum, header: Header) -> Block {
     let certificate = quorum.certify(&header, &quorum.fewest());
     Block { header, certificate }
 }
 
-/// The short form's bytes.
+/// Encodes a proof in QR form.
 pub(crate) fn qr(proof: &Proof) -> Vec<u8> {
     QrProof::from_proof(proof).expect("has a short form").to_bytes()
 }
 
-/// Asserts that nothing was proved, for exactly this reason.
+/// Asserts that the proof was rejected for exactly this reason.
 #[track_caller]
 pub(crate) fn assert_refused(verdict: &Verdict, code: &str) {
     assert_eq!((verdict.overall, verdict.reasons.as_slice()), (Overall::CannotTell, [code].as_slice()), "{verdict:?}");
     assert!(matches!(verdict.trust, Trust::Failed(_)), "{verdict:?}");
 }
 
-/// Asserts the answer and its reasons, all of them.
+/// Asserts the overall verdict and the complete list of reasons.
 #[track_caller]
 pub(crate) fn assert_says(verdict: &Verdict, overall: Overall, reasons: &[&str]) {
     assert_eq!((verdict.overall, verdict.reasons.as_slice()), (overall, reasons), "{verdict:?}");

@@ -1,4 +1,4 @@
-//! A state proof and a QR form taken apart, so that single parts can be changed.
+//! State proofs and QR proofs split into parts that tests can modify.
 
 use medproof_core::{
     certificate::Signers,
@@ -7,7 +7,7 @@ use medproof_core::{
     state::{NodeHash, Path, StateProof, Terminal, ValueHash},
 };
 
-/// One end.
+/// One end of a state proof.
 #[derive(Clone, Debug)]
 pub(crate) struct End {
     pub(crate) path: Path,
@@ -15,7 +15,7 @@ pub(crate) struct End {
     pub(crate) what: What,
 }
 
-/// What lies under an end.
+/// The content under an end.
 #[derive(Clone, Debug)]
 pub(crate) enum What {
     Nothing,
@@ -23,7 +23,7 @@ pub(crate) enum What {
     Other([u8; 32]),
 }
 
-/// A state proof.
+/// A state proof split into its parts.
 #[derive(Clone, Debug)]
 pub(crate) struct Parts {
     pub(crate) ends: Vec<End>,
@@ -66,7 +66,7 @@ impl Parts {
         StateProof::from_wire(&bytes).expect("a well-formed proof")
     }
 
-    /// Pretends that the leaf of the last end is absent: nothing one level deeper, the leaf as sibling.
+    /// Forges the absence of the last end's leaf: an empty end one level deeper, with the leaf as its sibling.
     pub(crate) fn forge_last(&mut self) {
         let end = self.ends.last_mut().expect("an end");
         let What::Leaf(value) = &end.what else { panic!("the last end is no leaf") };
@@ -76,7 +76,7 @@ impl Parts {
         self.siblings.push(*leaf.as_bytes());
     }
 
-    /// The end that is the leaf at `path`.
+    /// Returns the end at `path`.
     pub(crate) fn end_mut(&mut self, path: &Path) -> Option<&mut End> {
         self.ends.iter_mut().find(|end| end.path == *path)
     }
@@ -118,11 +118,11 @@ impl What {
     }
 }
 
-/// The bytes of a QR form, cut at its answers.
+/// A QR proof split around its answers.
 #[derive(Clone, Debug)]
 pub(crate) struct QrParts {
     pub(crate) before: Vec<u8>,
-    /// Values in the order of derivation; empty for absent.
+    /// The values in derivation order. An empty value means absent.
     pub(crate) answers: Vec<Vec<u8>>,
     pub(crate) compact: Vec<u8>,
 }

@@ -1,4 +1,4 @@
-//! Every shape that a scan's required leaves can have, on one ledger.
+//! One ledger with every shape that a scan's required leaves can have.
 
 use super::Scene;
 use medproof_core::{
@@ -17,7 +17,7 @@ use medproof_tests::{
     },
 };
 
-/// A scan with the answer that a dispenser gets from an honest node.
+/// A scan and the verdict that a dispenser gets from an honest node.
 pub(crate) struct Shape {
     pub(crate) name: &'static str,
     pub(crate) scan: String,
@@ -28,17 +28,17 @@ pub(crate) struct Shape {
 /// The product number that is an alias of product 1.
 pub(crate) const ALIAS: u32 = 101;
 
-/// The Spanish code that is another alias of product 1.
+/// Returns the Spanish code that is another alias of product 1.
 pub(crate) fn national() -> ProductCode {
     ProductCode::new(Scheme::National, "ES7654321").expect("a national code")
 }
 
-/// The scan of a pack of product 1 with a Spanish code beside it.
+/// Returns the scan of a pack of product 1 that also carries a Spanish code.
 pub(crate) fn two_code_scan(serial: &str, code: &str) -> String {
     format!("]d201{}21{serial}\u{1d}712{code}", gtin(1))
 }
 
-/// The ledger with all shapes and some leaves beside them.
+/// Builds the ledger with all shapes and some unrelated leaves.
 pub(crate) fn scene() -> Scene {
     Scene::new(fill)
 }
@@ -76,7 +76,7 @@ fn put_aliases(ledger: &mut Ledger) {
     }
 }
 
-/// A case that was unpacked, a case on a pallet that was unpacked, and four levels of which the top was.
+/// Adds an unpacked case, a case on an unpacked pallet, and four nested units whose outermost was unpacked.
 fn put_dissolved(ledger: &mut Ledger) {
     let holder = commitment(MemberId(3));
     for (first, depth) in [(500, 1), (600, 2), (700, 4)] {
@@ -107,7 +107,7 @@ pub(crate) fn put_inside(ledger: &mut Ledger, serial: &str, n: u64) {
     ledger.put_pack(1, serial, leaf);
 }
 
-/// All shapes of [`scene`].
+/// Returns all shapes of [`scene`].
 pub(crate) fn shapes() -> Vec<Shape> {
     use Overall::{DoNotUse, Ok, Unknown, Warn};
     const UNIT: &[&str] = &["identifier.unit-only"];
@@ -152,7 +152,7 @@ pub(crate) fn shapes() -> Vec<Shape> {
     ]
 }
 
-/// Paths of leaves that lie on the ledger and mostly belong to other scans.
+/// Returns paths of existing leaves, most of which are unrelated to any one scan.
 pub(crate) fn present_paths(scene: &Scene) -> Vec<Path> {
     let mut all: Vec<Path> = shapes().iter().flat_map(|shape| scene.required(&shape.scan)).collect();
     let paths = scene.ledger.paths();

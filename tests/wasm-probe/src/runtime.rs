@@ -1,10 +1,10 @@
-//! What the standard library would bring: an allocator, and a trap for panics.
+//! The minimal `no_std` runtime: an allocator, and a panic handler that traps.
 //!
-//! The library's own allocator would be a twentieth of the whole verifier.
+//! The standard library's allocator would make up a twentieth of the whole verifier.
 
 use lol_alloc::{AssumeSingleThreaded, FreeListAllocator};
 
-// SAFETY: wasm without threads.
+// SAFETY: this wasm module has no threads.
 #[global_allocator]
 static ALLOCATOR: AssumeSingleThreaded<FreeListAllocator> =
     unsafe { AssumeSingleThreaded::new(FreeListAllocator::new()) };

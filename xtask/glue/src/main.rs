@@ -1,7 +1,7 @@
-//! `medproof-glue WASM FOLDER NAME`: what `wasm-bindgen --target web` does.
+//! `medproof-glue WASM FOLDER NAME`: the equivalent of `wasm-bindgen --target web`.
 //!
-//! A program of its own, so that `xtask` has no dependencies, and built without optimisation: it runs for a second, and
-//! the released tools take minutes to compile.
+//! It is a separate program so that `xtask` has no dependencies. It is built without optimisation, because it runs for
+//! only a second while the official tools take minutes to compile.
 
 use std::error::Error;
 use wasm_bindgen_cli_support::Bindgen;

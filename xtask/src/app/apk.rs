@@ -1,4 +1,4 @@
-//! From the app's classes, resources and libraries to a signed APK.
+//! Assembly and signing of the APK from the app's classes, resources and libraries.
 
 use super::order::Order;
 use super::tools::{self, tool};
@@ -8,7 +8,7 @@ use crate::{Result, command, place};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Links the manifest, the resources and what the app trusts and asks; answers the file without classes.
+/// Links the manifest, the resources, the anchor and the node list. Returns an APK without classes.
 pub(super) fn link(anchor: &Path, nodes: &[String], order: &Order) -> Result<PathBuf> {
     let assets = folder().join("assets");
     renew(&assets)?;
@@ -29,7 +29,7 @@ pub(super) fn link(anchor: &Path, nodes: &[String], order: &Order) -> Result<Pat
     Ok(linked)
 }
 
-/// Adds the classes and libraries, signs and verifies.
+/// Adds the classes and libraries, then signs and verifies the APK.
 pub(super) fn make(order: &Order) -> Result<PathBuf> {
     let parts = folder().join("parts");
     renew(&parts)?;
@@ -55,7 +55,7 @@ pub(super) fn make(order: &Order) -> Result<PathBuf> {
     Ok(apk)
 }
 
-/// Android's own form of the classes, without those that nothing uses.
+/// Converts the classes to DEX and removes unused ones.
 fn classes(jna: &Path, out: &Path) -> Result {
     let compiler = fs::canonicalize(command::answer(command::program("which").arg("javac"))?.trim())?;
     let java_home = compiler.ancestors().nth(2).ok_or("javac lies in no Java development kit")?;
@@ -66,7 +66,8 @@ fn classes(jna: &Path, out: &Path) -> Result {
     command::run(r8.arg(tool("kotlin-stdlib")?))
 }
 
-/// The key store of whoever publishes the app, or one for trying it, which stays: phones want the same key next time.
+/// Returns the publisher's key store and password, or a trial key store. The trial key is reused, because phones accept
+/// an update only with the same key.
 fn keys(order: &Order) -> Result<(PathBuf, String)> {
     if let Some(key) = &order.key {
         let password = std::env::var("MEDPROOF_KEY_PASSWORD")
@@ -84,10 +85,11 @@ fn keys(order: &Order) -> Result<(PathBuf, String)> {
     Ok((keys, TRIAL.to_owned()))
 }
 
-/// It protects nothing: this key is for trying the app.
+/// The password of the trial key store. It protects nothing.
 const TRIAL: &str = "medproof";
 
-/// The manifest for these nodes: their links open the app, and only a demonstration's may go without TLS.
+/// Fills in the manifest so that links to the nodes open the app. Cleartext traffic is allowed only if a node uses
+/// plain HTTP, as the demo does.
 fn manifest_for(manifest: &str, nodes: &[String]) -> String {
     let hosts = nodes.iter().filter_map(|node| node.split_once("://")).map(|(scheme, host)| {
         let host = host.split(':').next().unwrap_or(host);
@@ -104,7 +106,7 @@ fn aapt2() -> Result<PathBuf> {
     Ok(program)
 }
 
-/// The files of an archive, in a folder of their own.
+/// Extracts an archive into an emptied `folder`.
 pub(super) fn unpack(archive: &Path, folder: &Path) -> Result<PathBuf> {
     renew(folder)?;
     command::run(command::program("unzip").args(["-q", "-o"]).arg(archive).arg("-d").arg(folder))?;

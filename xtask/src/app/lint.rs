@@ -30,7 +30,7 @@ pub(super) fn kotlin() -> Result {
     command::run(ktlint.args(["--relative", "**/*.kt"]).current_dir(bindings()))
 }
 
-/// Describes the sources to lint, which otherwise gets this from Gradle.
+/// Builds the project description that lint normally gets from Gradle.
 fn project_description(work: &Path) -> Result<String> {
     let main = sources().join("src/main");
     let mut entries = vec![
@@ -41,7 +41,7 @@ fn project_description(work: &Path) -> Result<String> {
         ("classpath jar", tool("kotlin-stdlib")?),
         ("classpath jar", kotlin::jar()),
     ];
-    // Given a folder of sources, lint reads none of them and reports success.
+    // List the files one by one: given a source directory, lint reads nothing and reports success.
     for source in [main.join("kotlin"), bindings().join("kotlin/verify/src/main/kotlin")] {
         entries.extend(files_in(&source)?.into_iter().map(|file| ("src file", file)));
     }
@@ -71,5 +71,5 @@ fn attribute(path: &Path) -> String {
     path.display().to_string().replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
 }
 
-/// Both linters end too soon to gain from Java's optimising compiler.
+/// Both linters finish too quickly to benefit from Java's optimising compiler.
 const JAVA_OPTIONS: [&str; 2] = ["-Xmx2g", "-XX:TieredStopAtLevel=1"];

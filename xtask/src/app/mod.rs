@@ -1,4 +1,4 @@
-//! `cargo xtask app`: the Android app for patients as a signed APK, made without Google's SDK and NDK.
+//! `cargo xtask app`: builds the Android patient app as a signed APK, without Google's SDK or NDK.
 
 mod apk;
 mod lint;
@@ -18,19 +18,19 @@ use order::Order;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// What making the app needs.
+/// The tools needed to build the app.
 pub(crate) const NEEDS: &[&Part] = &[&setup::JVM];
 
-/// The tools that testing the app needs.
+/// The tools needed to test the app.
 pub(crate) const TEST_NEEDS: &[&Part] = &[&setup::JVM, &setup::ICU];
 
-/// An app may be slow to load over a phone's connection.
+/// The maximum APK size, so that it downloads quickly over a mobile connection.
 const MOST_BYTES: u64 = 8 << 20;
 
-/// Where the nodes of a demonstration are, seen from a phone whose port is led to this machine.
+/// The demo node's URL, as seen from a phone that forwards this port to the host.
 const DEMONSTRATION: &str = "http://127.0.0.1:7410";
 
-/// Builds, signs and verifies the APK; prints where it is, its size and its hash.
+/// Builds, signs and verifies the APK, then prints its path, size and hash.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let order = Order::read(arguments)?;
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
@@ -58,13 +58,14 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     if size > MOST_BYTES { Err(format!("the app may have at most {MOST_BYTES} bytes").into()) } else { Ok(()) }
 }
 
-/// The anchor of the demonstration that `cargo xtask demo` runs, else that of one that is made now.
+/// Returns the anchor of the `cargo xtask demo` chain if it exists, or else that of a newly generated demo.
 fn demonstrated() -> Result<PathBuf> {
     let kept = place::target().join("demo/anchor.mpanchor");
     if kept.exists() { Ok(kept) } else { Ok(demonstration::data()?.join("anchor.mpanchor")) }
 }
 
-/// The verifier and the scanner for phones. Their own script builds them, so that they can be built alone.
+/// Builds the verifier and scanner libraries for phones. A separate script does the work, so that it can also be run on
+/// its own.
 fn libraries(abis: &[String]) -> Result {
     renew(&folder().join("lib"))?;
     let script = bindings().join("android/build-library.sh");
@@ -74,29 +75,29 @@ fn libraries(abis: &[String]) -> Result {
     command::run(sh.env_remove("LD_LIBRARY_PATH"))
 }
 
-/// Maven, for the app's classes and tests.
+/// Returns the Maven command for the app's classes and tests.
 fn maven() -> std::process::Command {
     let mut maven = maven::project(&sources());
     maven.arg(format!("-Dmedproof.target={}", place::target().display()));
     maven
 }
 
-/// The app in the checkout.
+/// Returns the app's source directory.
 fn sources() -> PathBuf {
     bindings().join("android/app")
 }
 
-/// The APK, once it is made.
+/// Returns the path of the built APK.
 pub(crate) fn made() -> PathBuf {
     folder().join("medproof.apk")
 }
 
-/// Everything that is built of it.
+/// Returns the app's build directory.
 fn folder() -> PathBuf {
     place::target().join("android-app")
 }
 
-/// The one file of `folder` whose name begins and ends so.
+/// Finds the file in `folder` whose name has the given prefix and suffix.
 fn file(folder: &Path, begin: &str, end: &str) -> Result<PathBuf> {
     let mut paths = fs::read_dir(folder)?.filter_map(|entry| entry.ok().map(|entry| entry.path()));
     let fits = |path: &PathBuf| {

@@ -1,20 +1,20 @@
-//! What somebody wants of `cargo xtask app`.
+//! The command-line options of `cargo xtask app`.
 
 use crate::Result;
 use std::path::PathBuf;
 
-/// The options, as they were given.
+/// The parsed options.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Order {
-    /// The trust file; a demonstration's, if none is named.
+    /// The anchor file. Defaults to the demo's anchor.
     pub(super) anchor: Option<PathBuf>,
-    /// The addresses that the app asks.
+    /// The URLs of the nodes that the app queries.
     pub(super) nodes: Vec<String>,
-    /// The key store that signs; one that is made here, if none is named.
+    /// The signing key store. Defaults to a generated trial key.
     pub(super) key: Option<PathBuf>,
-    /// The number of this release: phones install only higher ones over an app.
+    /// The version code. Phones install an update only if it is higher.
     pub(super) release: Option<u32>,
-    /// The processors; without one those of nearly all phones.
+    /// The target ABIs. The default covers nearly all phones.
     pub(super) abis: Vec<String>,
 }
 
@@ -46,7 +46,7 @@ fn existing(path: &str) -> Result<PathBuf> {
     if path.is_file() { Ok(path) } else { Err(format!("there is no file {}", path.display()).into()) }
 }
 
-/// An address without a path: requests add theirs.
+/// Validates a node URL. It must have no path, because requests append their own.
 fn address(url: &str) -> Result<String> {
     let url = url.trim_end_matches('/');
     let host = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));

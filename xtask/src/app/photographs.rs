@@ -1,4 +1,5 @@
-//! `cargo xtask bench photographs`: thirty photographs that are hard to read, given to the patient page and to the app's scanner.
+//! `cargo xtask bench photographs`: runs thirty hard-to-read photographs through the patient page and the app's
+//! scanner.
 
 use super::{maven, screens};
 use crate::bindings::renew;
@@ -6,7 +7,7 @@ use crate::maven::TESTS_ALONE;
 use crate::{Result, command, place, setup, table, web};
 use std::fs;
 
-/// Prints which scanner reads which photograph, and how many each reads.
+/// Prints which photographs each scanner reads, and the totals.
 pub(crate) fn bench() -> Result {
     setup::provide(web::TEST_NEEDS)?;
     setup::provide(super::NEEDS)?;

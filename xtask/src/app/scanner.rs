@@ -1,11 +1,11 @@
-//! The library that reads codes in pictures: the code that calls it, and a build for the tests on this machine.
+//! The barcode scanner library: its Kotlin bindings and a host build for the tests.
 
 use super::folder;
 use crate::bindings::{generate, kotlin, stripped};
 use crate::{Result, command, place};
 use std::env::consts::{DLL_PREFIX, DLL_SUFFIX};
 
-/// Puts both where Maven takes them from.
+/// Builds the library and its bindings into the directories that Maven reads.
 pub(super) fn provide() -> Result {
     command::run(command::cargo().args(["build", "--package", "medproof-scanner", "--profile", "mobile"]))?;
     let library = place::target().join("mobile").join(format!("{DLL_PREFIX}medproof_scanner{DLL_SUFFIX}"));

@@ -1,4 +1,4 @@
-//! The stage `app` of `cargo xtask test`: the linters, and the app's screens on the JVM against a node of this machine.
+//! The `app` stage of `cargo xtask test`: the linters, and the app's UI tests on the JVM against a local node.
 
 use super::order::Order;
 use super::{apk, folder, lint, maven, scanner, tools};
@@ -9,7 +9,7 @@ use crate::stage::{Outcome, Run};
 use crate::{Result, all_passed, command, made};
 use std::{env, fs};
 
-/// Builds the app's classes and tests with all that they need, once a run.
+/// Builds the app's classes, its tests and their dependencies, once per run.
 pub(crate) fn build() -> Result {
     made::once_a_run("the app's tests", || {
         tools::provide()?;
@@ -23,7 +23,7 @@ pub(crate) fn build() -> Result {
 /// The oldest API level that the app supports, and the newest that Robolectric runs on Java 17.
 const API_LEVELS: [u32; 2] = [26, 35];
 
-/// Runs the linters and the tests on each API level, whichever of them fails.
+/// Runs the tests on each API level and the linters, even if some of them fail.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         return Ok(Outcome::Skipped("the app's tools are for Linux with an x86-64 processor".into()));
@@ -36,7 +36,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     all_passed([tests, lint::android(), lint::kotlin()]).map(|()| Outcome::Passed)
 }
 
-/// Links the app for a new node, and runs its tests on one API level.
+/// Links the app against a new node and runs its tests on one API level.
 fn test(run: &mut Run, api_level: u32) -> Result {
     let node = DemoNode::start()?;
     let nodes = [node.address.clone()];
@@ -59,7 +59,7 @@ fn test(run: &mut Run, api_level: u32) -> Result {
     test.arg(format!("-Dmedproof.demo={}", node.stated().display()));
     test.arg(format!("-Dmedproof.api={api_level}"));
     if api_level != API_LEVELS[0] {
-        // These use nothing of Android, so one run is enough.
+        // These tests do not use Android, so one run is enough.
         test.arg("-Dsurefire.excludes=**/PatternsTest*,**/CodeReaderTest*,**/PhotographsTest*,**/*$*");
     }
     run.check(test.arg(format!("-Dmedproof.pictures={pictures}"))).map(drop)

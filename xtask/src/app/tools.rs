@@ -1,11 +1,11 @@
-//! The programs that make an APK, and the libraries that go into it: from Maven's registry, with the hashes of `tools.sha256`.
+//! The tools and libraries needed for the APK. They come from Maven's registry and are pinned by `tools.sha256`.
 
 use super::{file, folder, maven, sources};
 use crate::{Result, command};
 use std::path::PathBuf;
 use std::process::Command;
 
-/// Fetches them once; fails unless each is what it was when it was chosen.
+/// Fetches the tools if necessary. Fails if a checksum does not match.
 pub(super) fn provide() -> Result {
     if is_whole() {
         return Ok(());
@@ -14,17 +14,17 @@ pub(super) fn provide() -> Result {
     if is_whole() { Ok(()) } else { Err("a tool for the app is not the one that `tools.sha256` names".into()) }
 }
 
-/// Android's classes and resources: the build compiles and links with them, and the tests run them.
+/// Returns the jar with Android's classes and resources, used for compiling, linking and running the tests.
 pub(super) fn android() -> Result<PathBuf> {
     tool("android-all-15")
 }
 
-/// A tool by the beginning of its file's name.
+/// Finds a tool by the prefix of its file name.
 pub(super) fn tool(name: &str) -> Result<PathBuf> {
     file(&place(), name, "ar")
 }
 
-/// `java` with a tool's classes.
+/// Returns a `java` command with the tool on its class path.
 pub(super) fn java(name: &str) -> Result<Command> {
     let mut java = command::program("java");
     java.arg("-Xmx2g").arg("-cp").arg(tool(name)?).env_remove("LD_LIBRARY_PATH");

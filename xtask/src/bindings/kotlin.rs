@@ -1,4 +1,4 @@
-//! Kotlin on the JVM: the library and its code, put where Maven takes them from, then its tests.
+//! The Kotlin/JVM bindings: builds the library and generated code for Maven, then runs the tests.
 
 use super::{
     CATALOGUES, bindgen, bindings, catalogue, generate, kotlin_npm, library, renew, samples::Sample, stripped,
@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
 
-/// Runs every Kotlin test: the shared vectors, malformed input, threads, the samples.
+/// Runs all Kotlin tests: the shared vectors, malformed input, threads and the samples.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let liar = programs::build(programs::LIAR)?;
     if !maven_answers() {
@@ -35,28 +35,29 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// The command line program of the samples' jar.
+/// The command-line program in the samples jar.
 pub(crate) const SAMPLE: Sample = Sample { language: "Kotlin", build: package, program, first };
 
-/// Builds the jars of the library and of the samples, and their tests, once a run; [`jar`] says where the library's is.
+/// Builds the library and sample jars and their tests, once per run. [`jar`] returns the library's path.
 pub(crate) fn package() -> Result {
     made::once_a_run("Kotlin's jars", || {
         prepare()?;
         if !maven_answers() {
             return kotlin_npm::package();
         }
-        // The other compiler's libraries may lie there.
+        // Remove any libraries left by the npm compiler build.
         renew(&samples().join("libraries"))?;
         command::run(maven().args(["package", "--quiet", "-DskipTests"]))
     })
 }
 
-/// The library's jar.
+/// Returns the path of the library jar.
 pub(crate) fn jar() -> PathBuf {
     folder().join("build/medproof-kotlin/medproof-kotlin-0.1.0.jar")
 }
 
-/// Builds somebody else's Maven project with the jar; answers its program. Nothing where Maven's registry does not answer.
+/// Builds a standalone Maven project against the jar and returns the command that runs it. Returns `None` if Maven's
+/// registry is unreachable.
 pub(crate) fn install(project: &Path) -> Result<Option<Command>> {
     if !maven_answers() {
         println!("Maven's registry does not answer: the jar is not tried in a project of its own");
@@ -99,7 +100,7 @@ fn sample(name: &str) -> Command {
     java
 }
 
-/// As much of the AAR as needs no NDK.
+/// Builds the parts of the AAR that need no NDK.
 fn pack() -> Result<Outcome> {
     let script = bindings().join("android/build-aar.sh");
     let mut sh = command::program("sh");
@@ -107,7 +108,7 @@ fn pack() -> Result<Outcome> {
     Ok(Outcome::Passed)
 }
 
-/// Times verdicts over `fixture`; not among the tests.
+/// Returns the command that times verdicts on `fixture`. It is not part of the tests.
 pub(crate) fn timing(fixture: &Path) -> Result<Command> {
     prepare()?;
     let mut maven = maven();
@@ -116,7 +117,7 @@ pub(crate) fn timing(fixture: &Path) -> Result<Command> {
     Ok(maven)
 }
 
-/// Generates the code and collects what the jar carries.
+/// Generates the bindings and collects the jar's resources.
 fn prepare() -> Result {
     let library = library()?;
     generate("kotlin", &library, &folder().join("generated"))?;
@@ -133,7 +134,7 @@ fn write_properties(language: &str, folder: &Path) -> Result {
     command::run(bindgen()?.arg("properties").arg(catalogue(language)).arg(file))
 }
 
-/// Whether Maven has its plugins or gets them; `MEDPROOF_KOTLIN=npm` does without.
+/// Returns true if Maven has its plugins or can download them. `MEDPROOF_KOTLIN=npm` forces false.
 pub(crate) fn maven_answers() -> bool {
     static ANSWERS: OnceLock<bool> = OnceLock::new();
     let is_unwanted = env::var_os("MEDPROOF_KOTLIN").is_some_and(|choice| choice == "npm");
@@ -146,7 +147,7 @@ fn maven() -> Command {
     maven
 }
 
-/// Where the jar's JNA looks for this machine's library.
+/// Returns the resource directory in which JNA looks for the host's native library.
 pub(crate) fn jna_platform() -> String {
     let system = if OS == "macos" { "darwin" } else { OS };
     let processor = if ARCH == "x86_64" { "x86-64" } else { ARCH };

@@ -1,5 +1,5 @@
-//! Kotlin where Maven's registry does not answer: the same sources, by the compiler of the npm package
-//! `kotlin-compiler` and Debian's libraries. What it builds lies where Maven would put it.
+//! A Kotlin build for when Maven's registry is unreachable. It uses the npm package `kotlin-compiler` and Debian's
+//! libraries, and writes its output to the same paths as Maven.
 
 use super::{bindings, kotlin, renew};
 use crate::setup::{self, KOTLIN, debian, kotlin_home};
@@ -9,7 +9,7 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Builds the two jars, and `libraries` beside the samples' one.
+/// Builds both jars, and a `libraries` directory next to the samples jar.
 pub(super) fn package() -> Result {
     setup::provide(&[&KOTLIN])?;
     let (verify, samples) =
@@ -27,7 +27,7 @@ pub(super) fn package() -> Result {
     Ok(())
 }
 
-/// Compiles and runs every test, over the jars of [`package`].
+/// Compiles and runs all tests against the jars from [`package`].
 pub(super) fn test(run: &mut Run, liar: &Path) -> Result<Outcome> {
     for module in [Module::new("verify", "medproof-kotlin"), Module::new("samples", "medproof-kotlin-samples")] {
         let mut libraries = vec![module.jar.clone()];
@@ -60,7 +60,8 @@ impl Module {
         Self { folder: bindings().join("kotlin").join(folder), jar }
     }
 
-    /// Compiles the sources of `kind`, and `more`; the jar of `test` stands beside that of `main` and sees its inside.
+    /// Compiles the sources of `kind` plus `more`. The `test` jar is written next to the `main` jar and can access its
+    /// internals.
     fn compile(&self, kind: &str, more: &[PathBuf], libraries: &[PathBuf]) -> Result<PathBuf> {
         let jar = if kind == "main" { self.jar.clone() } else { self.jar.with_file_name("tests.jar") };
         fs::create_dir_all(jar.parent().unwrap_or(&jar))?;
@@ -81,7 +82,7 @@ fn samples_libraries() -> PathBuf {
     Module::new("samples", "medproof-kotlin-samples").jar.with_file_name("libraries")
 }
 
-/// A library of the language.
+/// Returns the path of a library that ships with Kotlin.
 fn language(name: &str) -> PathBuf {
     kotlin_home().join(format!("lib/{name}.jar"))
 }

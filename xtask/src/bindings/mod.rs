@@ -1,6 +1,6 @@
-//! The bindings for phones: one library, and the code of each language that calls it.
+//! The mobile bindings: one native library, and generated code that calls it from each language.
 //!
-//! Both are built into the target folder; nothing generated lies in the checkout.
+//! Both are built into the target directory. No generated files go into the checkout.
 
 pub(crate) mod kotlin;
 mod kotlin_npm;
@@ -19,7 +19,7 @@ use std::env::consts::{DLL_PREFIX, DLL_SUFFIX};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The library of this machine, with the names and types of its interface in it.
+/// Builds the library for the host, including the metadata that the bindings generator reads.
 pub(crate) fn library() -> Result<PathBuf> {
     let mut cargo = command::cargo();
     cargo.args(["build", "--package", "medproof-mobile", "--profile", "mobile"]);
@@ -31,7 +31,8 @@ pub(crate) fn library_name() -> String {
     format!("{DLL_PREFIX}medproof_mobile{DLL_SUFFIX}")
 }
 
-/// What an application ships of a library: without names that only the generator and a debugger read.
+/// Copies a library into `folder` without the symbols that only the generator and debuggers need, as an application
+/// would ship it.
 pub(crate) fn stripped(library: &Path, folder: &Path) -> Result<PathBuf> {
     fs::create_dir_all(folder)?;
     let result = folder.join(library.file_name().unwrap_or_default());
@@ -40,19 +41,19 @@ pub(crate) fn stripped(library: &Path, folder: &Path) -> Result<PathBuf> {
     Ok(result)
 }
 
-/// Writes the code of `language` that calls `library` into an empty `folder`.
+/// Generates the `language` bindings for `library` into an emptied `folder`.
 pub(crate) fn generate(language: &str, library: &Path, folder: &Path) -> Result {
     renew(folder)?;
     let configuration = bindings().join("uniffi.toml");
     command::run(bindgen()?.arg(language).arg(library).arg(configuration).arg(folder))
 }
 
-/// The generator; a crate of its own.
+/// Builds the bindings generator, which is a separate crate, and returns its command.
 fn bindgen() -> Result<std::process::Command> {
     Ok(command::program(&programs::build("medproof-bindgen")?.display().to_string()))
 }
 
-/// The folder of the bindings in the checkout.
+/// Returns the bindings' source directory.
 pub(crate) fn bindings() -> PathBuf {
     place::root().join("mobile-bindings")
 }
@@ -64,7 +65,7 @@ pub(crate) fn catalogue(language: &str) -> PathBuf {
     place::root().join("core/messages").join(format!("{language}.json"))
 }
 
-/// An empty folder, so that nothing of an earlier run stays.
+/// Recreates `folder` empty, so that nothing remains from an earlier run.
 pub(crate) fn renew(folder: &Path) -> Result {
     if folder.exists() {
         fs::remove_dir_all(folder)?;

@@ -1,13 +1,13 @@
-//! `cargo xtask mobile`: the static libraries for Android and iOS, and their sizes.
+//! `cargo xtask mobile`: builds the static libraries for Android and iOS and prints their sizes.
 //!
-//! A static library needs no linker of the platform, so they build anywhere. A shared library for Android
-//! needs its NDK (`mobile-bindings/android/build-aar.sh`), a framework for iOS Apple's Xcode
+//! Static libraries need no platform linker, so they build anywhere. A shared library for Android needs the NDK
+//! (`mobile-bindings/android/build-aar.sh`), and an iOS framework needs Xcode
 //! (`mobile-bindings/swift/build-xcframework.sh`).
 
 use crate::{Result, command, place, table};
 use std::fs;
 
-/// Without arguments; the other processors' targets can be named.
+/// The targets built when no arguments are given.
 const USUAL: &[&str] = &["aarch64-linux-android", "aarch64-apple-ios", "aarch64-apple-ios-sim"];
 
 pub(crate) fn task(targets: &[&str]) -> Result {
@@ -36,7 +36,7 @@ fn build(target: &str) -> Result<Vec<String>> {
     Ok(vec![target.to_owned(), bytes.len().to_string(), members(&bytes).to_string(), shown])
 }
 
-/// The members of an archive, each after a header of 60 bytes that ends in its length and a mark.
+/// Counts the members of an `ar` archive. Each has a 60-byte header that ends with its length and a marker.
 fn members(archive: &[u8]) -> usize {
     const HEADER_LEN_BYTES: usize = 60;
     let (mut rest, mut count) = (archive.get(8..).unwrap_or_default(), 0);

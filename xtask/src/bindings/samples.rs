@@ -1,4 +1,4 @@
-//! The samples of each language against a real node: every outcome of its `demo.json`, then the same offline.
+//! Runs each language's sample against a real node for every outcome in its `demo.json`, then repeats this offline.
 
 use super::{kotlin, python, renew, swift};
 use crate::demonstration::{self, DemoNode};
@@ -8,16 +8,16 @@ use crate::{Result, command, place};
 use std::fs;
 use std::process::Command;
 
-/// A sample program of one language.
+/// The sample program of one language.
 pub(crate) struct Sample {
     pub(crate) language: &'static str,
     pub(crate) build: fn() -> Result,
     pub(crate) program: fn() -> Command,
-    /// The ten lines with which somebody begins; it takes the node's address.
+    /// The ten-line quick-start program. It takes the node's URL.
     pub(crate) first: fn() -> Command,
 }
 
-/// Runs the samples of every language that is here.
+/// Runs the samples of every installed language.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if (SWIFT.present)() {
         return check(run, &[python::SAMPLE, kotlin::SAMPLE, swift::SAMPLE]);
@@ -26,7 +26,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     check(run, &[python::SAMPLE, kotlin::SAMPLE])
 }
 
-/// Asks a node of this machine about everything; then, when it is gone, what was saved.
+/// Runs the samples against a local node, then stops the node and runs them against the saved proofs.
 pub(crate) fn check(run: &mut Run, samples: &[Sample]) -> Result<Outcome> {
     samples.iter().try_for_each(|sample| (sample.build)())?;
     let node = DemoNode::start()?;
@@ -49,7 +49,7 @@ pub(crate) fn check(run: &mut Run, samples: &[Sample]) -> Result<Outcome> {
     Ok(Outcome::Passed)
 }
 
-/// Runs each language's first lines as they are, in a folder with a demonstration's anchor.
+/// Runs each language's quick-start program unchanged, in a directory with the demo's anchor.
 fn begin(samples: &[Sample], address: &str) -> Result {
     let folder = place::target().join("samples/first");
     renew(&folder.join("target/demo"))?;
@@ -63,7 +63,7 @@ fn begin(samples: &[Sample], address: &str) -> Result {
     Ok(())
 }
 
-/// Each outcome that a sample finds as stated is a case of the suite.
+/// Runs a sample and counts each outcome that it confirms as a case of the suite.
 fn count(run: &mut Run, sample: &mut Command, suite: &str) -> Result {
     match run.count(sample, suite, |line| line.starts_with("as stated"))? {
         0..FEWEST_OUTCOMES => Err(format!("{suite}: fewer than {FEWEST_OUTCOMES} outcomes were checked").into()),
@@ -71,8 +71,8 @@ fn count(run: &mut Run, sample: &mut Command, suite: &str) -> Result {
     }
 }
 
-/// What is said of the pack of the first lines.
+/// The expected output of the quick-start programs.
 const FIRST_ANSWER: &str = "This code is registered and not yet given out";
 
-/// What the demonstration has.
+/// The number of outcomes in the demo.
 const FEWEST_OUTCOMES: usize = 10;

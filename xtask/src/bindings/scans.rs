@@ -1,4 +1,4 @@
-//! The scans of bug reports, each asked about in Rust, npm, Python, over HTTP and on the command line.
+//! Runs the scans from bug reports through Rust, npm, Python, HTTP and the command line.
 
 use super::python;
 use crate::setup::{self, Part};
@@ -7,10 +7,10 @@ use crate::{Result, command, npm, place, programs};
 use std::env;
 use std::path::PathBuf;
 
-/// What the clients need.
+/// The tools that the clients need.
 pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING];
 
-/// Fails if a client reads a scan otherwise than the table or than Rust.
+/// Fails if a client's reading of a scan differs from the table or from Rust.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let tests = place::root().join("tests");
     let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| "../../shared/suites".into(), PathBuf::from);

@@ -1,4 +1,4 @@
-//! Swift: the package with what is built and generated beside its sources, then its tests.
+//! The Swift package: assembles its sources with the built and generated files, then runs its tests.
 
 use super::samples::{self, Sample};
 use super::{CATALOGUES, bindings, catalogue, generate, library, renew};
@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// `cargo xtask swift`: installs Swift if it is not there, and runs every Swift test.
+/// `cargo xtask swift`: installs Swift if necessary and runs all Swift tests.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     refuse(arguments)?;
     let mut run = Run::begin()?;
@@ -21,12 +21,12 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     end
 }
 
-/// As [`task`], but skipped where there is no Swift: it is a large download.
+/// Runs the tests like [`task`], but skips them if Swift is not installed, because it is a large download.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     if !(SWIFT.present)() {
         return Ok(Outcome::Skipped("no Swift compiler; `cargo xtask swift` installs one (444 MB)".into()));
     }
-    // It runs on a Mac only; that it is a script is seen here.
+    // The script runs only on a Mac, so just check its syntax here.
     command::run(command::program("sh").arg("-n").arg(bindings().join("swift/build-xcframework.sh")))?;
     let package = assemble()?;
     let mut swift = setup::swift(&folders(), &["test", "--disable-sandbox", "--package-path"]);
@@ -34,7 +34,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     run.check(&mut swift)
 }
 
-/// The package's command line program.
+/// The package's command-line program.
 pub(crate) const SAMPLE: Sample = Sample { language: "Swift", build, program, first };
 
 fn build() -> Result {
@@ -57,18 +57,18 @@ fn run(product: &str) -> Command {
     swift
 }
 
-/// Times verdicts over `fixture`; not among the tests.
+/// Returns the command that times verdicts on `fixture`. It is not part of the tests.
 pub(crate) fn timing(fixture: &Path) -> Result<Command> {
     let package = assemble()?;
     let arguments = ["test", "--configuration", "release", "--disable-sandbox", "--filter", "TimingTests"];
     let mut swift = setup::swift(&folders(), &arguments);
     swift.arg("--package-path").arg(package).env("MEDPROOF_FIXTURE", fixture);
-    // Every test is listed first, and some read the vectors for that.
+    // All tests are enumerated first, and some read the vectors to do so.
     swift.env("MEDPROOF_CHECKOUT", place::root());
     Ok(swift)
 }
 
-/// What the compiler's system must see.
+/// Returns the directories that must be visible in the compiler's environment.
 fn folders() -> [PathBuf; 2] {
     [place::target(), place::root()]
 }
@@ -77,7 +77,7 @@ fn package() -> PathBuf {
     place::target().join("swift")
 }
 
-/// Copies the package's sources and puts beside them what an application gets with them.
+/// Copies the package's sources and adds the generated code, the messages and the native library.
 fn assemble() -> Result<PathBuf> {
     let package = package();
     let sources = package.join("Sources");

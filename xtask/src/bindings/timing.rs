@@ -1,11 +1,11 @@
-//! First and next verdict through the bindings, beside the same natively.
+//! Compares the time of the first and later verdicts through the bindings with native code.
 
 use super::{kotlin, python, swift};
 use crate::setup::SWIFT;
 use crate::{Result, command};
 use std::path::Path;
 
-/// Prints a line for each language; `fixture` is what `bench_fixture` wrote.
+/// Prints one line per language. `fixture` is the file that `bench_fixture` wrote.
 pub(crate) fn compare(fixture: &Path) -> Result {
     let mut native = command::cargo();
     native.args(["run", "--quiet", "--profile", "mobile", "--package", "medproof-mobile", "--example", "timing", "--"]);

@@ -1,11 +1,11 @@
-//! The bytes that an application gains by the library, and their bound.
+//! The size that the library adds to an application, and its limit.
 
 use super::{library, stripped};
 use crate::stage::{Outcome, Run};
 use crate::{Result, place, table};
 use std::fs;
 
-/// The most that the stripped library of this machine may weigh.
+/// The maximum size of the stripped host library, in bytes.
 const BOUND: u64 = 1_500_000;
 
 pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {

@@ -1,17 +1,17 @@
-//! Other people's projects: bundlers, a page without one, Node, React and Vue, each built and run with the package.
+//! Builds and runs sample consumers of the package: bundlers, a page without a bundler, Node, React and Vue.
 
 use crate::setup::{self, Part};
 use crate::stage::{Outcome, Run};
 use crate::{Result, bindings, command, demonstration, place, programs, web};
 use std::path::Path;
 
-/// What building and running them needs.
+/// The tools needed to build and run the consumers.
 pub(crate) const NEEDS: &[&Part] =
     &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::CONSUMER_PACKAGES, &setup::BROWSER];
 
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let site = web::build()?;
-    // Building the pages built the package.
+    // Building the pages has already built the package.
     let package = place::target().join("npm/verify");
     super::reference::write(&package)?;
     unpack(&super::pack(&package)?)?;
@@ -24,7 +24,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     run.check(&mut node)
 }
 
-/// Puts the packed package where npm would: beside the packages of the lock file, which cannot name it.
+/// Unpacks the tarball into `node_modules`, because the lock file cannot list it.
 fn unpack(tarball: &Path) -> Result {
     let installed = place::consumers().join("node_modules/@medproof/verify");
     bindings::renew(&installed)?;

@@ -1,4 +1,4 @@
-//! The npm package `@medproof/verify`: built into the target folder, from the crate `wasm` and the sources in
+//! The npm package `@medproof/verify`, built into the target directory from the `wasm` crate and the sources in
 //! `wasm/npm`.
 
 pub(crate) mod consumers;
@@ -15,10 +15,10 @@ use crate::{Result, bindings, command, made, place, programs, size};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// What the build needs.
+/// The tools needed to build the package.
 pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
 
-/// What timing it in a browser needs.
+/// The tools needed to benchmark the package in a browser.
 pub(crate) const BENCH_NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
 /// `cargo xtask npm`: builds the package and packs it as npm would publish it.
@@ -32,14 +32,14 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// Builds the package, if it is not there as its sources are; answers the folder that holds it, ready to be packed.
+/// Builds the package if it is out of date, and returns its directory, ready for packing.
 pub(crate) fn build() -> Result<PathBuf> {
     let package = place::target().join("npm/verify");
     made::once(&package, &read_by_build(), || build_into(&package))?;
     Ok(package)
 }
 
-/// What the package is made from. The crates that `core` uses are named in the lock file.
+/// Returns the build's inputs. The lock file covers the crates that `core` depends on.
 pub(crate) fn read_by_build() -> Vec<PathBuf> {
     let names = [
         ".cargo",
@@ -76,8 +76,8 @@ fn build_into(package: &Path) -> Result {
     Ok(())
 }
 
-/// One short script for each entry, and what several of them share in scripts of its own: an error is of one class,
-/// wherever it was imported from.
+/// Bundles one script per entry point, with shared code in separate chunks. An error therefore has the same class
+/// whichever entry point it was imported from.
 fn bundle(package: &Path) -> Result {
     let mut esbuild = command::program(&tool(".bin/esbuild").display().to_string());
     esbuild.args(ENTRIES).args(["--bundle", "--splitting", "--minify", "--format=esm", "--target=es2022"]);
@@ -85,7 +85,7 @@ fn bundle(package: &Path) -> Result {
     command::run(esbuild.current_dir(package))
 }
 
-/// Builds the crate as wasm called `name` with its glue, and makes it small.
+/// Builds the crate as a wasm module called `name` with its glue code, and optimises it for size.
 pub(crate) fn glue_into(folder: &Path, name: &str, features: &[&str]) -> Result {
     glue(folder, name, features)?;
     let wasm = folder.join(format!("{name}_bg.wasm"));
@@ -94,14 +94,14 @@ pub(crate) fn glue_into(folder: &Path, name: &str, features: &[&str]) -> Result 
     Ok(())
 }
 
-/// Builds the crate as wasm called `name`, with the scripts through which JavaScript calls it.
+/// Builds the crate as a wasm module called `name`, with its JavaScript glue code.
 fn glue(folder: &Path, name: &str, features: &[&str]) -> Result {
     let glue = programs::build(programs::GLUE)?.display().to_string();
     let compiled = size::compile("medproof-wasm", features, None)?;
     command::run(command::program(&glue).arg(compiled).arg(folder).arg(name))
 }
 
-/// Packs the package as npm would publish it; answers the file.
+/// Packs the package as npm would publish it, and returns the tarball's path.
 pub(crate) fn pack(package: &Path) -> Result<PathBuf> {
     let folder = place::target().join("npm");
     let mut npm = command::program("npm");
@@ -110,14 +110,14 @@ pub(crate) fn pack(package: &Path) -> Result<PathBuf> {
     Ok(folder.join(name.trim()))
 }
 
-/// The bytes of the wasm as a script.
+/// Returns a script that embeds the wasm module as base64.
 fn inlined(glue: &Path) -> Result<String> {
     let program = "process.stdout.write(require('node:fs').readFileSync(process.argv[1]).toString('base64'))";
     let base64 = command::answer(command::program("node").args(["-e", program]).arg(glue.join(WASM)))?;
     Ok(format!("export const WASM: string =\n  \"{base64}\";\n"))
 }
 
-/// A script of the packages of the Node tests.
+/// Returns the path of a tool in the Node tests' `node_modules`.
 pub(crate) fn tool(path: &str) -> PathBuf {
     place::node_tests().join("node_modules").join(path)
 }
@@ -126,14 +126,14 @@ fn sources() -> PathBuf {
     place::root().join("wasm/npm")
 }
 
-/// What others import.
+/// The package's entry points.
 const ENTRIES: &[&str] =
     &["src/index.ts", "src/full.ts", "src/node.js", "src/inline.ts", "src/flow/index.ts", "src/explain.ts"];
 
-/// What everybody loads.
+/// The default build, which every consumer loads.
 pub(crate) const SMALL: &str = "medproof_wasm";
 
-/// As wasm-bindgen names its file.
+/// The file name that wasm-bindgen gives the default build.
 const WASM: &str = "medproof_wasm_bg.wasm";
 
 /// The build that also reads bundles and disclosed records.

@@ -1,15 +1,16 @@
-//! The reference of the npm package, made from its types.
+//! The npm package's API reference, generated from its types.
 
 use crate::{Result, command, place};
 use std::path::{Path, PathBuf};
 
-/// What others may import, as modules of the reference.
+/// The public modules that the reference covers.
 const MODULES: &[&str] = &["src/index.ts", "src/full.ts", "src/flow/index.ts", "src/explain.ts"];
 
-/// In what the examples of the README are written.
+/// The languages of the README's code examples.
 const LANGUAGES: &[&str] = &["js", "sh", "html", "jsx", "vue"];
 
-/// Writes the reference of the built package; answers its folder. What a type names and does not document is an error.
+/// Writes the reference of the built package and returns its directory. A referenced type that is not documented is an
+/// error.
 pub(crate) fn write(package: &Path) -> Result<PathBuf> {
     let folder = place::target().join("npm/api");
     let mut typedoc = command::program("node");

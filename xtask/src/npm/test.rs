@@ -1,11 +1,11 @@
-//! The packed package as others get it: the shared vectors in Node and in a browser, and its types.
+//! Tests of the packed package as users install it: the shared vectors in Node and in a browser, and its types.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, bindings, command, made, place, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Installs the packed package into a consumer's folder and runs every test of it there.
+/// Installs the packed package into a consumer directory and runs all its tests there.
 pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     let consumer = install()?;
     let messages = with_messages()?;
@@ -20,7 +20,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     run.check(&mut node)
 }
 
-/// Builds the wasm with exports for every message, once a run; answers its folder.
+/// Builds the wasm module with exports for every message, once per run, and returns its directory.
 pub(crate) fn with_messages() -> Result<PathBuf> {
     // Cargo writes each of these builds to the same file, so the package must be finished first.
     super::build()?;
@@ -31,7 +31,7 @@ pub(crate) fn with_messages() -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// A folder outside the checkout in which nothing but the package can be found.
+/// Installs the package into a directory outside the checkout that has no other dependencies.
 pub(crate) fn install() -> Result<PathBuf> {
     let tarball = super::pack(&super::build()?)?;
     let consumer = place::target().join("npm/consumer");

@@ -1,4 +1,4 @@
-//! That `wasm-pack` builds from the crate what is in the package: others may take it instead of this project's tasks.
+//! Checks that `wasm-pack` produces the same files as our own build, so that others can use it instead.
 
 use super::{SMALL, glue};
 use crate::bindings::renew;
@@ -21,7 +21,7 @@ pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
         .arg(&theirs)
         .arg(place::root().join("wasm"));
     wasm_pack.args(["--", "--locked"]).args(reproduce::without_home(setup::WASM)?);
-    // What the developer's shell sets would hide what `.cargo/config.toml` sets.
+    // Variables from the developer's shell would override `.cargo/config.toml`.
     wasm_pack.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     command::run(wasm_pack.env("CARGO_TARGET_DIR", place::target()))?;
     let mut files = 0;

@@ -1,16 +1,16 @@
-//! What a page loads to use the package, and its bound.
+//! The download size of the package, and its limit.
 
 use crate::stage::{Outcome, Run};
 use crate::{Result, place, size, table};
 use std::fs;
 use std::path::Path;
 
-/// The most that wasm and scripts may weigh together, compressed as servers do it. Names and timelines are read by the same file:
-/// in one of their own they cost 98 KB more.
+/// The maximum gzipped size of the wasm module and scripts together. The same module also reads names and timelines,
+/// because a separate one would add 98 KB.
 const BOUND_GZIP: u64 = 150 * 1024;
 
-/// The most that the widget's script may weigh more than the package in it. It is one file, with both languages: a browser
-/// holds a page's own script against its hash, but not what that script imports.
+/// The maximum gzipped size that the widget's script may add to the package. The widget is one file with both
+/// languages, because browsers check the integrity hash of a script but not of its imports.
 const WIDGET_GZIP: u64 = 40 * 1024;
 
 pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
@@ -22,7 +22,7 @@ pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
     Ok(Outcome::Passed)
 }
 
-/// The widget's script beside the package that it contains, and its bound.
+/// Prints the widget's size, and checks how much it adds to the package.
 pub(crate) fn widget(site: &Path) -> Result {
     let folder = site.join("widget/v1");
     let sizes = |file: &str| size::measure(&folder.join(file));
@@ -43,7 +43,7 @@ pub(crate) fn widget(site: &Path) -> Result {
     Ok(())
 }
 
-/// Prints the bytes of each file; answers all of them by gzip.
+/// Prints the size of each file and returns the gzipped total.
 pub(super) fn print(package: &Path) -> Result<u64> {
     let mut together = [0; 3];
     let mut rows = Vec::new();
@@ -58,7 +58,8 @@ pub(super) fn print(package: &Path) -> Result<u64> {
     Ok(gzip)
 }
 
-/// What a page loads for the verifier alone, without the network flow: the wasm, the script, and what it imports.
+/// Returns the files that a page loads for the verifier without the network flow: the wasm module, the script and its
+/// imports.
 fn loaded(dist: &Path) -> Result<Vec<String>> {
     let mut files = vec![super::WASM.to_owned(), "index.js".to_owned()];
     let script = fs::read_to_string(dist.join("index.js"))?;

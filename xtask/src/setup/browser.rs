@@ -1,4 +1,4 @@
-//! Chromium with its driver, Firefox, and a font for Chinese, and Debian packages in general.
+//! Installation of Chromium with its driver, Firefox, a Chinese font, and Debian packages in general.
 
 use super::{Installed, Part};
 use crate::{Result, command};
@@ -6,11 +6,11 @@ use crate::{Result, command};
 pub(crate) const BROWSER: Part = Part {
     name: "browser",
     about: "tests in a browser",
-    // Without Firefox its tests say that they were skipped.
+    // Firefox is optional: its tests are reported as skipped without it.
     present: || has("chromium") && has("chromedriver") && has_chinese_font(),
     install: || {
         let end = apt_install(&["chromium", "chromium-driver", "firefox-esr", "fontconfig", "fonts-wqy-microhei"])?;
-        // Quicker, but not in every release of Debian. Without it the tests take the whole browser.
+        // The headless shell is faster, but not every Debian release has it. The tests fall back to the full browser.
         if matches!(end, Installed::Done) && apt_install(&["chromium-headless-shell"]).is_err() {
             println!("  without chromium-headless-shell the tests in a browser take longer");
         }
@@ -18,7 +18,7 @@ pub(crate) const BROWSER: Part = Part {
     },
 };
 
-/// Installs Debian packages where this user may; else answers the command that does.
+/// Installs Debian packages if this user is allowed to. Otherwise returns the command to run by hand.
 pub(super) fn apt_install(packages: &[&str]) -> Result<Installed> {
     if !command::is_root() || !has("apt-get") {
         let command = format!("sudo apt-get install --no-install-recommends {}", packages.join(" "));
@@ -28,14 +28,15 @@ pub(super) fn apt_install(packages: &[&str]) -> Result<Installed> {
     install.env("DEBIAN_FRONTEND", "noninteractive");
     install.args(["install", "--yes", "--quiet", "--no-install-recommends"]).args(packages);
     if command::run(&mut install).is_err() {
-        // A new machine has no list of packages, or an old one.
+        // A new machine may have a missing or outdated package list.
         command::run(command::program("apt-get").args(["update", "--quiet"]))?;
         command::run(&mut install)?;
     }
     Ok(Installed::Done)
 }
 
-/// Without one every Chinese letter is the same small box: no picture shows a fault, and no line is as long as for a reader.
+/// Returns true if a Chinese font is installed. Without one, every character renders as the same small box, so
+/// screenshots and line lengths are misleading.
 fn has_chinese_font() -> bool {
     let fonts = command::answer(command::program("fc-list").arg(":lang=zh"));
     fonts.is_ok_and(|fonts| !fonts.trim().is_empty())

@@ -1,4 +1,4 @@
-//! The way without rustup's downloads: Debian's `rustc-web` builds the standard library from source.
+//! A fallback for when rustup cannot download: Debian's `rustc-web` builds the standard library from source.
 
 use super::Installed;
 use super::browser::apt_install;
@@ -8,7 +8,7 @@ use std::process::Command;
 
 const PACKAGES: &[&str] = &["rustc-web", "cargo-web", "rust-web-src"];
 
-/// Whether Debian's compiler and its library's source are installed.
+/// Returns true if Debian's compiler and the source of its standard library are installed.
 pub(super) fn is_installed() -> bool {
     command::succeeds(command::program("dpkg").arg("--status").args(PACKAGES))
 }
@@ -17,7 +17,7 @@ pub(super) fn install() -> Result<Installed> {
     apt_install(PACKAGES)
 }
 
-/// Debian's cargo with Debian's compiler, and a linker for wasm.
+/// Creates a command for Debian's cargo and compiler, with a wasm linker.
 pub(super) fn cargo() -> Result<Command> {
     let mut cargo = command::program("/usr/bin/cargo");
     cargo
@@ -30,12 +30,12 @@ pub(super) fn cargo() -> Result<Command> {
     Ok(cargo)
 }
 
-/// What cargo builds itself for `target`.
+/// Returns the `-Z build-std` arguments for `target`.
 pub(super) fn build_std(target: &str) -> &'static [&'static str] {
     if target == super::BARE { &["-Z", "build-std=core,alloc"] } else { &["-Z", "build-std=std,panic_abort"] }
 }
 
-/// The `rust-lld` that comes with every rustup toolchain.
+/// Returns the path of `rust-lld`, which ships with every rustup toolchain.
 fn linker() -> Result<String> {
     let sysroot = command::answer(command::program("rustc").args(["--print", "sysroot"]))?;
     let about = command::answer(command::program("rustc").arg("-vV"))?;

@@ -1,10 +1,10 @@
-//! ICU4C, the library with which Android compiles regular expressions.
+//! ICU4C, the library that Android uses to compile regular expressions.
 
 use super::Part;
 use super::browser::apt_install;
 use crate::command;
 
-/// The development package is the one whose name has no version in it.
+/// Installs the development package, because its name contains no version.
 pub(crate) const ICU: Part =
     Part { name: "icu", about: "the app's regular expressions", present, install: || apt_install(&["libicu-dev"]) };
 

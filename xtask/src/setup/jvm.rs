@@ -1,4 +1,4 @@
-//! A Java development kit and Maven, which brings the Kotlin compiler.
+//! A JDK and Maven, which downloads the Kotlin compiler.
 
 use super::Part;
 use super::browser::apt_install;

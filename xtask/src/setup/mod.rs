@@ -1,6 +1,7 @@
-//! `cargo xtask setup`: what the tasks need beyond cargo, in parts that are installed once and kept.
+//! `cargo xtask setup`: installs the tools that the tasks need besides cargo. Each part is installed once and then
+//! reused.
 //!
-//! A part that is there costs nothing, so set-up may run before every task.
+//! An installed part costs nothing to check, so set-up can run before every task.
 
 mod browser;
 mod cargo_tools;
@@ -33,21 +34,21 @@ pub(crate) use swift::{SWIFT, swift};
 use crate::{Result, table};
 use std::time::Instant;
 
-/// One thing that set-up provides.
+/// A tool or package that set-up can install.
 pub(crate) struct Part {
     pub(crate) name: &'static str,
-    /// For what it is needed.
+    /// The purpose that the part is needed for.
     pub(crate) about: &'static str,
-    /// Whether it is there, in the right version; quick.
+    /// Returns true if the right version is installed. It must be fast.
     pub(crate) present: fn() -> bool,
-    /// Brings it here; its output is shown.
+    /// Installs the part, with its output shown.
     pub(crate) install: fn() -> Result<Installed>,
 }
 
-/// How an installation that did not fail ended.
+/// The outcome of an installation that did not fail.
 pub(crate) enum Installed {
     Done,
-    /// This user may not install it: the command that does.
+    /// The user lacks the permission to install it. Holds the command to run by hand.
     ByHand(String),
 }
 
@@ -78,7 +79,7 @@ const PARTS: &[&Part] = &[
     &MUSL,
 ];
 
-/// Provides all parts, or those named.
+/// Installs all parts, or the named ones.
 pub(crate) fn task(names: &[&str]) -> Result {
     if let Some(unknown) = names.iter().find(|name| !PARTS.iter().any(|part| part.name == **name)) {
         let rows: Vec<_> = PARTS.iter().map(|part| vec![part.name.to_owned(), part.about.to_owned()]).collect();
@@ -90,7 +91,7 @@ pub(crate) fn task(names: &[&str]) -> Result {
     provide(&chosen)
 }
 
-/// Provides `parts`. What needs another user's rights is collected, so that one failure names all of it.
+/// Installs any missing `parts`. Commands that need more privileges are collected and reported in one error.
 pub(crate) fn provide(parts: &[&Part]) -> Result {
     let mut by_hand = Vec::new();
     for (number, part) in parts.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The C compiler for programs that need no library of the machine they run on.
+//! The C compiler for fully static binaries.
 
 use super::Part;
 use super::browser::apt_install;

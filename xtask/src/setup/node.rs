@@ -1,4 +1,4 @@
-//! The packages of the Node tests, `wasm-opt` among them, and those of the pages.
+//! The npm packages for the Node tests (including `wasm-opt`) and for the pages.
 
 use super::{Installed, Part};
 use crate::{Result, command, place};
@@ -26,7 +26,7 @@ pub(crate) const CONSUMER_PACKAGES: Part = Part {
     install: || npm_ci(&place::consumers()),
 };
 
-/// Whether the packages are those of the committed lock file.
+/// Returns true if the installed packages match the committed lock file.
 fn is_current(folder: &Path) -> bool {
     let lock = fs::read(folder.join(LOCK));
     lock.is_ok_and(|lock| fs::read(folder.join(INSTALLED)).is_ok_and(|installed| installed == lock))

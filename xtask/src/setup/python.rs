@@ -1,5 +1,5 @@
-//! A Python with the package `cryptography`: the machine's own, else one in the kept tools folder; and one to
-//! install the project's own package into.
+//! Python environments: one with the `cryptography` package (the system's, or else one in the tools directory), and one
+//! to install the project's own package into.
 
 use super::{Installed, Part};
 use crate::{Result, command, place};
@@ -20,12 +20,12 @@ pub(crate) const PYTHON_PACKAGING: Part = Part {
     install: install_packaging,
 };
 
-/// The interpreter of the folder into which the Python package is installed.
+/// Creates a command for the interpreter that the Python package is installed into.
 pub(crate) fn package_python() -> Command {
     command::program(&packaging().join("bin/python").display().to_string())
 }
 
-/// The interpreter that has what the second verifier needs.
+/// Creates a command for an interpreter that can run the second verifier.
 pub(crate) fn python() -> Result<Command> {
     let candidates = [PathBuf::from("python3"), kept().join("bin/python")];
     let able = candidates
@@ -62,5 +62,5 @@ fn kept() -> PathBuf {
 /// Names, versions and hashes of the packages for [`PYTHON_PACKAGING`].
 const PACKAGES: &str = include_str!("../../python.txt");
 
-/// A copy of [`PACKAGES`] as they were installed.
+/// A copy of [`PACKAGES`] from the last installation.
 const INSTALLED: &str = "installed.txt";

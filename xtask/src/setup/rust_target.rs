@@ -1,12 +1,12 @@
-//! The Rust targets for the web and for nothing at all, by rustup or else by Debian's compiler.
+//! The Rust targets for the web and for bare metal, installed with rustup or else through Debian's compiler.
 
 use super::{Installed, Part, debian_rust};
 use crate::{Result, command};
 use std::process::Command;
 
-/// The web.
+/// The target for the web.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
-/// A machine without a standard library.
+/// A target without a standard library.
 pub(crate) const BARE: &str = "wasm32v1-none";
 
 pub(crate) const WASM_TARGET: Part =
@@ -19,7 +19,7 @@ pub(crate) const BARE_TARGET: Part = Part {
     install: || add(BARE),
 };
 
-/// `cargo VERB` for `target`, with whichever compiler has it.
+/// Creates a `cargo VERB` command for `target`, using whichever compiler supports it.
 pub(crate) fn cargo_for(target: &str, verb: &str) -> Result<Command> {
     let mut cargo = if has_library(target) { command::cargo() } else { debian_rust::cargo()? };
     let build_std = if has_library(target) { &[][..] } else { debian_rust::build_std(target) };
@@ -31,7 +31,7 @@ fn present(target: &str) -> bool {
     has_library(target) || debian_rust::is_installed()
 }
 
-/// Whether the compiler that cargo runs has a built library for `target`.
+/// Returns true if cargo's compiler has a prebuilt standard library for `target`.
 pub(crate) fn has_library(target: &str) -> bool {
     let mut rustc = command::program("rustc");
     let folder = command::answer(rustc.args(["--print", "target-libdir", "--target", target]));

@@ -1,4 +1,4 @@
-//! What rustup has: the nightly compiler, and components of it and of the compiler in use.
+//! Parts from rustup: the nightly compiler, and components of both toolchains.
 
 use super::{Installed, Part};
 use crate::{Result, command};

@@ -1,4 +1,4 @@
-//! PostgreSQL, nginx and an S3 server. Tests start their own of each, and say which they skipped for lack of one.
+//! PostgreSQL, nginx and an S3 server. Tests start their own instances, and report a skip if one is not installed.
 
 use super::{Installed, Part, browser::apt_install};
 use crate::{Result, command, place};
@@ -27,7 +27,7 @@ fn install() -> Result<Installed> {
     Ok(Installed::Done)
 }
 
-/// The Debian packages that are missing.
+/// Returns the missing Debian packages.
 fn packages() -> Vec<&'static str> {
     let mut versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let postgres = versions.any(|version| version.path().join("bin/initdb").exists()) || has("initdb", "--version");

@@ -1,4 +1,4 @@
-//! Swift: the machine's own, else Debian 13's in a folder of its own among the kept tools.
+//! Swift: the system's installation, or else Debian 13's in a chroot in the tools directory.
 
 use super::browser::apt_install;
 use super::{Installed, Part};
@@ -9,12 +9,12 @@ use std::process::Command;
 pub(crate) const SWIFT: Part =
     Part { name: "swift", about: "Swift", present: || has_swift() || done().exists(), install };
 
-/// The release whose `swiftlang` is used.
+/// The Debian release whose `swiftlang` package is used.
 const RELEASE: &str = "trixie";
 const PACKAGES: &[&str] = &["swiftlang", "libc6-dev", "libstdc++-14-dev", "gcc", "binutils"];
 
-/// Shows `$folders` and `/proc` inside the folder of that system, for this command only, and runs the command there: in the folder
-/// in which it was called, if that is shown.
+/// A script that mounts `/proc` and the given directories in the chroot for one command, then runs the command there.
+/// It keeps the current directory if that is mounted.
 const INSIDE: &str = r#"
 system=$1; count=$2; shift 2
 mount -t proc proc "$system/proc"
@@ -25,7 +25,7 @@ done
 exec chroot "$system" sh -c 'cd "$0" 2> /dev/null || cd /; exec "$@"' "$PWD" "$@"
 "#;
 
-/// `swift ARGUMENTS`, which sees `folders` under their own names.
+/// Creates a `swift ARGUMENTS` command that sees `folders` at their usual paths.
 pub(crate) fn swift(folders: &[PathBuf], arguments: &[&str]) -> Command {
     if has_swift() {
         let mut swift = command::program("swift");
@@ -69,7 +69,7 @@ fn system() -> PathBuf {
     place::tools().join("swift")
 }
 
-/// Written when everything is installed: a download may break off.
+/// Returns the marker file that is written once installation is complete, since a download may be interrupted.
 fn done() -> PathBuf {
     system().join("etc/medproof-swift")
 }

@@ -1,4 +1,4 @@
-//! Fields of requests and answers, one after another.
+//! Sequential encoding of request and response fields.
 
 use crate::{
     plain::{Problem, policy},
@@ -6,7 +6,7 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// Reads a request from the front.
+/// A cursor over the fields of a request.
 pub(super) struct Request<'a> {
     rest: &'a [u8],
 }
@@ -68,7 +68,7 @@ impl<'a> Request<'a> {
     }
 }
 
-/// Writes an answer.
+/// A buffer for building a response.
 pub(super) struct Answer {
     bytes: Vec<u8>,
 }
@@ -100,7 +100,7 @@ impl Answer {
     }
 }
 
-/// The request ends early or holds no text where it should.
+/// The request is truncated or contains invalid UTF-8.
 pub(super) struct Misuse;
 
 impl From<Misuse> for Problem {

@@ -1,6 +1,6 @@
-//! The records of the data-shaped layer as fields, in the order in which they declare them.
+//! Encoding of the plain-data records, with fields in declaration order.
 //!
-//! Verdicts and readings are written as core holds them: to build the layer's records first would be code and copies.
+//! Verdicts and readings are written directly from the core types, which saves code size and copies.
 
 use super::fields::Answer;
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// Writes itself into an answer.
+/// A value that can be written to a response.
 pub(super) trait Put {
     fn put(&self, answer: &mut Answer);
 }
@@ -53,7 +53,7 @@ impl Put for u8 {
     }
 }
 
-/// As 64 bits, like every number that is no byte.
+/// Encoded as 64 bits, like every number wider than a byte.
 impl Put for i16 {
     fn put(&self, answer: &mut Answer) {
         answer.number(i64::from(*self).cast_unsigned());

@@ -1,4 +1,4 @@
-//! What a message from a node, or a carried one, says about a scan, and how much that is worth.
+//! Evaluation and ranking of proofs, whether from a node or carried.
 
 use super::Finding;
 use crate::{
@@ -8,16 +8,16 @@ use crate::{
 };
 use alloc::string::String;
 
-/// How good an answer is: what a quorum signed before what was refused, and current before old.
+/// The quality of a response. Certified ranks above rejected, and fresh above old.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
-    /// It proves nothing.
+    /// The response proves nothing.
     Refused,
-    /// Signed, and too old; or signed, and it leaves open how the scan is to be read.
+    /// Certified, but either too old or unable to resolve an ambiguous scan.
     Old,
-    /// Fresh, under an older header than the newest trusted one.
+    /// Fresh, but under an older header than the newest trusted one.
     Behind,
-    /// No other node can say more: fresh and newest, or evidence of a fork.
+    /// Fresh and under the newest header, or evidence of a fork. No other node can improve on it.
     Newest,
 }
 
@@ -32,7 +32,7 @@ impl Rank {
         } else if is_signed && is_fresh {
             Self::Behind
         } else if is_signed || verdict.identifier == Identifier::Ambiguous {
-            // A refused proof leaves no scan ambiguous: this one was signed.
+            // A rejected proof never yields an ambiguous verdict, so this one was certified.
             Self::Old
         } else {
             Self::Refused
@@ -40,23 +40,23 @@ impl Rank {
     }
 }
 
-/// Why another node should be asked, as a stable code; nothing if none can say more.
+/// Returns the reason code for trying another node, or `None` if no node can do better.
 pub(super) fn doubt(verdict: &verdict::Verdict) -> Option<&'static str> {
     let is_open = Rank::of(verdict) < Rank::Newest;
     is_open.then(|| verdict.reasons.first().copied().unwrap_or(verdict.trust.name()))
 }
 
-/// What a node's answer amounts to.
+/// The evaluation of a node's response.
 #[derive(Debug)]
 pub(super) struct Judged {
     pub(super) rank: Rank,
-    /// Nothing if it does not answer the question.
+    /// `None` if the response does not answer the query.
     pub(super) finding: Option<Finding>,
-    /// Why another node should be asked, as a stable code.
+    /// The reason code for trying another node.
     pub(super) doubt: Option<&'static str>,
 }
 
-/// The answer about one scan from a proof, a bucket or a bundle, whichever the bytes say that they are.
+/// Verifies one scan against a proof, bucket or bundle, depending on the message type.
 pub(super) fn judge(
     client: &mut Client,
     scan: &str,
@@ -69,7 +69,7 @@ pub(super) fn judge(
     if !is_bucket
         && !is_bundle
         && let Some(settled) = client.judge_all(&[String::from(scan)], message, now_ms, policy).0.pop()
-        // What was kept may be about the scan as it stands alone.
+        // A stored proof may cover only the scan's primary reading.
         && (policy.mode == Mode::Online || settled.verdict.trust.name() != "invalid")
     {
         let Settled { verdict, reading, code } = Settled::from(&settled);
@@ -85,7 +85,7 @@ pub(super) fn judge(
     (verdict, finding)
 }
 
-/// A verdict about the scan's first reading, unless it leaves open which one counts.
+/// Builds a finding for the scan's first reading. The reading is omitted if the verdict is ambiguous.
 fn as_it_stands(scan: &str, verdict: &verdict::Verdict) -> Finding {
     let is_read = verdict.identifier != Identifier::Ambiguous;
     let reading = scan_parts(&read_scan(scan, false)).2.first().filter(|_| is_read).map(Reading::from);

@@ -1,4 +1,4 @@
-//! What a node can be asked for, and the request that does so.
+//! Node queries and their HTTP requests.
 
 use crate::{plain::Client, scan::write};
 use alloc::{
@@ -13,20 +13,21 @@ use alloc::{
 pub struct Question {
     /// The node's address, as it was given.
     pub node: String,
-    /// Where the request goes: a path below that address.
+    /// The request URL, under that address.
     pub url: String,
-    /// A JSON document to post; a request without one is a GET.
+    /// The JSON body of a POST request, or `None` for a GET.
     pub body: Option<Vec<u8>>,
-    /// The longest answer to read, in bytes. A longer one is [`Reply::Broken`](super::Reply::Broken).
+    /// Maximum response size in bytes. Report a longer response as [`Reply::Broken`](super::Reply::Broken).
     pub most_bytes: u32,
 }
 
-/// What a node can be asked for.
+/// A query to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Ask {
-    /// What leads to its newest header.
+    /// An update to the node's newest header.
     Update,
-    /// The packs whose paths begin with as many bits as the scanned one's; `step` counts these questions to one node.
+    /// The packs that share the first `bits` path bits with the scanned pack. `step` counts bucket requests to this
+    /// node.
     Bucket { scan: String, product: String, bits: u8, step: u8 },
     /// A proof about one code.
     Proof { code: String },
@@ -34,22 +35,22 @@ pub(super) enum Ask {
     Proofs { codes: Vec<String> },
     /// A proof about one code, with names and timeline.
     Bundle { code: String },
-    /// Names and timeline alone, for a code about which this node sent a proof.
+    /// Only the names and timeline, for a code that this node has already proved.
     Names { code: String },
-    /// The order that recalled a lot or product.
+    /// The recall notice for a lot or product.
     Notice { product: String, lot: Option<String> },
 }
 
 impl Ask {
-    /// All packs of a product.
+    /// The shortest prefix, which covers all packs of a product.
     pub(super) const FEWEST_BITS: u8 = 32;
 
-    /// The first bucket to ask for.
+    /// Creates the initial bucket query.
     pub(super) const fn bucket(scan: String, product: String) -> Self {
         Self::Bucket { scan, product, bits: Self::FEWEST_BITS, step: 1 }
     }
 
-    /// The same bucket with a longer prefix, if a node asks for one that still hides the pack.
+    /// Returns the same query with a longer prefix, if the node requested one and it still hides the pack.
     pub(super) fn longer(&self, refusal: Option<&str>, wanted: Option<u32>) -> Option<Self> {
         let Self::Bucket { scan, product, bits, step } = self else { return None };
         let wanted = wanted.map_or(Some(bits + STEP_BITS), |wanted| u8::try_from(wanted).ok())?;
@@ -58,12 +59,12 @@ impl Ask {
         is_asked.then(|| Self::Bucket { scan: scan.clone(), product: product.clone(), bits: wanted, step: step + 1 })
     }
 
-    /// Whether a node learns the pack from this.
+    /// Returns true if this query reveals the pack to the node.
     pub(super) const fn tells_the_pack(&self) -> bool {
         matches!(self, Self::Proof { .. } | Self::Proofs { .. })
     }
 
-    /// The request, for a client that knows the headers up to its height.
+    /// Builds the HTTP request, based on the client's current height.
     pub(super) fn question(&self, client: &Client, node: &str) -> Question {
         let have = client.height().to_string();
         let have = ("have", have.as_str());
@@ -103,14 +104,14 @@ impl Question {
     }
 }
 
-/// The first `bits` bits of the scanned pack's path, in as few hexadecimal digits as hold them.
+/// Returns the first `bits` bits of the pack's path, rounded up to whole hex digits.
 fn prefix(client: &Client, scan: &str, bits: u8) -> String {
     let bytes = client.bucket_prefix(scan, bits).unwrap_or_default();
     let digits: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
     digits.chars().take(usize::from(bits).div_ceil(4)).collect()
 }
 
-/// A text as JSON (RFC 8259 section 7).
+/// Encodes text as a JSON string (RFC 8259 section 7).
 fn json_text(text: &str) -> String {
     let mut json = String::from('"');
     for c in text.chars() {
@@ -124,16 +125,16 @@ fn json_text(text: &str) -> String {
     json
 }
 
-/// More than any honest answer has: 10,000 packs in one proof.
+/// Maximum response size. It exceeds the largest honest response, a proof for 10,000 packs.
 const MOST_BYTES: u32 = 16 * 1_024 * 1_024;
 
-/// With more, a bucket would hide nothing: a product has at most some 2^33 packs.
+/// Maximum prefix length. A product has at most about 2^33 packs, so a longer prefix would hide nothing.
 const MOST_BITS: u8 = 56;
 
-/// How many bits more, where a node does not say.
+/// Number of bits to add if the node does not suggest a length.
 const STEP_BITS: u8 = 4;
 
-/// How often one node is asked for a bucket.
+/// Maximum number of bucket requests to one node.
 const MOST_STEPS: u8 = 7;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! One scan, and what nodes may learn of it.
+//! The lookup strategy for a single scan, which limits what nodes learn about it.
 
 use super::{
     Finding,
@@ -11,31 +11,31 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// One scan, and how it may be looked up.
+/// A scan and its lookup settings.
 #[derive(Clone, Debug)]
 pub(super) struct Scanned {
     text: String,
-    /// One for each reading; none if it is unreadable.
+    /// One code per reading. Empty if the scan is unreadable.
     codes: Vec<String>,
-    /// For what comes from nodes.
+    /// The policy for proofs from nodes.
     policy: Policy,
     lookup: Lookup,
-    /// An earlier proof, for when no node sends one.
+    /// An earlier proof to use if no node sends one.
     carried: Option<Vec<u8>>,
 }
 
-/// What nodes may be asked for.
+/// The type of request that may be sent to nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lookup {
-    /// A bucket, else a proof about the pack.
+    /// A bucket, falling back to a proof for the pack.
     Bucket,
     /// A bucket, which hides the pack.
     BucketOnly,
     /// A proof about the pack.
     Exact,
-    /// The same with names and timeline.
+    /// A proof for the pack, with names and timeline.
     Bundle,
-    /// Nothing: the proof is there.
+    /// No request: only the carried proof is used.
     Carried,
 }
 
@@ -61,7 +61,7 @@ impl Scanned {
         self.lookup == Lookup::Carried
     }
 
-    /// What a node is asked for in its turn.
+    /// Returns the first query to send to a node.
     pub(super) fn first(&self, client: &Client) -> Option<Ask> {
         let has_bucket = || client.bucket_prefix(&self.text, Ask::FEWEST_BITS).is_some();
         match self.lookup {
@@ -72,19 +72,19 @@ impl Scanned {
         }
     }
 
-    /// What a node is asked for when its bucket does not count.
+    /// Returns the query to send if a node's bucket is unusable.
     pub(super) fn instead_of(&self, ask: &Ask) -> Option<Ask> {
         let is_allowed = self.lookup == Lookup::Bucket && matches!(ask, Ask::Bucket { .. });
         is_allowed.then(|| self.exact())
     }
 
-    /// A proof about several codes has no names: those of the reading that counts are asked for next.
+    /// Returns a follow-up query for the chosen reading's names, since a proof for several codes has none.
     pub(super) fn names(&self, ask: &Ask, found: &Finding) -> Option<Ask> {
         let is_wanted = self.lookup == Lookup::Bundle && matches!(ask, Ask::Proofs { .. });
         found.code.clone().filter(|_| is_wanted).map(|code| Ask::Names { code })
     }
 
-    /// What names a node's bundle proves.
+    /// Verifies a node's bundle and returns its proved contents.
     pub(super) fn open(&self, client: &mut Client, code: &str, bundle: &[u8], now_ms: u64) -> Option<Opened> {
         judge(client, code, bundle, now_ms, &self.policy).1.opened
     }
@@ -97,7 +97,7 @@ impl Scanned {
             Ask::Bundle { .. } => "bundle",
             _ => "exact",
         };
-        // A bucket is about what was typed as it stands, and the pack may be registered in other letters.
+        // A bucket covers only the code exactly as typed, but the pack may be registered in a different letter case.
         let is_other = lookup == "bucket" && self.codes.len() > 1 && rank > Rank::Refused && !fits(&verdict);
         if is_other {
             return Judged { rank, finding: None, doubt: None };
@@ -105,7 +105,7 @@ impl Scanned {
         Judged { rank, finding: Some(Finding { lookup: Some(lookup), ..finding }), doubt: doubt(&verdict) }
     }
 
-    /// What the carried proof says, or the scan alone; nothing if nodes should have answered and there is no such proof.
+    /// Returns the result from the carried proof or the scan alone. It is empty if a proof is needed and there is none.
     pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Finding {
         let is_alone = !self.is_carried() && (self.codes.is_empty() || client.0.forked_at().is_some());
         if is_alone {
@@ -117,7 +117,7 @@ impl Scanned {
         Finding { proof: Some(carried.clone()), lookup: Some("carried"), ..found }
     }
 
-    /// One code is asked for as it was scanned.
+    /// Builds the exact query. A scan with one reading is sent unchanged.
     fn exact(&self) -> Ask {
         match self.codes.as_slice() {
             [_] => Ask::Proof { code: self.text.clone() },
@@ -125,7 +125,7 @@ impl Scanned {
         }
     }
 
-    /// The first product code of the first reading.
+    /// Returns the first product code of the first reading.
     fn product(&self) -> String {
         let reading = scan_parts(&read_scan(&self.text, false)).2.first().map(Reading::from);
         reading.and_then(|reading| reading.products.into_iter().next()).unwrap_or_default()

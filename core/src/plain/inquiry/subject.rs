@@ -1,4 +1,4 @@
-//! What an inquiry is about.
+//! The subjects that an inquiry can look up.
 
 use super::{
     Finding,
@@ -12,12 +12,12 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// What an inquiry is about.
+/// The subject of an inquiry.
 #[derive(Clone, Debug)]
 pub(super) enum Subject {
     /// One scan.
     Scan(Scanned),
-    /// Several scans, and the codes of those that can be read.
+    /// Several scans, and the codes of the readable ones.
     Scans { texts: Vec<String>, codes: Vec<String>, policy: Policy },
     /// The recall of a lot or product.
     Recall { product: String, lot: Option<String> },
@@ -37,7 +37,7 @@ impl Subject {
         }
     }
 
-    /// Whether there is anything to ask nodes about.
+    /// Returns true if any node has to be queried.
     pub(super) fn is_asked(&self) -> bool {
         match self {
             Self::Scan(scan) => scan.is_asked(),
@@ -46,17 +46,17 @@ impl Subject {
         }
     }
 
-    /// Whether the newest header matters: an order to recall something does not age.
+    /// Returns true if the newest header is needed. Recall notices do not go stale.
     pub(super) const fn is_about_now(&self) -> bool {
         !matches!(self, Self::Recall { .. })
     }
 
-    /// Whether the client may have learnt something that it has to keep.
+    /// Returns true if the client's state may have changed and must be saved.
     pub(super) fn is_learnt_from(&self) -> bool {
         self.is_asked() || self.scan().is_some_and(Scanned::is_carried)
     }
 
-    /// What a node is asked for in its turn; nothing if it may not learn as much.
+    /// Returns the first query to send to a node, or `None` if the lookup mode allows none.
     pub(super) fn first(&self, client: &Client) -> Option<Ask> {
         match self {
             Self::Scan(scan) => scan.first(client),
@@ -79,7 +79,7 @@ impl Subject {
         }
     }
 
-    /// What can be said when no node sent anything that counts.
+    /// Returns the result to use if no node sent a usable response.
     pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Finding {
         match self {
             Self::Scan(scan) => scan.without_nodes(client, now_ms),
@@ -92,7 +92,7 @@ impl Subject {
     }
 }
 
-/// One proof about several scans is worth what its worst verdict is.
+/// Evaluates a proof for several scans. Its rank is that of its worst verdict.
 fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> Judged {
     let many = client.judge_many(scans, proof, now_ms, policy);
     let asked = many.verdicts.iter().filter(|verdict| verdict.trust != Trust::NotChecked);

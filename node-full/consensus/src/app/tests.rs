@@ -1,4 +1,4 @@
-//! The engine's questions as the engine would ask them, answered over a chain in memory.
+//! Tests that send engine requests to the application, backed by an in-memory chain.
 
 use super::*;
 use crate::memory::{Memory, key, now, set};
@@ -15,7 +15,7 @@ const ROUND_1: EngineRound = EngineRound::Some(1);
 struct Case {
     app: App<Memory>,
     chain: Arc<Memory>,
-    /// In the order of the set.
+    /// The validator keys, in the order of the set.
     keys: Vec<SigningKey>,
     _network: mpsc::Receiver<NetworkMsg<Ledger>>,
 }
@@ -24,7 +24,7 @@ fn public(key: &SigningKey) -> PublicKey {
     PublicKey(key.verifying_key().to_bytes())
 }
 
-/// A follower at height 1 of a chain of four validators.
+/// Builds a follower at height 1 of a chain with four validators.
 async fn case() -> Case {
     let chain = Memory::new(vec![(1, set([1, 2, 3, 4]))]);
     let mut keys: Vec<_> = (1..=4).map(key).collect();
@@ -65,7 +65,7 @@ impl Case {
         VoteSignature(key.sign(&message).to_bytes())
     }
 
-    /// Streams `block` with the signature of the proposer of `round`, and gives the engine's answer.
+    /// Streams `block`, signed by the proposer of `round`, and returns the reply to the engine.
     async fn stream(&mut self, block: &Block, round: EngineRound, lock_round: EngineRound) -> Answer {
         let proposer = *self.app.validators.proposer(self.app.height, round).key();
         let key = self.keys.iter().find(|key| public(key) == proposer).expect("in the set").clone();
@@ -93,7 +93,7 @@ impl Case {
         answer
     }
 
-    /// Lets the verifier see a prevote of each of the first `count` validators.
+    /// Passes a prevote from each of the first `count` validators through the verifier.
     async fn prevote(&mut self, count: usize, round: EngineRound, block: &Block) {
         for key in &self.keys[..count] {
             let value = NilOrVal::Val(HeaderHash(block.header.hash()));
@@ -143,7 +143,7 @@ async fn a_claim_of_a_lock_without_a_quorum_of_prevotes_escapes_nothing() {
     case.prevote(2, ROUND_0, &block).await;
     assert_eq!(case.stream(&block, ROUND_1, ROUND_0).await, None);
     assert_eq!(case.origins(), [Origin::First]);
-    // The third prevote arrives late: the block waited, and is voted for in the next round.
+    // The third prevote arrives late, so the parked block is voted for in the next round.
     case.prevote(3, ROUND_0, &block).await;
     let values = case.started(EngineRound::new(2)).await;
     assert_eq!(values.iter().map(|value| value.value.0).collect::<Vec<_>>(), [block.header.hash()]);
@@ -219,7 +219,7 @@ async fn a_block_of_the_height_after_waits_for_it() {
     case.app.height = BlockHeight(2);
     let next = case.block(now());
     case.app.height = BlockHeight(1);
-    // Sent under height 2 by a node that has decided height 1.
+    // Sent for height 2 by a node that has already decided height 1.
     let set = case.app.validators.clone();
     let proposer = *set.proposer(BlockHeight(2), ROUND_0).key();
     let key = case.keys.iter().find(|key| public(key) == proposer).expect("in the set").clone();
@@ -249,7 +249,7 @@ async fn a_block_of_several_rounds_is_found_in_each_of_them_after_a_restart_too(
     rounds.iter().for_each(|round| added.add(*round, block.clone()));
     restarted.begin(case.app.height, rounds.iter().map(|round| Kept { round: *round, block: block.clone() }).collect());
     for candidates in [added, restarted] {
-        // Another block for a round that was signed already would stop the node for good.
+        // Proposing a different block in an already signed round would halt the node permanently.
         assert_eq!(rounds.map(|round| candidates.of_round(round)), [Some(&block); 2]);
         assert_eq!(candidates.of_round(Round(2)), None);
         assert_eq!(candidates.proposed().count(), 2);

@@ -1,4 +1,4 @@
-//! Certificates: the engine's list of addresses and signatures, and core's bitmap over the set.
+//! Conversion between the engine's certificates (addresses and signatures) and core's (a bitmap over the set).
 
 use super::context::{Address, BlockHeight, HeaderHash, Ledger, Validators, VoteSignature};
 use crate::chain::Decided;
@@ -11,7 +11,7 @@ use medproof_core::{
     keys::Signature,
 };
 
-/// The certificate over `header` that clients accept under `validators`: checked by core itself.
+/// Converts an engine certificate to core's format and verifies it as a client would.
 pub(crate) fn core_certificate(
     found: &CommitCertificate<Ledger>,
     header: &Header,
@@ -30,7 +30,7 @@ pub(crate) fn core_certificate(
     certificate.verify(header, validators.set()).map(|()| certificate)
 }
 
-/// The engine's certificate of a block in the chain.
+/// Converts a decided block's certificate to the engine's format.
 pub(crate) fn engine_certificate(decided: &Decided) -> ExtendedCommitCertificate<Ledger> {
     let validators = decided.set.validators();
     let entry = |(place, signature): (u16, &Signature)| {

@@ -1,5 +1,5 @@
-//! The engine's messages as bytes, on the wire and in its write-ahead log: core's style, one encoding per
-//! value, nothing left over. Both ends run the same version, so nothing here is part of the format.
+//! Encoding of the engine's messages for the network and the write-ahead log. As in core, each value has exactly one
+//! encoding and trailing bytes are rejected. Both ends run the same version, so this is not part of the stable format.
 
 use super::context::BlockHeight;
 use crate::pace::Tips;
@@ -8,34 +8,34 @@ use bytes::Bytes;
 use medproof_core::encoding::{DecodeError, Reader};
 use std::sync::Arc;
 
-/// A value of the engine's with exactly one encoding. Core's trait, for types that are not ours.
+/// An engine value with exactly one encoding. This is the equivalent of core's trait for foreign types.
 pub(crate) trait Encoded: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
 
-    /// Reads one value and leaves the reader behind it.
+    /// Reads one value and advances the reader past it.
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 
-    /// The height that a peer claims to have reached, if this says so.
+    /// Returns the height that a peer claims to have reached, if the message contains one.
     fn claimed_tip(&self) -> Option<BlockHeight> {
         None
     }
 }
 
-/// The codec that the engine is given.
+/// The codec passed to the engine.
 #[derive(Clone, Debug)]
 pub(crate) struct WireCodec {
     tips: Arc<Tips>,
 }
 
 impl WireCodec {
-    /// A codec that notes the heights which peers claim.
+    /// Creates a codec that records the heights claimed by peers.
     pub(crate) fn new(tips: Arc<Tips>) -> Self {
         Self { tips }
     }
 }
 
-/// The encoding on its own.
+/// Encodes a value into a new buffer.
 pub(crate) fn encode(value: &impl Encoded) -> Bytes {
     let mut out = Vec::new();
     value.put(&mut out);
@@ -72,19 +72,19 @@ impl<T: Encoded> HasEncodedLen<T> for WireCodec {
     }
 }
 
-/// Appends bytes behind a four-byte length.
+/// Appends bytes with a four-byte length prefix.
 pub(crate) fn put_bytes32(out: &mut Vec<u8>, bytes: &[u8]) {
     out.extend_from_slice(&u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes());
     out.extend_from_slice(bytes);
 }
 
-/// Bytes behind a four-byte length.
+/// Reads bytes with a four-byte length prefix.
 pub(crate) fn get_bytes32(reader: &mut Reader<'_>) -> Result<Bytes, DecodeError> {
     let len_bytes = reader.u32()?;
     Ok(Bytes::copy_from_slice(reader.take(usize::try_from(len_bytes).map_err(|_| DecodeError::Bounds)?)?))
 }
 
-/// Values behind a two-byte count of at most `most`, each of at least `entry_bytes`.
+/// Reads a two-byte count of up to `max`, then that many values of at least `entry_bytes` each.
 pub(crate) fn get_list<T: Encoded>(
     reader: &mut Reader<'_>,
     most: usize,
@@ -94,7 +94,7 @@ pub(crate) fn get_list<T: Encoded>(
     (0..count).map(|_| T::get(reader)).collect()
 }
 
-/// Appends values behind a two-byte count.
+/// Appends values with a two-byte count prefix.
 pub(crate) fn put_list<T: Encoded>(out: &mut Vec<u8>, values: &[T]) {
     medproof_core::encoding::put_count16(out, values.len());
     values.iter().for_each(|value| value.put(out));

@@ -1,4 +1,4 @@
-//! The engine's types, filled with core's.
+//! Implementations of the engine's traits on top of core's types.
 
 use arc_malachitebft_app::types::core::{self as engine, NilOrVal, Round, VoteType};
 use bytes::Bytes;
@@ -13,11 +13,11 @@ use medproof_core::{
 };
 use std::{fmt, sync::Arc};
 
-/// The engine's view of a chain of ours.
+/// The engine context, which selects the concrete types of our chain.
 #[derive(Clone, Debug)]
 pub(crate) struct Ledger;
 
-/// A height, in the engine's trait.
+/// A block height that implements the engine's trait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct BlockHeight(pub(crate) u64);
 
@@ -25,11 +25,11 @@ pub(crate) struct BlockHeight(pub(crate) u64);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Address(pub(crate) PublicKey);
 
-/// What is voted on: a header's hash.
+/// The value that validators vote on: a header's hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct HeaderHash(pub(crate) Digest);
 
-/// A signature with the order that the engine asks for.
+/// A signature that implements `Ord`, as the engine requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct VoteSignature(pub(crate) [u8; 64]);
 
@@ -53,14 +53,14 @@ pub(crate) struct Proposal {
     pub(crate) address: Address,
 }
 
-/// One of the messages in which a block travels, or something that a node spreads beside blocks.
+/// One message of a streamed block, or a gossip message unrelated to blocks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
-    /// What comes first: whose block this is.
+    /// The first message, which identifies the block and its proposer.
     Lead(Lead),
     /// A piece of the body.
     Body(Bytes),
-    /// Not of a block.
+    /// A gossip message that is not part of a block.
     Gossip(Bytes),
 }
 
@@ -81,7 +81,7 @@ pub(crate) struct Validator {
     power: u32,
 }
 
-/// A validator set, cheap to copy.
+/// A validator set that is cheap to clone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Validators {
     entries: Arc<[Validator]>,
@@ -111,29 +111,29 @@ impl From<ValidatorSet> for Validators {
 }
 
 impl Validators {
-    /// The set itself.
+    /// Returns the underlying core set.
     pub(crate) fn set(&self) -> &ValidatorSet {
         &self.set
     }
 
-    /// Whether `key` has a vote.
+    /// Returns true if `key` is in the set.
     pub(crate) fn contains(&self, key: &PublicKey) -> bool {
         self.place(key).is_some()
     }
 
-    /// The place of `key` in the set.
+    /// Returns the index of `key` in the set.
     pub(crate) fn place(&self, key: &PublicKey) -> Option<usize> {
         self.entries.binary_search_by(|entry| entry.address.0.cmp(key)).ok()
     }
 
-    /// The power of `key`, 0 if it has no vote.
+    /// Returns the voting power of `key`, or 0 if it is not in the set.
     pub(crate) fn power(&self, key: &PublicKey) -> u64 {
         let entry = self.place(key).and_then(|place| self.entries.get(place));
         entry.map_or(0, |entry| u64::from(entry.power))
     }
 
-    /// Whose turn it is to propose: each validator in turn, whatever its power.
-    #[expect(clippy::indexing_slicing, reason = "a set has at least one validator, and the place is below its length")]
+    /// Returns the proposer, chosen round-robin regardless of voting power.
+    #[expect(clippy::indexing_slicing, reason = "a set has at least one validator, and the index is below its length")]
     pub(crate) fn proposer(&self, height: BlockHeight, round: Round) -> &Validator {
         let turn = height.0.wrapping_add(u64::from(round.as_u32().unwrap_or(0)));
         &self.entries[(turn % self.entries.len() as u64) as usize]
@@ -141,19 +141,19 @@ impl Validators {
 }
 
 impl Validator {
-    /// The key that signs its votes.
+    /// Returns the key that signs the validator's votes.
     pub(crate) const fn key(&self) -> &PublicKey {
         &self.address.0
     }
 }
 
-/// The round as core's messages have it: −1 for none.
+/// Converts a round to core's representation, in which −1 means none.
 pub(crate) fn signed_round(round: Round) -> i32 {
     round.as_u32().and_then(|round| i32::try_from(round).ok()).unwrap_or(-1)
 }
 
 impl Vote {
-    /// What a signature over this vote is for.
+    /// Returns the corresponding core vote kind.
     pub(crate) fn vote_kind(&self) -> VoteKind {
         match self.kind {
             VoteType::Prevote => VoteKind::Prevote,
@@ -161,7 +161,7 @@ impl Vote {
         }
     }
 
-    /// The header hash voted for; zeros for none.
+    /// Returns the header hash voted for, or zeros for a nil vote.
     pub(crate) fn header_hash(&self) -> Digest {
         match &self.value {
             NilOrVal::Nil => Digest::ZERO,
@@ -321,7 +321,7 @@ impl engine::Proposal<Ledger> for Proposal {
     }
 }
 
-/// Ed25519 under core's strict rule.
+/// Ed25519 with core's strict verification rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Strict;
 

@@ -1,4 +1,4 @@
-//! Signing and verifying for the engine: core's bytes, core's strict rule, and the signing state in between.
+//! Signing and verification for the engine, using core's message format and strict rule, guarded by the signing state.
 
 use super::context::{Address, HeaderHash, Lead, Ledger, Proposal, Vote, VoteSignature, signed_round};
 use crate::{
@@ -20,7 +20,7 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
 };
 
-/// The validator key behind its signing state. One per node; copies share it.
+/// The validator key, guarded by its signing state. There is one per node, shared by all clones.
 #[derive(Clone)]
 pub(crate) struct Guarded(Arc<Inner>);
 
@@ -30,7 +30,7 @@ struct Inner {
     state: Mutex<SigningState>,
     /// The engine's write-ahead log.
     log: PathBuf,
-    /// Why signing failed, for the error that ends consensus.
+    /// The last signing error, reported when consensus stops.
     failure: Mutex<Option<SigningError>>,
 }
 
@@ -45,29 +45,29 @@ impl Guarded {
         Self(Arc::new(Inner { chain_id, key, state: Mutex::new(state), log, failure: Mutex::new(None) }))
     }
 
-    /// The key's public half.
+    /// Returns the public key.
     pub(crate) fn public_key(&self) -> PublicKey {
         PublicKey(self.0.key.verifying_key().to_bytes())
     }
 
-    /// Signs a ballot that does not contradict an earlier one, once it is on disk.
+    /// Records a ballot on disk and signs it, unless it contradicts an earlier one.
     pub(crate) async fn sign(&self, ballot: Ballot) -> Result<VoteSignature, SigningError> {
         let inner = Arc::clone(&self.0);
         let signed = tokio::task::spawn_blocking(move || inner.sign_now(&ballot)).await;
         signed.unwrap_or_else(|error| Err(SigningError::Disk(std::io::Error::other(error))))
     }
 
-    /// Takes note of a precommit by this key in a certificate.
+    /// Checks a precommit by this key, found in a certificate, against the signing state.
     pub(crate) fn witness(&self, ballot: &Ballot) -> Result<(), SigningError> {
         self.0.state.lock().unwrap_or_else(PoisonError::into_inner).witness(ballot)
     }
 
-    /// Whether the engine, or a signature under way, still has the key.
+    /// Returns true if the engine or a pending signature still holds the key.
     pub(crate) fn is_shared(&self) -> bool {
         Arc::strong_count(&self.0) > 1
     }
 
-    /// Why the engine was refused a signature.
+    /// Takes the error from the engine's last failed signing request.
     pub(crate) fn take_failure(&self) -> Option<SigningError> {
         self.0.failure.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
@@ -83,8 +83,8 @@ impl Guarded {
 
 impl Inner {
     fn sign_now(&self, ballot: &Ballot) -> Result<VoteSignature, SigningError> {
-        // The engine flushes its log only after signing. A power cut in between would keep the vote and lose its reasons; the
-        // engine would then ask for another vote, and be refused at every start.
+        // The engine flushes its log only after signing. A power cut in between would preserve the vote but lose the
+        // log entries that led to it. The engine would then request a conflicting vote and be refused on every start.
         File::open(&self.log).and_then(|log| log.sync_data()).map_err(SigningError::Disk)?;
         self.state.lock().unwrap_or_else(PoisonError::into_inner).record(ballot)?;
         Ok(VoteSignature(self.key.sign(&ballot.message(&self.chain_id)).to_bytes()))
@@ -92,7 +92,7 @@ impl Inner {
 }
 
 impl Ballot {
-    /// The bytes that are signed: core's.
+    /// Returns the bytes to sign, in core's format.
     fn message(&self, chain_id: &Digest) -> Vec<u8> {
         let SignedVote { round, kind, lock_round, header_hash } = &self.vote;
         vote_message(*kind, chain_id, self.height, *round, *lock_round, header_hash)
@@ -115,7 +115,7 @@ impl From<&Proposal> for Ballot {
     }
 }
 
-/// Verifies under core's rule, and remembers what it verified.
+/// A verifier that applies core's strict rule and records verified prevotes and proposals.
 #[derive(Clone, Debug)]
 pub(crate) struct StrictVerifier {
     chain_id: Digest,
@@ -127,7 +127,7 @@ impl StrictVerifier {
         Self { chain_id, witness }
     }
 
-    /// Whether the head of a streamed block is signed by `proposer`.
+    /// Returns true if the head of a streamed block is signed by `proposer`.
     pub(crate) fn verify_lead(&self, lead: &Lead, header_hash: Digest, proposer: &PublicKey) -> bool {
         let address = Address(*proposer);
         let (height, round, lock_round) = (lead.height, lead.round, lead.lock_round);
@@ -208,8 +208,8 @@ impl Signer<Ledger> for Guarded {
         Err(Error::from_source("this chain has no vote extensions"))
     }
 
-    /// Binds the node's network name to its validator key. The bytes begin "PoV", which no tag of core's does:
-    /// read as one, it would be 80 bytes long.
+    /// Binds the node's network name to its validator key. The message starts with "PoV" and cannot collide with a core
+    /// tag: read as a length prefix, "P" would mean an 80-byte tag.
     async fn sign_validator_proof(&self, key: Vec<u8>, peer_id: Vec<u8>) -> Result<ValidatorProof<Ledger>, Error> {
         let message = ValidatorProof::<Ledger>::signing_bytes(&key, &peer_id);
         let signature = VoteSignature(self.0.key.sign(&message).to_bytes());
@@ -238,7 +238,7 @@ mod tests {
     async fn no_vote_is_recorded_before_its_reasons_are_on_disk() {
         let folder = tempfile::tempdir().unwrap();
         let ((guarded, public), log) = (guarded(&folder), folder.path().join("log"));
-        // It opens, and cannot be flushed.
+        // `/dev/null` can be opened but not synced.
         std::fs::remove_file(&log).unwrap();
         std::os::unix::fs::symlink("/dev/null", &log).unwrap();
         let (height, round, address) = (BlockHeight(7), Round::ZERO, Address(public));
@@ -296,7 +296,7 @@ mod tests {
         let proof = guarded.sign_validator_proof(public.0.to_vec(), vec![9; 38]).await.unwrap();
         let verifier = StrictVerifier::new(CHAIN, Arc::default());
         assert!(verifier.verify_validator_proof(&proof).await.unwrap().is_valid());
-        // Every tag of core's begins with its length; no tag is as long as the first letter of this one.
+        // Every core tag starts with its length, and no tag is as long as this message's first byte would imply.
         let length = proof.preimage()[0];
         assert!(medproof_core::hash::Tag::Vote.prefix().len() < usize::from(length));
         let other = ValidatorProof::<Ledger>::new(proof.public_key, vec![8; 38], proof.signature);

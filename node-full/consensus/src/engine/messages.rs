@@ -27,10 +27,10 @@ use medproof_core::{
     validators::MAX_VALIDATORS,
 };
 
-/// The most blocks that one answer to a node behind carries.
+/// Maximum number of blocks in one sync response.
 pub(crate) const MAX_BATCH: usize = 32;
 
-/// The least that an address with a signature takes, and a block with a certificate.
+/// Minimum encoded sizes of an address with its signature, and of a block with its certificate.
 const SIGNER_LEN_BYTES: usize = 32 + 64;
 const DECIDED_LEN_BYTES: usize = 4 + 8 + 4 + 32 + 2;
 const MAX_NAME_LEN_BYTES: usize = 64;
@@ -45,7 +45,7 @@ impl Encoded for BlockHeight {
     }
 }
 
-/// i32, −1 for none: what core's signed messages can hold.
+/// Encoded as an `i32` with −1 for none, matching core's signed messages.
 impl Encoded for Round {
     fn put(&self, out: &mut Vec<u8>) {
         let round = self.as_u32().map_or(-1, |round| i32::try_from(round).unwrap_or(i32::MAX));
@@ -160,7 +160,7 @@ impl Encoded for Proposal {
     }
 }
 
-/// A round that is one: the engine's timeouts panic on none.
+/// Reads a round and rejects nil, on which the engine's timeouts would panic.
 fn some_round(reader: &mut Reader<'_>) -> Result<Round, DecodeError> {
     let round = Round::get(reader)?;
     if round.is_defined() { Ok(round) } else { Err(DecodeError::Value) }
@@ -277,7 +277,7 @@ impl Encoded for RoundCertificate<Ledger> {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let (height, round) = (Encoded::get(reader)?, some_round(reader)?);
         let cert_type = if reader.flag()? { RoundCertificateType::Precommit } else { RoundCertificateType::Skip };
-        // A validator may stand here with both kinds of vote.
+        // A validator may appear twice, once for each kind of vote.
         let round_signatures = get_list(reader, 2 * MAX_VALIDATORS, SIGNER_LEN_BYTES)?;
         Ok(Self { height, round, cert_type, round_signatures })
     }
@@ -468,7 +468,7 @@ impl Encoded for ProposedValue<Ledger> {
     }
 }
 
-/// A block as it travels to a node that is behind.
+/// The encoding of a block in sync responses.
 impl Encoded for Block {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes16(out, self.header.raw());

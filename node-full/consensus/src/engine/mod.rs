@@ -1,4 +1,4 @@
-//! All that the engine sees of us: its types filled with ours, and their bytes on the wire.
+//! The adapter to the consensus engine: its trait implementations and wire encodings.
 
 pub(crate) mod certificate;
 pub(crate) mod codec;

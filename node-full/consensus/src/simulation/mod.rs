@@ -1,8 +1,9 @@
-//! Validators without a network or a clock: a seed decides which message is lost, late or repeated, and who crashes when.
+//! Deterministic simulation of validators. A seed decides which messages are lost, delayed or duplicated, and when
+//! nodes crash.
 //!
-//! Real are the engine's state machine, our answers to it, signatures and the signing state. Simulated are the engine's actors:
-//! transport, timers, sync and the write-ahead log. The chain is the one in memory. A validator that signs twice is a pair of
-//! twins: two nodes with one key, on different sides of each split.
+//! The engine's state machine, our application, signatures and the signing state are real. The engine's actors
+//! (transport, timers, sync and write-ahead log) are simulated, and the chain is in memory. A double-signing validator
+//! is modelled as twins: two nodes with the same key, on opposite sides of each partition.
 //!
 //! `MEDPROOF_SEEDS=17..18` repeats one seed.
 
@@ -22,7 +23,7 @@ fn seeds() -> Range<u64> {
 async fn no_height_gets_two_certificates() {
     let mut sums = [("seeds", 0), ("blocks", 0), ("crashes", 0), ("messages lost", 0), ("double votes", 0)];
     for seed in seeds() {
-        // Shown above a panic within a replica.
+        // Printed so that a panic in a replica can be traced to its seed.
         println!("seed {seed}");
         let world = World::run(seed, 1).await;
         assert_eq!(world.forks(), 0, "seed {seed}");
@@ -44,7 +45,7 @@ async fn a_seed_repeats() {
     assert!(first == signed(7).await && first != signed(8).await);
 }
 
-/// Half of the power is more than the protocol bears: this shows that the simulation finds a fork where there is one.
+/// The protocol cannot tolerate half of the power being faulty, so this proves that the simulation can detect a fork.
 #[tokio::test]
 async fn two_validators_that_sign_twice_split_the_chain() {
     for seed in 0..50 {

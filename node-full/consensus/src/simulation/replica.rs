@@ -46,14 +46,14 @@ pub(super) struct Replica {
     /// The write-ahead log, and how many of its entries survive a crash.
     log: Vec<(BlockHeight, Input<Ledger>)>,
     flushed: usize,
-    /// After this many more effects it crashes.
+    /// Number of effects left before the replica crashes.
     fuse: Option<u64>,
     signed: Vec<Vote>,
     sent: Vec<Message>,
     running: Option<(State<Ledger>, Running)>,
 }
 
-/// What a crash destroys, besides the state machine.
+/// The state that is lost in a crash, apart from the state machine.
 struct Running {
     app: App<Memory>,
     parts: mpsc::Receiver<NetworkMsg<Ledger>>,
@@ -64,12 +64,12 @@ struct Running {
     is_replaying: bool,
 }
 
-/// Its process has ended.
+/// A marker that the replica's process has crashed.
 struct Crash;
 
 impl Replica {
     pub(super) fn new(place: u64, key: u8, is_twin: bool) -> Self {
-        // In memory where possible: flushes to a disk would take most of the time.
+        // Use a RAM disk if possible, because syncing to a real disk would dominate the run time.
         let folder = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).unwrap();
         let node = Node::in_folder(key, Memory::new(vec![(1, set(1..=4))]), folder);
         // Twins propose different blocks.
@@ -108,7 +108,7 @@ impl Replica {
     pub(super) async fn start(&mut self, now_ms: u64) {
         let Node { config, chain, .. } = &self.node;
         if self.is_twin {
-            // It forgets what it signed, and its locks.
+            // A twin forgets its votes and locks.
             let validator = config.validator.as_ref().unwrap();
             let _ = [config.folder.join("signing.state"), validator.used_marker.clone()].map(std::fs::remove_file);
             crate::enrol(&config.folder, validator, &chain.chain_id()).unwrap();
@@ -212,9 +212,9 @@ impl Replica {
         }
     }
 
-    /// Does what touches the key, the log or the network.
+    /// Performs the effects that involve the key, the log or the network.
     async fn perform(&mut self, running: &mut Running, effect: Effect<Ledger>) -> Result<Resume<Ledger>, Crash> {
-        // Where the signer flushes the log, and where the engine does.
+        // The signer or the engine flushes the log on these effects.
         if matches!(
             effect,
             Effect::SignVote(..)
@@ -251,7 +251,7 @@ impl Replica {
             Effect::PublishLivenessMsg(LivenessMsg::SkipRoundCertificate(round), _)
             | Effect::RepublishRoundCertificate(round, _) => Input::RoundCertificate(round),
             Effect::Decide(certificate, extensions, _) => {
-                // A twin does not give up when it sees the other's signature.
+                // A twin continues even when it sees the other twin's signature.
                 running.app.signer.take_if(|_| self.is_twin);
                 running.ask(|reply| AppMsg::Decided { certificate, extensions, reply }).await;
                 running.app.signer = Some(signer);
@@ -292,7 +292,7 @@ impl Running {
         Ok(answer.await.ok())
     }
 
-    /// Keeps timers, and passes questions on to our side.
+    /// Manages timers and forwards requests to the application.
     async fn perform(&mut self, effect: Effect<Ledger>) -> Result<Resume<Ledger>, Error> {
         match effect {
             Effect::CancelAllTimeouts(_) => self.timers.clear(),

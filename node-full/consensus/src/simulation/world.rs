@@ -1,4 +1,4 @@
-//! Time, chance and the network between replicas, and every vote that was ever signed.
+//! The simulated clock, randomness and network, and a record of every signed vote.
 
 use super::replica::{Message, Replica};
 use crate::{
@@ -18,12 +18,12 @@ pub(super) struct World {
     /// Validators 1 to 4, then the twins of the first ones.
     replicas: Vec<Replica>,
     twins: usize,
-    /// Messages pass only within a side.
+    /// Each replica's side of the partition. Messages are only delivered within a side.
     sides: Vec<bool>,
     loss_percent: u64,
-    /// Sender, receiver and message, by time of arrival and order of sending.
+    /// Sender, receiver and message, ordered by arrival time and then by send order.
     flying: BTreeMap<(u64, u64), (usize, usize, Message)>,
-    /// The greatest height when the faults ended.
+    /// The highest block height when fault injection ended.
     healed_at: Option<u64>,
     pub(super) votes: Vec<Vote>,
     pub(super) crashes: usize,
@@ -31,7 +31,7 @@ pub(super) struct World {
 }
 
 impl World {
-    /// Runs with faults, then without until every honest validator has two more blocks.
+    /// Runs with faults, then without faults until every honest validator has two more blocks.
     pub(super) async fn run(seed: u64, twins: usize) -> Self {
         let keys = (1..=4).chain((1..=4).take(twins));
         let replicas: Vec<_> =
@@ -64,7 +64,7 @@ impl World {
         self.healed_at.is_some_and(|height| self.replicas[self.twins..4].iter().all(|one| one.height() >= height + 2))
     }
 
-    /// Certificates beyond one a height that could be put together from all votes, whether or not a node did.
+    /// Counts the conflicting blocks that could be certified from all votes, whether or not any node did so.
     pub(super) fn forks(&self) -> usize {
         let mut signers: BTreeMap<_, BTreeSet<Address>> = BTreeMap::new();
         for vote in self
@@ -80,7 +80,7 @@ impl World {
         blocks.len() - blocks.iter().map(|(height, _)| height).collect::<BTreeSet<_>>().len()
     }
 
-    /// Steps in which the first validator, or one of the others, voted for two things.
+    /// Counts the steps with conflicting votes, either by the first validator or by the others.
     pub(super) fn double_votes(&self, of_first: bool) -> usize {
         let (first, mut steps) = (key(1).verifying_key().to_bytes(), BTreeMap::<_, BTreeSet<Digest>>::new());
         for vote in self.votes.iter().filter(|vote| (vote.address.0.0 == first) == of_first) {
@@ -128,7 +128,7 @@ impl World {
         }
     }
 
-    /// Starts a replica that is down, and offers it the next blocks of another.
+    /// Restarts a replica if it is down, and sends it the next blocks from another replica.
     async fn wake(&mut self, place: usize) {
         if self.replicas[place].is_down() {
             self.crashes += usize::from(self.now_ms > 0);

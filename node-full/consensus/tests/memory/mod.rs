@@ -1,4 +1,4 @@
-//! A chain in memory: real headers, bodies of a few bytes, sets by a schedule.
+//! An in-memory chain with real headers, small bodies and scheduled validator sets.
 #![allow(dead_code, reason = "each test file uses a part of it")]
 
 use async_trait::async_trait;
@@ -28,7 +28,7 @@ use std::{
 use tempfile::TempDir;
 use tokio::sync::Notify;
 
-/// Sets in force from the heights beside them, ascending, the first from 1.
+/// Validator sets with the heights at which they take effect, in ascending order starting at 1.
 pub(crate) type Schedule = Vec<(u64, ValidatorSet)>;
 
 pub(crate) struct Memory {
@@ -39,13 +39,13 @@ pub(crate) struct Memory {
     pub(crate) checks: Mutex<Vec<(Height, Origin)>>,
     pub(crate) gossip: Mutex<Vec<Bytes>>,
     pub(crate) equivocations: Mutex<Vec<PublicKey>>,
-    /// Up to which height they begin at once; later ones when told.
+    /// Heights up to this one start immediately. Later ones wait for `work` to be notified.
     pub(crate) eager_to: AtomicU64,
     pub(crate) work: Notify,
     /// Whether the disk has failed.
     pub(crate) broken: AtomicBool,
     pub(crate) body_len: usize,
-    /// A clock that stands still, in place of the machine's.
+    /// A fixed time that overrides the system clock.
     pub(crate) time: OnceLock<UnixMillis>,
 }
 
@@ -71,7 +71,7 @@ impl Memory {
         })
     }
 
-    /// This chain as it was `lost` blocks ago, put back from a backup.
+    /// Returns a copy of this chain without its last `lost` blocks, as if restored from a backup.
     pub(crate) fn older_by(&self, lost: usize) -> Arc<Self> {
         let older = Self::new(self.schedule.clone());
         let mut blocks = self.blocks.lock().unwrap().clone();
@@ -168,7 +168,7 @@ impl Chain for Memory {
     }
 
     async fn propose(&self, height: Height, round: Round) -> Result<Block, ChainError> {
-        // On a busy machine a round may end before its proposal is there.
+        // On a busy machine a round may time out before its proposal arrives.
         let number = self.proposed.fetch_add(usize::from(round == Round(0)), Ordering::SeqCst);
         let mut body = format!("{height:?} {round:?} {number}").into_bytes();
         body.resize(self.body_len.max(body.len()), 7);
@@ -258,7 +258,7 @@ impl Node {
         Self { key, config, chain, folder }
     }
 
-    /// Starts; after a stop the system may take a moment to give the port and the files back.
+    /// Starts the node, retrying while the system releases the port and files of a previous run.
     pub(crate) async fn start(&self) -> Handle {
         let mut error = None;
         for _ in 0..600 {
@@ -272,11 +272,11 @@ impl Node {
     }
 }
 
-/// Nodes that know one another, the first `validators` of them with a vote and a key.
+/// Builds nodes that are all peers of each other. The first `validators` of them have validator keys.
 pub(crate) fn network(validators: u8, followers: u8, schedule: &Schedule) -> Vec<Node> {
     let total = validators + followers;
     let mut nodes: Vec<_> = (1..=total).map(|number| Node::new(number, Memory::new(schedule.clone()))).collect();
-    // Held until all are chosen, so that all differ.
+    // Hold all listeners open at once so that the ports are distinct.
     let listeners: Vec<_> = nodes.iter().map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
     let places: Vec<SocketAddr> = listeners.iter().map(|listener| listener.local_addr().unwrap()).collect();
     let names: Vec<_> = nodes.iter().map(|node| node.config.node_name()).collect();

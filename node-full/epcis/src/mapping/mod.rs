@@ -1,6 +1,7 @@
-//! What an EPCIS event asks of the ledger, or why it is stored only (`docs/EVENTS.md` section 10).
+//! Maps an EPCIS event to ledger events, or explains why it is only stored (`docs/EVENTS.md` section 10).
 //!
-//! The answer is a wish: the rules decide, and what they refuse is stored only, with their code.
+//! The result is a list of intents, which the rules still have to accept. If they refuse one, the event is only stored,
+//! together with the refusal code.
 
 mod readings;
 mod registry;
@@ -21,19 +22,19 @@ use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, S
 use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, num::NonZeroU16};
 use table::{Effect, TABLE};
 
-/// What an event asks for.
+/// The result of mapping an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Answer {
-    /// The events that the ledger should have, in this order; none if the event is stored only.
+    /// The ledger events to submit, in order. Empty if the event is only stored.
     pub wishes: Vec<Wish>,
-    /// The place of the event: its business location, else its read point.
+    /// The event's site: its business location, or else its read point.
     pub site: Option<u64>,
-    /// Why the event changes no state, or why less than it says.
+    /// The reason that all or part of the event causes no state change.
     pub stored_only: Option<StoredOnly>,
 }
 
-/// Maps `event`.
+/// Maps `event` to ledger events.
 pub fn map<R: Registry>(event: &Event<'_>, registry: &R) -> Result<Answer, R::Error> {
     let mapper = Mapper { event, registry };
     let site = mapper.site()?;
@@ -48,11 +49,11 @@ pub fn map<R: Registry>(event: &Event<'_>, registry: &R) -> Result<Answer, R::Er
     if event.error.is_none() {
         match mapper.readings() {
             Ok(readings) => {
-                // What was measured is all that such an event says.
+                // For a pure sensor event, the readings are its complete mapping.
                 stored_only = stored_only.filter(|why| readings.is_empty() || why.reason != Reason::NoKind);
                 wishes.extend(readings);
             }
-            // The event's own reason says it already.
+            // The event's own stored-only reason already covers this.
             Err(Stop::StoredOnly(_)) => {}
             Err(Stop::Unreadable(error)) => return Err(error),
         }
@@ -60,7 +61,7 @@ pub fn map<R: Registry>(event: &Event<'_>, registry: &R) -> Result<Answer, R::Er
     Ok(Answer { wishes, site, stored_only })
 }
 
-/// Why mapping ends.
+/// The reason that mapping stops early.
 enum Stop<E> {
     StoredOnly(StoredOnly),
     Unreadable(E),
@@ -77,7 +78,7 @@ struct Mapper<'m, 'a, R> {
     registry: &'m R,
 }
 
-/// An item with what the ledger says of it.
+/// An event's items, resolved against the ledger.
 struct Found {
     items: Items,
     is_all_held: bool,
@@ -143,7 +144,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         }
     }
 
-    /// The objects that the event acts on: the parent where there is one, else the list.
+    /// Resolves the objects that the event acts on: the parent if there is one, otherwise the EPC list.
     fn whole(&self) -> Result<Found, Stop<R::Error>> {
         match (&self.event.parent, self.event.kind) {
             (Some(parent), EventType::Aggregation | EventType::Transaction) => self.found(std::slice::from_ref(parent)),
@@ -151,7 +152,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         }
     }
 
-    /// What the ledger says of `identifiers`; all must be registered.
+    /// Resolves `identifiers` against the ledger. All of them must be registered.
     fn found(&self, identifiers: &[Identifier<'a>]) -> Result<Found, Stop<R::Error>> {
         if identifiers.is_empty() {
             let reason = if self.event.quantities.is_empty() { Reason::NotOnLedger } else { Reason::NoSerial };
@@ -195,7 +196,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Ok(())
     }
 
-    /// A case that has an SGTIN, as packing it registered it.
+    /// Adds a case identified by an SGTIN, using the unit number derived when it was packed.
     fn add_case(&self, found: &mut Found, case: &PackId, text: &str) -> Result<(), Stop<R::Error>> {
         let unit = case_number(case).ok_or_else(|| Reason::PackAbsent.about(text))?;
         let standing = self.registry.unit(unit).map_err(Stop::Unreadable)?;
@@ -203,7 +204,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Ok(())
     }
 
-    /// The unit that a parent is: one with an SSCC, or a case whose SGTIN is no registered product's.
+    /// Returns the parent's unit number: its SSCC, or a derived number if it is an SGTIN of an unregistered product.
     fn unit(&self, parent: &Identifier<'_>) -> Result<Option<Sscc>, Stop<R::Error>> {
         match &parent.named {
             Named::Unit(unit) => Ok(Some(*unit)),
@@ -216,7 +217,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
     }
 
     fn register(&self) -> Result<Vec<Wish>, Stop<R::Error>> {
-        // What cannot be read was refused, but for events that an earlier version took.
+        // Invalid lot data is rejected on intake, so it only occurs in events accepted by an earlier version.
         let LotData { lot: ilmd_lot, expiry } = LotData::read(self.event, &Trail::Root("")).unwrap_or_default();
         let mut groups: BTreeMap<(&ProductCode, &Lot), Vec<Serial>> = BTreeMap::new();
         for identifier in &self.event.epcs {
@@ -288,7 +289,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Ok(vec![Wish { kind, items, detail: Detail::Unit(unit) }])
     }
 
-    /// The document furthest along: a despatch advice names the order that it answers, too.
+    /// Maps the most advanced business transaction, since a despatch advice also references its order.
     fn trade(&self) -> Result<Vec<Wish>, Stop<R::Error>> {
         let of_type = |(word, kind): &(&str, Kind)| {
             let is_it =
@@ -332,7 +333,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Ok(vec![Wish { kind: Kind::DispensePartly, items, detail: Detail::Amounts(amounts) }])
     }
 
-    /// The first quantity that fits of a class of `product`, a canonical code.
+    /// Returns the first quantity that passes `fits` and belongs to `product`, a canonical code.
     fn class_quantity(
         &self,
         product: &ProductCode,
@@ -348,7 +349,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Ok(None)
     }
 
-    /// The first class that stands beside the serials, and to which nothing is done.
+    /// Reports the first quantity class that is listed with the serials but not used by any intent.
     fn left_out(&self, wishes: &[Wish]) -> Option<StoredOnly> {
         let is_used = |quantity: &Quantity<'_>, wish: &Wish| match wish.kind {
             Kind::DispensePartly => true,
@@ -406,7 +407,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         self.event.extension(&MASTER_DATA, name).and_then(|value| value.as_text())
     }
 
-    /// Kind 902: 2 recall, 3 expired, 4 damaged; what is returned without a mark stays 0.
+    /// Returns the reason code for kind 902: 2 recall, 3 expired, 4 damaged, or 0 if not stated.
     fn return_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 2,
@@ -416,7 +417,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         }
     }
 
-    /// Kind 1004: 1 expired, 2 damaged, 3 recalled.
+    /// Returns the reason code for kind 1004: 1 expired, 2 damaged, 3 recalled.
     fn destroy_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 3,
@@ -426,7 +427,8 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         }
     }
 
-    /// Kind 1102: 1 quality, 2 suspected falsification, 3 damaged, 4 documents, 5 recall expected.
+    /// Returns the reason code for kind 1102: 1 quality, 2 suspected falsification, 3 damaged, 4 documents, 5 recall
+    /// expected.
     fn quarantine_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 5,
@@ -466,7 +468,7 @@ impl Items {
     }
 }
 
-/// What stands beside the serial must be what the ledger has.
+/// Checks that the lot and expiry date in an identifier match the ledger.
 fn agrees(identifier: &Identifier<'_>, standing: &PackStanding) -> Result<(), StoredOnly> {
     if identifier.lot.as_ref().is_some_and(|lot| *lot != standing.lot) {
         return Err(Reason::LotMismatch.about(&identifier.text));
@@ -477,14 +479,14 @@ fn agrees(identifier: &Identifier<'_>, standing: &PackStanding) -> Result<(), St
     Ok(())
 }
 
-/// Bodies order packs by product code, then by serial.
+/// Compares packs in the order used by event bodies: by product code, then by serial.
 fn in_body_order(one: &PackId, other: &PackId) -> Ordering {
     let (first, second) = (&one.product, &other.product);
     let products = first.scheme().cmp(&second.scheme()).then_with(|| by_length(first.code(), second.code()));
     products.then_with(|| by_length(one.serial.as_str(), other.serial.as_str()))
 }
 
-/// Text as bodies order it: by its bytes with the length in front.
+/// Compares strings in the order used by event bodies: by length, then by bytes.
 fn by_length(one: &str, other: &str) -> Ordering {
     (one.len(), one).cmp(&(other.len(), other))
 }
@@ -494,7 +496,7 @@ fn whole_amount(quantity: f64) -> Option<NonZeroU16> {
     NonZeroU16::new(is_whole.then_some(quantity as u16)?)
 }
 
-/// Whether a quantity counts what is in a pack; without a unit of measure it counts packs.
+/// Returns true if a quantity counts the contents of a pack. Without a unit of measure, it counts packs.
 fn is_counted(quantity: &Quantity<'_>) -> bool {
     quantity.uom.as_deref().is_some_and(|uom| COUNTED.contains(&uom))
 }
@@ -502,13 +504,13 @@ fn is_counted(quantity: &Quantity<'_>) -> bool {
 /// UN/ECE Recommendation 20: one, each, piece, tablet, capsule.
 const COUNTED: [&str; 5] = ["C62", "EA", "H87", "U2", "AV"];
 
-/// Items of one event of the ledger.
+/// Maximum number of items in one ledger event.
 const MAX_ITEMS: usize = 10_000;
 
-/// Readings of one event of the ledger.
+/// Maximum number of readings in one ledger event.
 const MAX_READINGS: usize = 1000;
 
-/// Types of business transaction, the furthest along first.
+/// Business transaction types, from the latest stage of a trade to the earliest.
 const TRADES: [(&str, Kind); 5] = [
     ("recadv", Kind::Delivery),
     ("desadv", Kind::DespatchAdvice),

@@ -1,7 +1,8 @@
-//! Temperatures of sensor reports as the readings of kind 1200.
+//! Converts temperature sensor reports to the readings of kind 1200.
 //!
-//! A report over a time is one reading. Reports at moments are joined pairwise: between two of them the temperature
-//! was anywhere between both, so that an excursion is never understated; a moment alone is one millisecond.
+//! A report that covers a time span becomes one reading. Consecutive point-in-time reports are paired into a reading
+//! that covers both temperatures, so an excursion is never understated. A single point-in-time report counts as one
+//! millisecond.
 
 use super::wish::Reading;
 use crate::{
@@ -10,7 +11,7 @@ use crate::{
     time::Moment,
 };
 
-/// The readings of `event`, starts ascending.
+/// Returns the readings of `event`, sorted by start time.
 pub(crate) fn readings(event: &Event<'_>) -> Vec<Reading> {
     let mut spans = Vec::new();
     let mut moments = Vec::new();
@@ -28,7 +29,7 @@ pub(crate) fn readings(event: &Event<'_>) -> Vec<Reading> {
     merged(spans)
 }
 
-/// Lowest and highest, in °C.
+/// The lowest and highest temperature, in °C.
 type Range = (f64, f64);
 
 fn temperature(report: &SensorReport<'_>) -> Option<Range> {
@@ -66,12 +67,12 @@ fn between(start_ms: u64, end_ms: u64, (low, high): Range) -> Reading {
     }
 }
 
-/// Tenths, rounded outwards, but not for what a float cannot hold exactly.
+/// Converts to tenths of a degree, rounding outwards but ignoring floating-point error.
 fn tenths(celsius: f64, outwards: fn(f64) -> f64) -> i16 {
     let tenths = celsius * 10.0;
     let near = tenths.round();
     let rounded = if (tenths - near).abs() < 1e-6 { near } else { outwards(tenths) };
-    // A cast saturates.
+    // The cast saturates.
     rounded as i16
 }
 
@@ -87,7 +88,7 @@ fn joined(mut moments: Vec<(u64, Range)>) -> Vec<Reading> {
     pairs.collect()
 }
 
-/// Readings that begin together become one.
+/// Merges readings that have the same start time.
 fn merged(readings: Vec<Reading>) -> Vec<Reading> {
     let mut out: Vec<Reading> = Vec::with_capacity(readings.len());
     for reading in readings {

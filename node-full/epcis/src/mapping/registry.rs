@@ -1,36 +1,36 @@
-//! What the mapping has to know of the ledger, behind one trait, so that it stays pure.
+//! The ledger lookups needed for mapping, defined as a trait to keep this crate pure.
 
 use crate::{epc::canonical, event::Typed};
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc};
 use std::borrow::Cow;
 
-/// The ledger as the sender of the event sees it.
+/// A view of the ledger from the perspective of the event's sender.
 pub trait Registry {
-    /// Why it cannot answer.
+    /// The error returned when a lookup fails.
     type Error;
 
-    /// The sender.
+    /// Returns the sender.
     fn sender(&self) -> MemberId;
 
-    /// Whether the sender acts as hospital or pharmacy.
+    /// Returns true if the sender acts as a hospital or pharmacy.
     fn sender_dispenses(&self) -> bool;
 
-    /// A pack, also by an alias.
+    /// Looks up a pack, resolving aliases.
     fn pack(&self, pack: &PackId) -> Result<Option<PackStanding>, Self::Error>;
 
-    /// The current generation of a logistic unit.
+    /// Looks up the current generation of a logistic unit.
     fn unit(&self, unit: Sscc) -> Result<Option<UnitStanding>, Self::Error>;
 
-    /// A lot, also of a product's alias.
+    /// Looks up a lot, resolving product aliases.
     fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<LotStanding>, Self::Error>;
 
-    /// A product, also by an alias.
+    /// Looks up a product, resolving aliases.
     fn product(&self, product: &ProductCode) -> Result<Option<ProductStanding>, Self::Error>;
 
-    /// The member that a party is.
+    /// Looks up the member for a party.
     fn member(&self, party: &Place) -> Result<Option<MemberId>, Self::Error>;
 
-    /// The number of a place: the sender's own for it, or its GLN.
+    /// Returns the site number of a location: the sender's own number for it, or its GLN.
     fn site(&self, place: &Place) -> Result<Option<u64>, Self::Error> {
         Ok(place.gln)
     }
@@ -38,47 +38,47 @@ pub trait Registry {
 
 /// A pack on the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "the node fills it in")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct PackStanding {
     /// Its canonical identity.
     pub pack: PackId,
     /// Its lot.
     pub lot: Lot,
-    /// The lot's last day of use.
+    /// The lot's expiry date.
     pub expiry: Day,
-    /// Whether the sender has it, or the unit above it: holds it, and it is not on its way.
+    /// Whether the sender holds the pack, directly or through its unit, and it is not in transit.
     pub is_held: bool,
     /// Whether it is in quarantine (state 8).
     pub is_quarantined: bool,
-    /// The topmost live unit that it is in.
+    /// The outermost undissolved unit that contains the pack.
     pub topmost: Option<Sscc>,
 }
 
 /// A logistic unit on the ledger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "the node fills it in")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct UnitStanding {
-    /// Whether the sender has it, or the unit above it: holds it, and it is not on its way.
+    /// Whether the sender holds the unit, directly or through its parent, and it is not in transit.
     pub is_held: bool,
     /// Whether it is in quarantine (state 8).
     pub is_quarantined: bool,
-    /// The topmost live unit that it is in.
+    /// The outermost undissolved unit that contains this one.
     pub topmost: Option<Sscc>,
 }
 
 /// A lot on the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "the node fills it in")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct LotStanding {
     /// The canonical code of its product.
     pub product: ProductCode,
-    /// Its last day of use.
+    /// The lot's expiry date.
     pub expiry: Day,
 }
 
 /// A product on the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "the node fills it in")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct ProductStanding {
     /// Its canonical code.
     pub product: ProductCode,
@@ -86,7 +86,7 @@ pub struct ProductStanding {
     pub is_issuer: bool,
 }
 
-/// A party or place of an event.
+/// A party or location in an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Place {
@@ -97,14 +97,14 @@ pub struct Place {
 }
 
 impl Place {
-    /// Reads an identifier of any spelling; AI 414 and 417, and the URNs for them, have a GLN.
+    /// Parses an identifier in any spelling. AI 414 and 417, and their URNs, yield a GLN.
     pub fn read(text: &str) -> Self {
         let id = canonical(text).unwrap_or_else(|| text.into());
         let gln = GLN_KEYS.iter().find_map(|key| id.strip_prefix(key)?.get(..13)?.parse().ok());
         Self { id, gln }
     }
 
-    /// The party of the first of `types` that the list has.
+    /// Returns the party in `list` that matches the earliest of `types`.
     pub(crate) fn of_type(list: &[Typed<'_>], types: &[&str]) -> Option<Self> {
         let with =
             |wanted: &&str| list.iter().find(|typed| typed.kind.as_ref().is_some_and(|kind| kind.as_str() == *wanted));

@@ -1,6 +1,6 @@
-//! Which event of the ledger an EPCIS event asks for: the table of `docs/EVENTS.md` section 10.
+//! The table that maps EPCIS events to ledger events, from `docs/EVENTS.md` section 10.
 //!
-//! The first row that fits counts. What fits no row is stored only.
+//! The first matching row applies. An event that matches no row is only stored.
 
 use super::wish::Kind;
 use crate::event::{
@@ -14,32 +14,32 @@ use crate::identifier::Named;
 #[derive(Debug)]
 pub(crate) struct Row {
     pub(crate) types: &'static [EventType],
-    /// Any if empty.
+    /// The matching actions. An empty list matches any.
     pub(crate) actions: &'static [Action],
-    /// Any if empty.
+    /// The matching business steps. An empty list matches any.
     pub(crate) steps: &'static [&'static str],
     pub(crate) state: State,
     pub(crate) on: On,
     pub(crate) effect: Effect,
 }
 
-/// What a row asks of the dispositions.
+/// A row's condition on the event's dispositions.
 #[derive(Debug)]
 pub(crate) enum State {
     Any,
     OneOf(&'static [&'static str]),
     OneOfOrNone(&'static [&'static str]),
     AnyBut(&'static [&'static str]),
-    /// The disposition, or a persistent one that is set.
+    /// The event has this disposition or sets it as a persistent one.
     Marked(&'static str),
-    /// A persistent one that is taken back.
+    /// The event unsets this persistent disposition.
     Unmarked(&'static str),
 }
 
-/// What a row asks of the objects.
+/// A row's condition on the event's objects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum On {
-    /// The objects, or the parent where the event has one.
+    /// Any objects, or the parent if the event has one.
     Whole,
     Lots,
     Serials,
@@ -47,7 +47,7 @@ pub(crate) enum On {
     NoChildren,
 }
 
-/// What a row leads to.
+/// The ledger action that a row maps to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Effect {
     Register,
@@ -55,14 +55,14 @@ pub(crate) enum Effect {
     Trade,
     Ship,
     Return,
-    /// Receive, or put away what the sender holds already.
+    /// Receive, or put away if the sender already holds the items.
     Receive,
     WardIssue,
     Dispense,
     DispensePartly,
     Export,
     Destroy,
-    /// A kind that needs its items only.
+    /// A kind that needs nothing but its items.
     Items(Kind),
     Quarantine,
     Release,
@@ -70,7 +70,7 @@ pub(crate) enum Effect {
 }
 
 impl Row {
-    /// Whether `event` fits the row.
+    /// Returns true if `event` matches the row.
     pub(crate) fn fits(&self, event: &Event<'_>) -> bool {
         let step = event.biz_step.as_ref().map(|step| step.as_str());
         self.types.contains(&event.kind)
@@ -80,7 +80,7 @@ impl Row {
             && self.on.fits(event)
     }
 
-    /// Whether a transaction fits only with items that are registered.
+    /// Returns true if the row only matches this transaction event when its items are registered.
     pub(crate) fn needs_registered(&self, event: &Event<'_>) -> bool {
         event.kind == Transaction && self.effect != Effect::Trade
     }
@@ -130,7 +130,7 @@ const fn row(
 
 const MOVED: &[EventType] = &[Object, Aggregation, Transaction];
 
-/// The table.
+/// The mapping table, in priority order.
 pub(crate) static TABLE: &[Row] = &[
     row(&[Object], &[], &[], State::Marked("stolen"), On::Serials, Effect::Items(Kind::Stolen)),
     row(&[Object], &[], &[], State::Unmarked("recalled"), On::Lots, Effect::Lots(Kind::LotLift)),
@@ -219,7 +219,7 @@ mod tests {
         if words.is_empty() { "*".into() } else { words.join(", ") }
     }
 
-    /// A row as the page writes its first four columns.
+    /// Formats a row like the first four columns of the documented table.
     fn written(row: &Row) -> String {
         let is_moved = !matches!(row.effect, Effect::Aggregate(_));
         let types = joined(row.types.iter().map(|kind| {
@@ -279,7 +279,8 @@ mod tests {
             let numbers: Vec<u16> = words.filter(|word| word.len() >= 3).filter_map(|word| word.parse().ok()).collect();
             assert_eq!(numbers, kinds(row.effect), "{line}");
         }
-        // Besides, outside the table: sensors, all else, error declarations, patients' identifiers.
+        // Four documented rows are handled outside the table: sensors, the fallback, error declarations and patient
+        // identifiers.
         let others: Vec<_> = lines.take_while(|line| line.starts_with('|')).collect();
         assert_eq!(others.len(), 4, "{others:#?}");
         assert!(others.first().is_some_and(|line| line.contains("1200")));

@@ -1,17 +1,17 @@
-//! What an event asks of the ledger, shaped as the bodies of `docs/EVENTS.md` section 3 are.
+//! Ledger events requested by an EPCIS event, modelled on the bodies in `docs/EVENTS.md` section 3.
 
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use std::num::NonZeroU16;
 
-/// One event that the ledger should have.
+/// A ledger event to be submitted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Wish {
     /// Its kind.
     pub kind: Kind,
-    /// The packs and units that it acts on, canonical and each once.
+    /// The packs and units that it acts on, canonical and deduplicated.
     pub items: Items,
-    /// What its kind needs besides.
+    /// The data specific to its kind.
     pub detail: Detail,
 }
 
@@ -25,82 +25,82 @@ pub struct Items {
     pub packs: Vec<PackId>,
 }
 
-/// What a kind needs besides its items.
+/// The kind-specific data of an intent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Detail {
-    /// Nothing.
+    /// No additional data.
     None,
-    /// 500: the lot's last day of use.
+    /// Kind 500: the lot and its expiry date.
     Release {
         /// The product.
         product: ProductCode,
         /// The lot.
         lot: Lot,
-        /// Its last day of use.
+        /// The lot's expiry date.
         expiry: Day,
     },
-    /// 600: packs of one lot.
+    /// Kind 600: packs of one lot.
     Register {
         /// The product.
         product: ProductCode,
         /// The lot.
         lot: Lot,
-        /// How many units are in each pack.
+        /// Number of units in each pack.
         quantity: NonZeroU16,
         /// The serials, ascending.
         serials: Vec<Serial>,
     },
-    /// 506, 507: the lot.
+    /// Kinds 506 and 507: the lot.
     Lot {
         /// The product.
         product: ProductCode,
         /// The lot.
         lot: Lot,
     },
-    /// 700 to 702: the unit; its children are the items.
+    /// Kinds 700 to 702: the unit whose children are the items.
     Unit(Sscc),
-    /// 800 to 804: with whom, under which document.
+    /// Kinds 800 to 804: the counterparty and the trade document.
     Trade {
         /// The other party.
         counterparty: MemberId,
         /// The identifier of the document, as in the event.
         document: String,
     },
-    /// 900: to whom.
+    /// Kind 900: the consignee.
     Consignee(MemberId),
-    /// 902: to whom and why.
+    /// Kind 902: the consignee and the reason.
     Return {
-        /// To whom.
+        /// The consignee.
         consignee: MemberId,
-        /// A reason of the kind.
+        /// The reason code.
         reason: u8,
     },
-    /// 1001: how much of each pack, in its order.
+    /// Kind 1001: the amount taken from each pack, in item order.
     Amounts(Vec<u16>),
-    /// 1003: two letters of ISO 3166-1.
+    /// Kind 1003: a two-letter ISO 3166-1 country code.
     Country([u8; 2]),
-    /// 1004, 1102: a reason of the kind.
+    /// Kinds 1004 and 1102: the reason code.
     Reason(u8),
-    /// 1200: what was measured, starts ascending; at most 1,000.
+    /// Kind 1200: up to 1,000 readings, sorted by start time.
     Readings(Vec<Reading>),
 }
 
-/// The temperature over a time.
+/// A temperature range over a time span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Reading {
-    /// When it began, in ms since 1970-01-01 UTC.
+    /// The start time, in Unix milliseconds.
     pub start_ms: u64,
-    /// When it ended; after the start.
+    /// The end time, which is after the start.
     pub end_ms: u64,
     /// The lowest temperature, in 0.1 °C, rounded down.
     pub lowest_decicelsius: i16,
-    /// The highest, rounded up.
+    /// The highest temperature, in 0.1 °C, rounded up.
     pub highest_decicelsius: i16,
 }
 
-/// The kinds of event that an EPCIS event can ask for (`docs/EVENTS.md` section 3).
+/// The ledger event kinds that an EPCIS event can map to (`docs/EVENTS.md` section 3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 #[repr(u16)]
@@ -164,29 +164,29 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The number on the ledger.
+    /// Returns the kind's number on the ledger.
     pub const fn number(self) -> u16 {
         self as u16
     }
 }
 
-/// Why an event changes no state.
+/// An explanation of why an event is stored without changing any state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StoredOnly {
     /// The reason.
     pub reason: Reason,
-    /// The identifier that it is about, as in the event.
+    /// The identifier concerned, as written in the event.
     pub identifier: Option<String>,
-    /// The kind with which what the event declares wrong may still be taken back.
+    /// For an error declaration, the kind that may still reverse the erroneous event.
     pub take_back: Option<Kind>,
 }
 
 macro_rules! reasons {
     ($($(#[$doc:meta])* $name:ident = $code:literal,)*) => {
-        /// The reasons for which an event is stored and nothing more.
+        /// The reasons that an event is only stored.
         ///
-        /// Those that begin `rules.` and `agreement.` are the rules' and the verdict's own codes.
+        /// Codes starting with `rules.` or `agreement.` are shared with the rules and the verdict.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         #[non_exhaustive]
         pub enum Reason { $($(#[$doc])* $name,)* }
@@ -195,7 +195,7 @@ macro_rules! reasons {
             /// All reasons.
             pub const ALL: &[Self] = &[$(Self::$name,)*];
 
-            /// The stable code.
+            /// Returns the stable code.
             pub const fn code(self) -> &'static str {
                 match self { $(Self::$name => $code,)* }
             }
@@ -204,33 +204,33 @@ macro_rules! reasons {
 }
 
 reasons! {
-    /// The table has no kind for it.
+    /// The event matches no row of the mapping table.
     NoKind = "epcis.stored.no-kind",
-    /// It declares an earlier event wrong.
+    /// The event declares an earlier event erroneous.
     ErrorDeclaration = "epcis.stored.error-declaration",
-    /// It names nothing that this ledger keeps.
+    /// The event refers to nothing that the ledger tracks.
     NotOnLedger = "epcis.stored.not-on-ledger",
-    /// It names a class and no serial.
+    /// The event refers to a class instead of serial numbers.
     NoSerial = "epcis.stored.no-serial",
-    /// No lot for packs that are registered.
+    /// The packs being registered have no lot.
     NoLot = "epcis.stored.no-lot",
-    /// No destination that is a member.
+    /// The destination is missing or is not a member.
     NoConsignee = "epcis.stored.no-consignee",
-    /// No other party that is a member, or more than one.
+    /// The event does not name exactly one other member as a party.
     NoCounterparty = "epcis.stored.no-counterparty",
-    /// No whole amount from 1 to 65,535.
+    /// The amount is missing or is not a whole number from 1 to 65,535.
     NoAmount = "epcis.stored.no-amount",
-    /// No country of destination.
+    /// The destination country is missing.
     NoCountry = "epcis.stored.no-country",
-    /// The parent is no SSCC.
+    /// The parent is not an SSCC.
     NoUnit = "epcis.stored.no-unit",
-    /// No type of business transaction that the ledger knows.
+    /// The event has no business transaction type that the ledger supports.
     NoTrade = "epcis.stored.no-trade",
     /// The sender is neither hospital nor pharmacy.
     NotDispenser = "epcis.stored.not-dispenser",
     /// An item is not in quarantine.
     NotQuarantined = "epcis.stored.not-quarantined",
-    /// More packs and units than an event of the ledger takes.
+    /// The event has more packs and units than fit in one ledger event.
     TooManyItems = "epcis.stored.too-many-items",
     /// The pack is not registered.
     PackAbsent = "rules.pack.absent",
@@ -240,19 +240,19 @@ reasons! {
     LotAbsent = "rules.lot.absent",
     /// The product is not registered.
     ProductAbsent = "rules.product.absent",
-    /// The lot in the event is not the pack's.
+    /// The lot in the event differs from the pack's lot.
     LotMismatch = "agreement.lot-mismatch",
-    /// The expiry in the event is not the lot's.
+    /// The expiry date in the event differs from the lot's.
     ExpiryMismatch = "agreement.expiry-mismatch",
 }
 
 impl Reason {
-    /// This reason, about nothing in particular.
+    /// Builds a result with this reason and no identifier.
     pub(crate) const fn alone(self) -> StoredOnly {
         StoredOnly { reason: self, identifier: None, take_back: None }
     }
 
-    /// This reason, about an identifier.
+    /// Builds a result with this reason for the given identifier.
     pub(crate) fn about(self, identifier: &str) -> StoredOnly {
         StoredOnly { reason: self, identifier: Some(identifier.into()), take_back: None }
     }

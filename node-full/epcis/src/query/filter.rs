@@ -1,4 +1,4 @@
-//! One condition of a query, and whether an event meets it.
+//! Query conditions and their evaluation against events.
 
 use super::{
     Recorded,
@@ -12,15 +12,15 @@ use crate::{
     time::Moment,
 };
 
-/// One condition.
+/// One condition of a query.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Filter {
     EventType(Vec<EventType>),
     Action(Vec<Action>),
-    /// From this moment on, or before it.
+    /// A lower or upper bound on a timestamp.
     Time(TimeField, Bound, Moment),
     Word(WordField, Vec<String>),
-    /// Places; with those that are parts of them.
+    /// A list of locations, optionally including their sub-locations.
     Place(PlaceField, Vec<String>, Parts),
     Text(TextField, Vec<String>),
     Typed(TypedField, String, Vec<String>),
@@ -103,7 +103,7 @@ pub(crate) enum Compare {
 }
 
 impl Filter {
-    /// Whether `recorded` meets the condition.
+    /// Returns true if `recorded` meets the condition.
     pub(crate) fn fits(&self, recorded: &Recorded<'_, '_>) -> bool {
         let event = recorded.event;
         match self {
@@ -180,7 +180,7 @@ impl WordField {
 }
 
 impl Parts {
-    /// A part of a place is the same GLN with an extension.
+    /// Matches a location. A sub-location has the same GLN plus an extension.
     fn fit(self, place: &str, wanted: &str) -> bool {
         let rest = place.strip_prefix(wanted);
         rest.is_some_and(|rest| rest.is_empty() || (self == Self::With && rest.starts_with("/254/")))

@@ -1,4 +1,4 @@
-//! The keys under which an event is found again.
+//! Index keys for looking up events.
 
 use crate::{
     epc::canonical,
@@ -7,14 +7,14 @@ use crate::{
 };
 use std::collections::BTreeSet;
 
-/// What a key is about.
+/// The event field that an index key belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 #[repr(u8)]
 pub enum IndexField {
     /// The identifier of the event.
     EventId = 1,
-    /// A pack, unit or other object, wherever it stands in the event.
+    /// A pack, unit or other object, anywhere in the event.
     Epc = 2,
     /// A class of objects.
     Class = 3,
@@ -34,7 +34,7 @@ pub enum IndexField {
     EventType = 10,
 }
 
-/// The keys of `event`, canonical, each once, ascending.
+/// Returns the canonical index keys of `event`, sorted and deduplicated.
 pub fn index_keys(event: &Event<'_>, event_id: &str) -> Vec<(IndexField, String)> {
     let mut keys = BTreeSet::new();
     keys.insert((IndexField::EventId, event_id.to_owned()));
@@ -51,17 +51,17 @@ pub fn index_keys(event: &Event<'_>, event_id: &str) -> Vec<(IndexField, String)
     keys.into_iter().collect()
 }
 
-/// Every object that the event names by itself.
+/// Iterates over all instance-level identifiers in the event.
 pub(super) fn all_epcs<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = &'e Identifier<'a>> {
     event.parent.iter().chain(&event.epcs).chain(&event.inputs).chain(&event.outputs)
 }
 
-/// Every class of objects that the event names.
+/// Iterates over all class-level quantities in the event.
 pub(super) fn all_classes<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = &'e Quantity<'a>> {
     event.quantities.iter().chain(&event.input_quantities).chain(&event.output_quantities)
 }
 
-/// An identifier in the form that all spellings share.
+/// Returns the canonical form of an identifier, or the text itself if it has none.
 pub(super) fn uniform(text: &str) -> String {
     canonical(text).unwrap_or_else(|| text.into())
 }

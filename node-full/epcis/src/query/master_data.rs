@@ -1,4 +1,4 @@
-//! Members of `ilmd` by their names, in the spellings of all versions of the standard.
+//! Lookup of `ilmd` members by name, accepting the spellings of all versions of the standard.
 
 use crate::{context::Context, event::Event, json::Json, lot_data::MASTER_DATA};
 
@@ -10,7 +10,7 @@ pub(crate) struct MasterDataField {
 }
 
 impl MasterDataField {
-    /// Reads `cbvmda:lotNumber`, `urn:epcglobal:cbv:mda#lotNumber` or any other URI in full.
+    /// Parses `cbvmda:lotNumber`, `urn:epcglobal:cbv:mda#lotNumber` or any other full URI.
     pub(super) fn read(text: &str) -> Option<Self> {
         let full = Context::default().expanded(text).unwrap_or_else(|| text.into());
         let start = full.rfind([':', '/', '#'])? + 1;
@@ -19,7 +19,7 @@ impl MasterDataField {
         (!name.is_empty()).then(|| Self { namespace, name: name.into() })
     }
 
-    /// Whether a value of the member passes the test.
+    /// Returns true if any value of the member passes `test`.
     pub(super) fn any(&self, event: &Event<'_>, test: impl Fn(&str) -> bool) -> bool {
         let own = self.namespace.as_str();
         let namespaces = if MASTER_DATA.contains(&own) { &MASTER_DATA[..] } else { &[own][..] };
@@ -35,7 +35,7 @@ fn passes(value: &Json<'_>, test: &impl Fn(&str) -> bool) -> bool {
         Json::Text(text) => test(text),
         Json::Number(number) => test(&number.to_string()),
         Json::List(elements) => elements.iter().any(|element| passes(element, test)),
-        // Text with attributes, as XML has it.
+        // An XML element with both text and attributes.
         Json::Object(_) => value.text("#text").is_some_and(|text| test(text)),
         _ => false,
     }

@@ -1,8 +1,9 @@
-//! The question of `GET /events`: parameters read, events tested, index keys (EPCIS 2.0 sections 8.2.7 and 12).
+//! Queries for `GET /events`: parameter parsing, event filtering and index keys (EPCIS 2.0 sections 8.2.7 and 12).
 //!
-//! Several parameters are joined by "and", several values of one by "or". Values of a list stand between `|`.
+//! Parameters are combined with AND, and the values of one parameter with OR. List values are separated by `|`.
 //!
-//! Not here: filters on extensions and on what is nested in master data (`EQ_INNER_…`, `EQATTR_…`), and those on sensors but type and device.
+//! Not supported: filters on extensions, on nested master data (`EQ_INNER_…`, `EQATTR_…`), and on sensor fields other
+//! than type and device.
 
 mod filter;
 mod index;
@@ -16,48 +17,48 @@ use crate::{event::Event, problem::Problem, time::Moment};
 use filter::{Filter, MatchField, PlaceField, TextField, TypedField, WordField};
 use std::fmt;
 
-/// A question about events.
+/// An event query.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Query {
     filters: Vec<Filter>,
-    /// By which time the answer is ordered.
+    /// The timestamp by which results are ordered.
     pub order_by: OrderBy,
     /// Whether the newest comes first.
     pub is_descending: bool,
-    /// The answer ends after so many events.
+    /// Number of events after which the results are truncated.
     pub event_count_limit: Option<usize>,
-    /// More events than this are a [`Problem::QueryTooLarge`].
+    /// The result count above which the query fails with [`Problem::QueryTooLarge`].
     pub max_event_count: Option<usize>,
-    /// Events of a page.
+    /// Number of events per page.
     pub per_page: usize,
-    /// Where the page begins, as the node wrote it.
+    /// The pagination token issued by the node.
     pub next_page_token: Option<String>,
 }
 
-/// What an answer is ordered by.
+/// The sort key of query results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum OrderBy {
-    /// When it happened.
+    /// The time at which the event happened.
     EventTime,
-    /// When it was recorded.
+    /// The time at which the event was recorded.
     RecordTime,
 }
 
-/// An event as the node keeps it.
+/// An event with the metadata recorded by the node.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "the node fills it in")]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct Recorded<'e, 'a> {
     /// The event.
     pub event: &'e Event<'a>,
     /// Its identifier.
     pub event_id: &'e str,
-    /// When the node recorded it.
+    /// The time at which the node recorded the event.
     pub record_time: Moment,
 }
 
-/// Why a question cannot be asked so.
+/// An error in a query parameter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct QueryError {
@@ -65,25 +66,25 @@ pub struct QueryError {
     pub problem: Problem,
     /// The parameter.
     pub parameter: String,
-    /// What was expected.
+    /// A description of the expected value.
     pub expected: String,
 }
 
-/// Keys of the index, one of which every event of the answer has.
+/// A set of index keys. Every matching event has at least one of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Lookup {
-    /// What the keys are about.
+    /// The indexed field.
     pub field: IndexField,
     /// The keys.
     pub keys: Vec<String>,
 }
 
 impl Query {
-    /// The greatest page.
+    /// Maximum page size.
     pub const MAX_PER_PAGE: usize = 1000;
 
-    /// Reads the decoded parameters of a URL; one that stands twice adds a condition.
+    /// Parses decoded URL parameters. A repeated parameter adds another condition.
     pub fn parse<'p>(parameters: impl IntoIterator<Item = (&'p str, &'p str)>) -> Result<Self, QueryError> {
         let mut query = Self::default();
         for (name, value) in parameters {
@@ -95,24 +96,24 @@ impl Query {
         Ok(query)
     }
 
-    /// Adds the condition that `/epcs/{epc}/events` and its siblings stand for.
+    /// Adds the condition implied by a route such as `/epcs/{epc}/events`.
     pub fn and(mut self, name: &str, value: &str) -> Result<Self, QueryError> {
         self.read(name, value)?;
         Ok(self)
     }
 
-    /// Whether the event belongs to the answer.
+    /// Returns true if the event matches the query.
     pub fn matches(&self, recorded: &Recorded<'_, '_>) -> bool {
         self.filters.iter().all(|filter| filter.fits(recorded))
     }
 
-    /// The narrowest keys under which all of the answer is found; none if only a scan finds it.
+    /// Returns the most selective index lookup that covers all results, or `None` if a full scan is needed.
     pub fn lookup(&self) -> Option<Lookup> {
         let lookups = self.filters.iter().filter_map(lookup_of);
         lookups.min_by_key(|lookup| lookup.field)
     }
 
-    /// The bounds of the time by which the answer is ordered: from, before.
+    /// Returns the inclusive start and exclusive end of the timestamp used for ordering.
     pub fn time_range(&self) -> (Option<Moment>, Option<Moment>) {
         let field = match self.order_by {
             OrderBy::EventTime => filter::TimeField::Event,
@@ -129,7 +130,7 @@ impl Query {
 }
 
 impl Default for Query {
-    /// Everything, newest first by event time, 30 a page: the standard's defaults.
+    /// Returns the standard's defaults: all events, newest first by event time, 30 per page.
     fn default() -> Self {
         Self {
             filters: Vec::new(),

@@ -1,4 +1,4 @@
-//! Parameters by their names.
+//! Parsing of query parameters.
 
 use super::{
     OrderBy, Query, QueryError,
@@ -17,7 +17,7 @@ use crate::{
 use std::borrow::Cow;
 
 impl Query {
-    /// Takes one parameter.
+    /// Applies one parameter to the query.
     pub(super) fn read(&mut self, name: &str, value: &str) -> Result<(), QueryError> {
         match name {
             "orderBy" => self.order_by = order_by(name, value)?,
@@ -26,7 +26,7 @@ impl Query {
             "maxEventCount" => self.max_event_count = Some(count(name, value, usize::MAX)?),
             "perPage" => self.per_page = count(name, value, usize::MAX)?.min(Self::MAX_PER_PAGE),
             "nextPageToken" => self.next_page_token = Some(value.into()),
-            // The standard's default: events are found whether or not they declare another one wrong.
+            // This is the standard's default: match events with or without an error declaration.
             "EXISTS_errorDeclaration" if value == "false" => {}
             _ => {
                 let filter = filter_of(name, value)?;
@@ -87,7 +87,7 @@ fn unknown(name: &str) -> QueryError {
     QueryError::new(name, "a parameter that this node knows")
 }
 
-/// `EQ_quantity`, `GT_quantity` and so on.
+/// Parses `EQ_quantity`, `GT_quantity` and the other quantity comparisons.
 fn compared(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
     let compare = match name.strip_suffix("_quantity")? {
         "EQ" => Compare::Equal,
@@ -101,7 +101,7 @@ fn compared(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
     Some(number.map(|number| Filter::Quantity(compare, number)).ok_or_else(|| QueryError::new(name, "a number")))
 }
 
-/// `EQ_bizTransaction_<type>`, `EQ_source_<type>`, `EQ_destination_<type>`.
+/// Parses `EQ_bizTransaction_<type>`, `EQ_source_<type>` and `EQ_destination_<type>`.
 fn typed(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
     let lists: [(&str, TypedField, &Vocabulary); 3] = [
         ("EQ_bizTransaction_", TypedField::Transaction, &TRANSACTION_TYPE),
@@ -116,7 +116,7 @@ fn typed(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
     })
 }
 
-/// `EQ_ILMD_<name>`, such as `EQ_ILMD_cbvmda:lotNumber`.
+/// Parses `EQ_ILMD_<name>`, such as `EQ_ILMD_cbvmda:lotNumber`.
 fn master_data(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
     let wanted = name.strip_prefix("EQ_ILMD_")?;
     let values = split(name, value).map(|values| values.into_iter().map(String::from).collect());
@@ -147,13 +147,13 @@ fn count(name: &str, value: &str, max: usize) -> Result<usize, QueryError> {
     count.ok_or_else(|| QueryError::new(name, "a whole number from 1 on"))
 }
 
-/// A `+` that was not escaped in the address arrives as a blank.
+/// Parses a timestamp. An unescaped `+` in the URL arrives as a space.
 fn moment(name: &str, value: &str) -> Result<Moment, QueryError> {
     let moment = Moment::read(&value.replace(' ', "+"));
     moment.ok_or_else(|| QueryError::new(name, "a date and time with offset, such as 2026-01-31T09:30:00Z"))
 }
 
-/// The values between `|`, none of them empty.
+/// Splits a value at `|`, rejecting empty parts and overlong lists.
 fn split<'v>(name: &str, value: &'v str) -> Result<Vec<&'v str>, QueryError> {
     let values: Vec<_> = value.split('|').collect();
     if values.len() > MAX_VALUES || values.iter().any(|value| value.is_empty()) {
@@ -190,5 +190,5 @@ fn plain(name: &str, value: &str) -> Result<Vec<String>, QueryError> {
     Ok(uris(name, value)?.into_iter().map(String::from).collect())
 }
 
-/// Values of one parameter.
+/// Maximum number of values in one parameter.
 const MAX_VALUES: usize = 100;

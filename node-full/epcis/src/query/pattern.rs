@@ -1,4 +1,4 @@
-//! What `MATCH_…` parameters compare: identifiers in any spelling, and EPC patterns.
+//! Patterns for `MATCH_…` parameters: identifiers in any spelling, and EPC patterns.
 //!
 //! ```text
 //! urn:epc:id:sgtin:0614141.107346.2017      this one, in any spelling
@@ -11,11 +11,11 @@ use crate::epc::canonical;
 /// One value of a `MATCH_…` parameter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Pattern {
-    /// This identifier, in its canonical form.
+    /// One identifier, in canonical form.
     Exact(String),
-    /// All that begin so.
+    /// All identifiers with this prefix.
     Start(String),
-    /// All with this company prefix behind the first digit of the key.
+    /// All identifiers whose key has this company prefix after its first digit.
     Company { start: &'static str, prefix: String },
 }
 
@@ -24,7 +24,7 @@ impl Pattern {
         Self::of_pattern(text).unwrap_or_else(|| Self::Exact(canonical(text).unwrap_or_else(|| text.into())))
     }
 
-    /// Whether the canonical identifier `id` fits.
+    /// Returns true if the canonical identifier `id` matches.
     pub(crate) fn fits(&self, id: &str) -> bool {
         match self {
             Self::Exact(exact) => id == exact,
@@ -36,7 +36,7 @@ impl Pattern {
         }
     }
 
-    /// The one identifier that fits, if it is only one.
+    /// Returns the identifier if the pattern matches exactly one.
     pub(crate) fn exact(&self) -> Option<&str> {
         match self {
             Self::Exact(exact) => Some(exact),

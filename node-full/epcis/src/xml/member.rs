@@ -1,4 +1,4 @@
-//! Elements as members of the standard's JSON (EPCIS 2.0 section 10).
+//! Converts XML elements to members of the standard's JSON format (EPCIS 2.0 section 10).
 //!
 //! ```text
 //! <epcList><epc>A</epc><epc>B</epc></epcList>              "epcList": ["A", "B"]
@@ -7,7 +7,7 @@
 //! <ext:note lang="en">N</ext:note>                         "ext:note": {"lang": "en", "#text": "N"}
 //! ```
 //!
-//! Inside a member of its own a document says what it wants: all values are text there, also `007` and `true`.
+//! Extensions have no schema, so all their values become strings, including `007` and `true`.
 
 use super::tree::{EXTENSION, Element};
 use crate::json::Json;
@@ -15,18 +15,18 @@ use std::{borrow::Cow, collections::HashMap};
 
 type Value = Json<'static>;
 
-/// An event, with its type.
+/// Converts an event element, adding its type.
 pub(super) fn event(element: Element) -> Vec<(Cow<'static, str>, Value)> {
     let mut members = Members::default();
     members.add("type".into(), text(element.key));
-    // A bare event also has the attributes of a document.
+    // A standalone event also carries document attributes, which are dropped here.
     let own = element.attributes.into_iter().filter(|(key, _)| key.contains(':'));
     own.for_each(|(key, value)| members.add(key, text(value)));
     members.add_all(element.children);
     members.list
 }
 
-/// What stands in an element of the standard.
+/// Converts an element defined by the standard.
 pub(super) fn standard(element: Element) -> Value {
     let key = element.key.as_str();
     if let Some((_, item)) = LISTS.iter().find(|(list, _)| *list == key) {
@@ -53,7 +53,7 @@ pub(super) fn standard(element: Element) -> Value {
     Json::Object(members.list)
 }
 
-/// What stands in an element of somebody's own.
+/// Converts an extension element.
 pub(super) fn own(element: Element) -> Value {
     if element.attributes.is_empty() && element.children.is_empty() {
         return text(element.text);
@@ -67,21 +67,21 @@ pub(super) fn own(element: Element) -> Value {
     Json::Object(members.list)
 }
 
-/// The members of an object; one that stands several times is a list.
+/// The members of an object. Repeated members are collected into a list.
 #[derive(Default)]
 pub(super) struct Members {
     pub(super) list: Vec<(Cow<'static, str>, Value)>,
-    /// Where each stands, and whether it is such a list.
+    /// Each member's index, and whether it has been turned into a list.
     places: HashMap<String, (usize, bool)>,
 }
 
 impl Members {
-    /// Adds elements of the standard's and others; what an `extension` wraps stands beside the rest.
+    /// Adds standard and custom elements, flattening `extension` wrappers.
     pub(super) fn add_all(&mut self, elements: Vec<Element>) {
         for element in elements {
             match element.key.as_str() {
                 EXTENSION | "baseExtension" => self.add_all(element.children),
-                // A list of master data without any is no master data.
+                // Treat an empty `ilmd` as absent.
                 "ilmd" if element.children.is_empty() && element.text.is_empty() => {}
                 key => {
                     let name = RENAMED.iter().find(|(old, _)| *old == key).map_or(key, |(_, new)| new).to_owned();
@@ -113,7 +113,7 @@ fn text(text: String) -> Value {
     Json::Text(text.into())
 }
 
-/// A value in the type that the standard's JSON has for it; what cannot be one stays text, and is refused as such.
+/// Converts a value to its JSON type in the standard. An invalid value stays a string and is rejected by validation.
 fn scalar(key: &str, value: String) -> Value {
     let typed = match key {
         _ if NUMBERS.contains(&key) => number(&value).map(Json::Number),
@@ -133,14 +133,14 @@ fn number(text: &str) -> Option<f64> {
     text.parse().ok().filter(|number: &f64| is_decimal && number.is_finite())
 }
 
-/// `2006-11-07T13:00Z` as it is written in full.
+/// Adds the missing seconds to a time such as `2006-11-07T13:00Z`.
 fn with_seconds(text: &str) -> Option<String> {
     let (minutes, offset) = text.split_at_checked("2006-11-07T13:00".len())?;
     let is_offset = matches!(offset.as_bytes(), [b'Z'] | [b'+' | b'-', ..]);
     is_offset.then(|| [minutes, ":00", offset].concat())
 }
 
-/// What text beside other members is called.
+/// The key for the text of an element that also has attributes or children.
 const TEXT: &str = "#text";
 
 /// Lists, each with the name of its elements.
@@ -163,10 +163,10 @@ const LISTS: [(&str, &str); 16] = [
     ("children", "id"),
 ];
 
-/// Elements whose text is a member named like them.
+/// Elements whose text becomes a member with the element's name.
 const TYPED: [&str; 4] = ["bizTransaction", "source", "destination", "attribute"];
 
-/// Elements that are objects also when they are empty.
+/// Elements that become objects even when empty.
 const OBJECTS: [&str; 10] = [
     "quantityElement",
     "sensorElement",
@@ -180,10 +180,10 @@ const OBJECTS: [&str; 10] = [
     "EPCISHeader",
 ];
 
-/// Members that are lists also when they stand once.
+/// Members that become lists even when they occur only once.
 const ALWAYS_LISTS: [&str; 4] = ["sensorReport", "set", "unset", "attributes"];
 
-/// Elements that JSON calls otherwise.
+/// Elements that have a different name in JSON.
 const RENAMED: [(&str, &str); 4] = [
     ("EPCISMasterData", "epcisMasterData"),
     ("VocabularyList", "vocabularyList"),

@@ -1,12 +1,12 @@
-//! EPCIS documents in XML, of versions 1.0 to 2.0, written as the standard's JSON.
+//! Converts EPCIS XML documents, versions 1.0 to 2.0, to the standard's JSON format.
 //!
 //! ```text
 //! text ── tree ── member ── JSON ── Document, as if it had been sent so
 //!   └──── names: namespaces ──────── @context
 //! ```
 //!
-//! What is read, hashed, proved and found is the JSON, so that one event has one hash in either form. Faults name their
-//! place in it, which is that of the XML but for wrappers (`extension`).
+//! Only the JSON is parsed, hashed, proved and indexed, so an event has the same hash in both formats. Errors refer to
+//! locations in the JSON, which match the XML except for `extension` wrappers.
 
 mod member;
 mod names;
@@ -23,7 +23,7 @@ use member::Members;
 use std::{borrow::Cow, fmt::Write};
 use tree::{EVENT_LIST, Element};
 
-/// The document `text` in JSON.
+/// Converts the XML document `text` to JSON.
 pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, Fault> {
     let (mut events, mut count) = (String::new(), 0_usize);
     let mut add = |event: Element| {
@@ -32,7 +32,7 @@ pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, Fault> {
         }
         let comma = if count == 0 { "" } else { "," };
         count += 1;
-        // Writing into memory does not fail.
+        // Writing to a `String` cannot fail.
         write!(events, "{comma}{}", Json::Object(member::event(event))).unwrap_or_default();
         if events.len() > limits.bytes {
             let expected = format!("at most {} bytes when converted to JSON", limits.bytes);
@@ -49,7 +49,7 @@ pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, Fault> {
     Ok(document(root, context, &events))
 }
 
-/// The frame around the events.
+/// Builds the document envelope around the events.
 fn document(root: Element, context: (Cow<'static, str>, Json<'static>), events: &str) -> String {
     let body = match (has_list(&root), root.key.as_str()) {
         (false, _) => "{}".into(),
@@ -80,7 +80,7 @@ fn has_list(element: &Element) -> bool {
     element.key == EVENT_LIST || element.children.iter().any(has_list)
 }
 
-/// The body, or what the answer to a query has in its place.
+/// The body element, and its equivalents in a query response.
 const BODY: [&str; 4] = ["EPCISBody", "queryName", "subscriptionID", "resultsBody"];
 
 const EVENTS: &str = "/epcisBody/eventList";

@@ -1,7 +1,7 @@
-//! Names of XML as keys of JSON-LD: the standard's own are bare, all others have a prefix that the context declares.
+//! Maps XML names to JSON-LD keys. Standard names stay bare, and all others get a prefix declared in the context.
 //!
-//! XML leaves values alone, but JSON-LD reads `example:x` as shortened where `example` is declared. So that a value stays
-//! what it is, and with it the event hash, no prefix is what a value begins with.
+//! XML does not interpret values, but JSON-LD expands `example:x` if the prefix `example` is declared. To preserve
+//! values, and thus the event hash, we never declare a prefix that some value starts with.
 
 use crate::{budget::MAX_NAMESPACE_BYTES, context::Edition, json::Json};
 use quick_xml::name::{Namespace, QName, ResolveResult};
@@ -9,21 +9,21 @@ use std::{borrow::Cow, collections::HashSet};
 
 /// The namespaces of a document.
 pub(super) struct Names<'x> {
-    /// What stands before a colon where a value begins.
+    /// The prefixes that values start with, up to a colon.
     schemes: HashSet<&'x str>,
     /// Prefix and URI.
     spaces: Vec<(String, String)>,
     edition: Option<Edition>,
 }
 
-/// Why a name cannot be written in JSON.
+/// An error converting an XML name to a JSON key.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum NameError {
-    /// Nothing declares its prefix.
+    /// The prefix is not declared.
     Undeclared(String),
     /// The document has too many namespaces.
     TooMany,
-    /// Its prefix or namespace, which is repeated for every use, exceeds this many bytes.
+    /// The prefix or namespace, which is repeated for every use, is longer than the given number of bytes.
     TooLong(usize),
 }
 
@@ -32,7 +32,7 @@ impl<'x> Names<'x> {
         Self { schemes: schemes(text), spaces: Vec::new(), edition: None }
     }
 
-    /// The key of an element or attribute, found in the namespace `space`; none for what only XML itself needs.
+    /// Returns the JSON key of an element or attribute in the namespace `space`, or `None` for XML's own names.
     pub(super) fn key(&mut self, name: QName<'_>, space: ResolveResult<'_>) -> Result<Option<String>, NameError> {
         let local = name.local_name().into_inner();
         match space {
@@ -53,15 +53,15 @@ impl<'x> Names<'x> {
         }
     }
 
-    /// Takes note of a declaration: what `gs1:` means in values differs between editions of the standard.
+    /// Records a namespace declaration, because the meaning of `gs1:` in values depends on the edition of the standard.
     pub(super) fn declare(&mut self, uri: &str) {
         let of_uri = Edition::ALL.into_iter().find(|edition| edition.gs1_vocabulary() == uri);
         self.edition = self.edition.or(of_uri);
     }
 
-    /// The `@context` that declares all of them.
+    /// Builds the `@context` that declares all namespaces used.
     pub(super) fn context(&self) -> Json<'static> {
-        // XML of the first edition and before knows one meaning only.
+        // XML up to the first edition has only one meaning for `gs1:`.
         let edition = self.edition.unwrap_or(Edition::V2_0_0);
         let prefixes = self
             .spaces
@@ -91,12 +91,12 @@ impl<'x> Names<'x> {
     }
 }
 
-/// The namespaces of EPCIS itself, of all its versions.
+/// Returns true for the namespaces of any EPCIS version.
 fn is_standard(uri: &str) -> bool {
     uri.starts_with("urn:epcglobal:") && uri.contains("xsd:")
 }
 
-/// What stands before a colon where an attribute's value or an element's text begins.
+/// Collects the text before a colon at the start of attribute values and element text.
 fn schemes(text: &str) -> HashSet<&str> {
     let starts = text.match_indices(['"', '\'', '>']).filter_map(|(at, mark)| {
         let value = text.get(at + 1..)?;
@@ -107,7 +107,7 @@ fn schemes(text: &str) -> HashSet<&str> {
     starts.collect()
 }
 
-/// Namespaces of one document besides the standard's.
+/// Maximum number of non-standard namespaces in a document.
 const MOST_SPACES: usize = 100;
 
 const MAX_PREFIX_BYTES: usize = 128;

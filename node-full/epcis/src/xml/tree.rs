@@ -1,7 +1,8 @@
-//! Elements of XML with what is in them, read under limits.
+//! Parses XML into an element tree, within resource limits.
 //!
-//! Nothing is fetched and nothing is expanded: a document type declaration refuses the document, and the only entities
-//! are the five of XML itself. An event is handed over as soon as it ends, so that one event is in memory at a time.
+//! Nothing is fetched or expanded: documents with a document type declaration are rejected, and only the five
+//! predefined entities are allowed. Each event is passed to a callback as soon as it ends, so only one is in memory at
+//! a time.
 
 use super::names::{NameError, Names};
 use crate::{
@@ -18,24 +19,24 @@ use quick_xml::{
 /// An element.
 #[derive(Debug, Default)]
 pub(super) struct Element {
-    /// Its name as a key of JSON.
+    /// The element's name as a JSON key.
     pub(super) key: String,
-    /// Its attributes without declarations, each with its key.
+    /// The keys and values of its attributes, excluding namespace declarations.
     pub(super) attributes: Vec<(String, String)>,
-    /// Its own text, without the blanks around it.
+    /// Its own text, trimmed.
     pub(super) text: String,
-    /// The elements in it, in their order.
+    /// Its child elements, in document order.
     pub(super) children: Vec<Element>,
-    /// It says that it has no value (`xsi:nil`), and so it is as if it were not there.
+    /// Whether the element has `xsi:nil` set, in which case it is treated as absent.
     is_nil: bool,
-    /// The nodes that were still allowed when it began.
+    /// The remaining node budget when the element started.
     nodes_left: usize,
 }
 
-/// Takes an event of the document.
+/// A callback that receives each event element.
 pub(super) type OnEvent<'s> = &'s mut dyn FnMut(Element) -> Result<(), Fault>;
 
-/// Reads a document; answers its root without the events, and the names that it uses.
+/// Parses a document and returns its root element, without the events, and its namespaces.
 pub(super) fn read<'x>(text: &'x str, limits: &Limits, on_event: OnEvent<'_>) -> Result<(Element, Names<'x>), Fault> {
     let most = limits.elements.saturating_mul(NODES_PER_ELEMENT);
     let mut tree = Tree { names: Names::new(text), open: Vec::new(), root: None, left: most, on_event };
@@ -58,7 +59,7 @@ struct Tree<'x, 's> {
     names: Names<'x>,
     open: Vec<Element>,
     root: Option<Element>,
-    /// Elements and attributes that may still be held in memory. An event gives its share back when it ends.
+    /// Number of further elements and attributes that may be held in memory. An event's share is released when it ends.
     left: usize,
     on_event: OnEvent<'s>,
 }
@@ -122,7 +123,7 @@ impl Tree<'_, '_> {
         Ok(())
     }
 
-    /// Whether `element`, which has just ended, stands in the list of events; EPCIS 1.x wraps newer ones.
+    /// Returns true if the just-closed `element` is in the event list, ignoring EPCIS 1.x `extension` wrappers.
     fn is_event(&self, element: &Element) -> bool {
         let list = self.open.iter().rev().find(|outer| outer.key != EXTENSION);
         element.key != EXTENSION && list.is_some_and(|list| list.key == EVENT_LIST)
@@ -168,7 +169,7 @@ impl Tree<'_, '_> {
     }
 }
 
-/// The fault with the line in which reading ended.
+/// Adds the line number at which parsing stopped to an error.
 fn placed(mut fault: Fault, text: &str, position: u64) -> Fault {
     let end = usize::try_from(position).unwrap_or(usize::MAX).min(text.len());
     let lines = text.bytes().take(end).filter(|byte| *byte == b'\n').count() + 1;
@@ -176,16 +177,16 @@ fn placed(mut fault: Fault, text: &str, position: u64) -> Fault {
     fault
 }
 
-/// What EPCIS 1.x wraps members in that are newer than its first version.
+/// The element in which EPCIS 1.x wraps fields that were added after version 1.0.
 pub(super) const EXTENSION: &str = "extension";
 
 /// The list of events.
 pub(super) const EVENT_LIST: &str = "EventList";
 
-/// Elements within each other; a document of the standard has 20.
+/// Maximum nesting depth. Standard documents reach 20.
 const MAX_DEPTH: usize = 64;
 
-/// An element of a list of quantities is four elements of XML.
+/// XML nodes allowed per list element. One quantity takes four XML elements.
 const NODES_PER_ELEMENT: usize = 5;
 
 const WELL_FORMED: &str = "well-formed XML";

@@ -1,4 +1,4 @@
-//! How the fields of bodies are written, one after another.
+//! Encoding of the fields in an event body.
 
 use super::items::EventSalt;
 use medproof_core::{
@@ -14,16 +14,16 @@ use medproof_core::{
     validators::ValidatorSet,
 };
 
-/// A field of a body: exactly one encoding, nothing allocated that the input has not paid for.
+/// A body field. It has exactly one encoding, and decoding checks lengths before allocating.
 pub(crate) trait Field: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
 
-    /// Reads one value and leaves the reader behind it.
+    /// Reads one value and advances the reader past it.
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 }
 
-/// Makes a struct whose encoding is that of its fields in order.
+/// Defines a struct that is encoded as its fields in order.
 macro_rules! fields {
     ($(#[$meta:meta])* $name:ident { $($(#[$about:meta])* $field:ident: $type:ty,)* }) => {
         $(#[$meta])*
@@ -46,20 +46,20 @@ macro_rules! fields {
 }
 pub(crate) use fields;
 
-/// Makes an enum of numbered words, such as the reasons that a kind knows.
+/// Defines an enum that is encoded as one byte, such as the reason codes of a kind.
 macro_rules! words {
     ($(#[$meta:meta])* $name:ident { $($(#[$about:meta])* $word:ident = $number:literal,)* }) => {
         $(#[$meta])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u8)]
-        #[expect(clippy::exhaustive_enums, reason = "a new word needs a new rules version")]
+        #[expect(clippy::exhaustive_enums, reason = "a new variant needs a new rules version")]
         pub enum $name { $($(#[$about])* $word = $number,)* }
 
         impl $name {
-            /// All words, by number.
+            /// All variants, ordered by number.
             pub const ALL: &[Self] = &[$(Self::$word,)*];
 
-            /// The word with this number.
+            /// Returns the variant with this number.
             pub fn from_number(number: u8) -> Option<Self> {
                 Self::ALL.iter().copied().find(|word| *word as u8 == number)
             }
@@ -111,7 +111,7 @@ macro_rules! number {
 pub(crate) use number;
 number!(MemberId: u32, KeyNumber: u16, Day: u32, UnixMillis: u64, EventKind: u16);
 
-/// A message of at most 2,048 bytes behind a two-byte length.
+/// Implements [`Field`] for messages of at most 2,048 bytes with a two-byte length prefix.
 macro_rules! message {
     ($($type:ty),*) => {$(
         impl Field for $type {
@@ -201,21 +201,21 @@ impl<T: Field> Field for Option<T> {
     }
 }
 
-/// An entry of a list that a body holds in ascending order, each once.
+/// An entry in a sorted, duplicate-free list in a body.
 pub(crate) trait Entry: Field {
-    /// The fewest bytes that an entry takes.
+    /// Minimum encoded size of an entry.
     const MIN_LEN_BYTES: usize;
-    /// The most entries that a list may have.
+    /// Maximum number of entries in a list.
     const MAX_COUNT: usize = MAX_ITEMS;
 
-    /// The order of entries: that of their bytes.
+    /// Returns true if this entry sorts before `other`, by encoded bytes.
     fn before(&self, other: &Self) -> bool;
 }
 
-/// The most items that one event names.
+/// Maximum number of items in one event.
 pub(crate) const MAX_ITEMS: usize = 10_000;
 
-/// count u16 (1..=max) ‖ entries, strictly ascending; written in order whatever the order was.
+/// Encoded as count u16 (1..=max) ‖ entries, strictly ascending. Entries are sorted when written.
 impl<T: Entry> Field for Vec<T> {
     fn put(&self, out: &mut Vec<u8>) {
         put_count16(out, self.len());
@@ -234,7 +234,7 @@ impl<T: Entry> Field for Vec<T> {
     }
 }
 
-/// Serials by their bytes, the length byte first.
+/// Serials are ordered by their encoding: length first, then characters.
 impl Entry for Serial {
     const MIN_LEN_BYTES: usize = 2;
 

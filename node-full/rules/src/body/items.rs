@@ -1,4 +1,4 @@
-//! The units and packs that an event names, in what capacity, and the salts that prove it.
+//! The units and packs in an event, the sender's capacity, and the salts that prove it.
 //!
 //! ```text
 //! items = capacity u8 ‖ salts ‖ units ‖ packs                  (1 to 10,000 units and packs together)
@@ -15,21 +15,21 @@ use medproof_core::{
 };
 
 words! {
-    /// As what the sender acts on an item.
+    /// The capacity in which the sender acts on an item.
     Capacity {
-        /// It holds the item; the salts open the holder commitments.
+        /// The sender holds the item. The salts open the holder commitments.
         Holder = 1,
-        /// It issued the pack's lot or product.
+        /// The sender issued the pack's lot or product.
         Issuer = 2,
-        /// It is a regulator.
+        /// The sender is a regulator.
         Regulator = 3,
-        /// It made the last change, which the salts open, at the same place.
+        /// The sender made the last change, at the same site. The salts open the place commitments.
         Shipper = 4,
     }
 }
 
 impl Capacity {
-    /// The letter by which the table of roles names the capacity.
+    /// Returns the capacity's letter in the role table.
     pub const fn letter(self) -> char {
         match self {
             Self::Holder => 'h',
@@ -55,7 +55,7 @@ pub struct EventSalt(pub [u8; 32]);
 pub struct UnitItem {
     /// The unit.
     pub unit: Parent,
-    /// What opens its holder or place, where the capacity asks for it.
+    /// The salt that opens its holder or place commitment, if the capacity requires one.
     pub salt: Option<EventSalt>,
 }
 
@@ -65,7 +65,7 @@ pub struct UnitItem {
 pub struct PackItem {
     /// The pack.
     pub pack: PackId,
-    /// What opens its holder or place, where the capacity asks for it.
+    /// The salt that opens its holder or place commitment, if the capacity requires one.
     pub salt: Option<EventSalt>,
 }
 
@@ -73,7 +73,7 @@ pub struct PackItem {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "items have these parts in rules version 0")]
 pub struct Items {
-    /// As what the sender acts.
+    /// The capacity in which the sender acts.
     pub capacity: Capacity,
     /// The units.
     pub units: Vec<UnitItem>,
@@ -82,7 +82,7 @@ pub struct Items {
 }
 
 impl Items {
-    /// No items yet.
+    /// Creates an empty list.
     pub const fn new(capacity: Capacity) -> Self {
         Self { capacity, units: Vec::new(), packs: Vec::new() }
     }
@@ -101,23 +101,23 @@ impl Items {
         self
     }
 
-    /// Number of items.
+    /// Returns the number of items.
     pub const fn len(&self) -> usize {
         self.units.len() + self.packs.len()
     }
 
-    /// Whether there is none.
+    /// Returns true if there are no items.
     pub const fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Brings the items into the order of the body.
+    /// Sorts the items into encoding order.
     pub(crate) fn sort(&mut self) {
         self.units.sort_by_key(|item| item.unit);
         self.packs.sort_by(|a, b| pack_order(&a.pack).cmp(&pack_order(&b.pack)));
     }
 
-    /// The salts of the items and `of_unit`, ascending.
+    /// Returns the distinct salts of the items and `of_unit`, sorted.
     fn salts(&self, of_unit: Option<EventSalt>) -> Vec<EventSalt> {
         let of_packs = self.packs.iter().filter_map(|item| item.salt);
         let mut salts: Vec<_> = self.units.iter().filter_map(|item| item.salt).chain(of_packs).chain(of_unit).collect();
@@ -156,7 +156,7 @@ impl Items {
         if (1..=MAX_ITEMS).contains(&items.len()) { Ok(items) } else { Err(DecodeError::Bounds) }
     }
 
-    /// Whether exactly the items have salts whose capacity asks for them.
+    /// Checks that either every item has a salt or none does, according to `is_salted`.
     fn check_salts(&self, is_salted: bool) -> Result<(), DecodeError> {
         let units = self.units.iter().map(|item| item.salt.is_some());
         let packs = self.packs.iter().map(|item| item.salt.is_some());
@@ -200,13 +200,13 @@ impl<const SALTED: bool> Field for Contents<SALTED> {
         items.check_salts(SALTED)?;
         let salt = table.at(index)?;
         table.check_used()?;
-        // Only a unit that does not exist yet has no holder.
+        // Only a unit that is being created may omit its salt.
         let is_opened = SALTED || salt.is_some();
         if is_opened { Ok(Self { unit: UnitItem { unit, salt }, items }) } else { Err(DecodeError::Value) }
     }
 }
 
-/// Packs without salts, as a suspicion names them.
+/// A list of packs without salts, as used in a suspicion report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a list")]
 pub struct Packs(pub Vec<PackId>);
@@ -228,7 +228,7 @@ impl Field for Packs {
     }
 }
 
-/// The salts of a body while its indices are read.
+/// The salt table of a body being decoded, which tracks the salts that are used.
 #[derive(Default)]
 struct Salts {
     salts: Vec<EventSalt>,
@@ -259,7 +259,7 @@ impl Salts {
     }
 }
 
-/// Packs in the order of their bytes: the length byte of a code or serial comes before its characters.
+/// Returns a sort key that matches the encoded order, in which lengths precede characters.
 pub(crate) fn pack_order(pack: &PackId) -> (u8, usize, &str, usize, &str) {
     let serial = pack.serial.as_str();
     let (scheme, len, code) = product_order(&pack.product);
@@ -316,5 +316,5 @@ fn get_packs(reader: &mut Reader<'_>, table: &mut Salts) -> Result<Vec<PackItem>
     Ok(packs)
 }
 
-/// The index that stands for no salt.
+/// The index that means "no salt".
 const NO_SALT: u16 = u16::MAX;

@@ -1,4 +1,4 @@
-//! What events say: the fields of every kind, read from and written to a body's bytes.
+//! Event bodies: the fields of every kind and their encoding.
 //!
 //! ```text
 //! body = idempotency 32 ‖ documents: count u8 (≤ 16) ‖ count × commitment 32, strictly ascending ‖ the kind's fields
@@ -46,21 +46,21 @@ pub use crate::kinds::{
 };
 pub use items::{Capacity, EventSalt, Items, PackItem, Packs, UnitItem};
 
-/// The most documents that a body names beside its fields.
+/// Maximum number of document commitments in a body, not counting the kind's own fields.
 pub const MAX_DOCUMENTS: usize = 16;
 
-/// A place: a GLN as a number, or from 10^13 on a number that the member gave the place itself.
+/// A location: a GLN as a number or, from 10^13 upward, a number assigned by the member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct Site(pub u64);
 field::number!(Site: u64);
 
 field::fields! {
-    /// Items at a place: all that several kinds say.
+    /// A site and a list of items. Several kinds have only these fields.
     AtSite {
-        /// Where.
+        /// The site.
         site: Site,
-        /// What.
+        /// The affected items.
         items: Items,
     }
 }
@@ -69,35 +69,34 @@ field::fields! {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a body has these parts in rules version 0")]
 pub struct Body {
-    /// What it carries of the call behind it, to know the same call again; see [`idempotency`].
+    /// The digest of the originating request, used to detect retries. See [`idempotency`].
     pub idempotency: Digest,
-    /// Commitments to the documents behind the event; see [`document`].
+    /// Commitments to the event's supporting documents. See [`document`].
     pub documents: Vec<Digest>,
-    /// What was done.
+    /// The action and its fields.
     pub act: Act,
 }
 
 impl Body {
-    /// A body without documents.
+    /// Creates a body without documents.
     pub const fn new(idempotency: Digest, act: Act) -> Self {
         Self { idempotency, documents: Vec::new(), act }
     }
 
-    /// The same body with the commitments of these documents.
+    /// Returns the body with these document commitments.
     #[must_use]
     pub fn with_documents(self, documents: Vec<Digest>) -> Self {
         Self { documents, ..self }
     }
 
-    /// The kind of event whose body this is.
+    /// Returns the event kind.
     pub const fn kind(&self) -> EventKind {
         self.act.kind()
     }
 
-    /// The body's bytes, with lists in the order of the format.
+    /// Encodes the body, sorting its lists.
     ///
-    /// Values beyond their bounds (more than 10,000 items, the same item twice) give bytes that [`Self::decode`]
-    /// and the rules refuse.
+    /// Invalid values (more than 10,000 items, or duplicates) produce bytes that [`Self::decode`] and the rules reject.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = Vec::new();
         self.idempotency.put(&mut out);
@@ -121,13 +120,13 @@ impl Body {
     }
 }
 
-/// What a body carries of a call: of the caller's idempotency key and of everything that was asked. The same call at
-/// another node of the member is so known again, and another call under the same key is another.
+/// Computes the request digest from the caller's idempotency key and a hash of the request. Any of the member's nodes
+/// can then recognize a retry, and a different request with the same key gets a different digest.
 pub fn idempotency(member: MemberId, what: &[u8; 32], key: &[u8]) -> Digest {
     tagged(Tag::Idempotency, &[&member.0.to_be_bytes(), what, key])
 }
 
-/// The commitment to a document, as bodies carry it; the salt is kept and erased with the document.
+/// Computes the commitment to a document. The salt is stored and erased together with the document.
 pub fn document(salt: &[u8; 32], document: &[u8]) -> Digest {
     tagged(Tag::Document, &[salt, document])
 }
@@ -141,10 +140,10 @@ fn get_documents(reader: &mut Reader<'_>) -> Result<Vec<Digest>, DecodeError> {
     if documents.is_sorted_by(|a, b| a < b) { Ok(documents) } else { Err(DecodeError::Order) }
 }
 
-/// One row a kind: number, name of the number, variant, fields.
+/// Defines `Act` and the kind numbers. Each row has the number, constant name, variant and field type.
 macro_rules! acts {
     ($($number:literal $constant:ident $variant:ident($fields:ty),)*) => {
-        /// What was done: one variant a kind.
+        /// An event's action, with one variant per kind.
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[non_exhaustive]
         pub enum Act {
@@ -158,7 +157,7 @@ macro_rules! acts {
         }
 
         impl Act {
-            /// The kind of event that says so.
+            /// Returns the event kind of this action.
             pub const fn kind(&self) -> EventKind {
                 match self { $(Self::$variant(_) => EventKind($number),)* }
             }
@@ -245,7 +244,7 @@ acts! {
 }
 
 impl Act {
-    /// The items that the event names, where its kind has items. Those of a partial dispense are in its portions.
+    /// Returns the event's items, if its kind has any. A partial dispense lists its items in its portions instead.
     pub const fn items(&self) -> Option<&Items> {
         Some(match self {
             Self::Aggregate(Aggregate { items, .. })
@@ -273,7 +272,7 @@ impl Act {
         })
     }
 
-    /// Where it was done, where the kind says so.
+    /// Returns the event's site, if its kind has one.
     pub const fn site(&self) -> Option<Site> {
         Some(match self {
             Self::Ship(Ship { site, .. })
@@ -294,7 +293,7 @@ impl Act {
         })
     }
 
-    /// Whether the kind takes such items in such a capacity.
+    /// Checks that the kind allows these items and this capacity.
     fn check_items(&self) -> Result<(), DecodeError> {
         let (Some(items), Some(kind)) = (self.items(), kind::find(self.kind())) else { return Ok(()) };
         let is_capacity = kind.capacities.contains(&items.capacity);

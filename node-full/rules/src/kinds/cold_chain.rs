@@ -19,11 +19,11 @@ use medproof_core::{
 };
 
 fields! {
-    /// Temperatures of the topmost units and loose packs.
+    /// Temperature readings for outermost units and loose packs.
     Reading {
-        /// What was measured.
+        /// The monitored items.
         items: Items,
-        /// What it was exposed to; 1 to 1,000.
+        /// The measured temperatures, 1 to 1,000.
         temperatures: Vec<Temperature>,
     }
 }
@@ -34,7 +34,7 @@ fields! {
 pub struct Temperature {
     /// First millisecond.
     pub start: UnixMillis,
-    /// The millisecond after the last; later than the start.
+    /// The exclusive end, which must be after the start.
     pub end: UnixMillis,
     /// Lowest temperature, in 0.1 °C.
     pub lowest_decicelsius: i16,
@@ -81,7 +81,7 @@ pub(crate) fn read(turn: &mut Turn<'_, '_>, fields: &Reading) -> Result<(), Faul
     turn.each_opened(&fields.items, ask, |turn, item| expose(turn, item, &mut beyond))
 }
 
-/// The readings beyond some limits: items of one event mostly have the same.
+/// A cache of the out-of-range intervals for the most recent limits, since items in one event usually share them.
 struct Beyond<'r> {
     readings: &'r [Temperature],
     of: Option<(StorageLimits, Vec<Interval>)>,
@@ -101,7 +101,7 @@ impl Beyond<'_> {
     }
 }
 
-/// Merges the readings into the item's exposure; a reading that changes nothing is appended to no chain.
+/// Merges the readings into the item's exposure. If nothing changes, the event is not appended to its chain.
 fn expose(turn: &mut Turn<'_, '_>, mut item: Item, beyond: &mut Beyond<'_>) -> Result<(), Fault> {
     let Some(limits) = limits(turn, &item)? else { return refuse(Rule::ReadingNoLimits) };
     let before = turn.exposure_with_inherited(&item)?;
@@ -117,7 +117,7 @@ fn expose(turn: &mut Turn<'_, '_>, mut item: Item, beyond: &mut Beyond<'_>) -> R
     Ok(())
 }
 
-/// A unit's own limits, a pack's product's.
+/// Returns the storage limits of a unit, or of a pack's product.
 fn limits(turn: &mut Turn<'_, '_>, item: &Item) -> Result<Option<StorageLimits>, Fault> {
     match &item.leaf {
         ItemLeaf::Unit { leaf, .. } => Ok(leaf.limits),

@@ -1,5 +1,5 @@
-//! Kinds 300 to 302, and the approval by the validators in force that they, regulators' standing and
-//! others' keys need.
+//! Kinds 300 to 302, and validator approvals. Approvals are also needed to change a regulator's status or another
+//! member's keys.
 //!
 //! ```text
 //! approval = flag ‖ (set ‖ signers, if 1)
@@ -7,8 +7,8 @@
 //!          ‖ not after u64 ‖ kind u16 ‖ tagged("medproof governance", body up to the approval)
 //! ```
 //!
-//! An approval names the event's own number, which counts once: it is never played again. It names the time after which the
-//! event is refused as well: nobody keeps it for a day on which the validators would not give it.
+//! An approval covers the event's number, which can be used only once, so it cannot be replayed. It also covers the
+//! event's expiry time, so it cannot be saved for use at a time when the validators would not give it.
 
 use crate::{
     RULES_VERSION,
@@ -32,11 +32,11 @@ use medproof_core::{
 };
 
 fields! {
-    /// A quorum of the validators in force, by hand.
+    /// A manual approval by a quorum of the current validators.
     Approval {
-        /// The set in force.
+        /// The current validator set.
         set: ValidatorSet,
-        /// Who of it signed.
+        /// The validators that signed.
         signers: Signers,
     }
 }
@@ -47,16 +47,16 @@ fields! {
 pub struct ValidatorsChange {
     /// The new set.
     pub set: ValidatorSet,
-    /// The approval of the set in force.
+    /// The current set's approval.
     pub approval: Option<Approval>,
-    /// The signatures of the keys that the set in force lacks, in order, over the approval's message.
+    /// Signatures over the approval message by each newly added key, in key order.
     pub signatures: Vec<Signature>,
 }
 
 fields! {
-    /// Other parameters.
+    /// A change of the chain's parameters.
     ParametersSet {
-        /// All of them.
+        /// The complete new parameters.
         parameters: Parameters,
         /// The validators' approval.
         approval: Option<Approval>,
@@ -64,19 +64,19 @@ fields! {
 }
 
 fields! {
-    /// Newer rules, in force from the next block on.
+    /// An upgrade of the rules, effective from the next block.
     RulesVersion {
-        /// Their version.
+        /// The new version.
         version: u32,
         /// The validators' approval.
         approval: Option<Approval>,
     }
 }
 
-/// The bytes that validators sign to approve an event with this head and body. Of the head they cover what says which event
-/// it is and until when it counts; its time, day, role, salt and body hash do not matter.
+/// Returns the bytes that validators sign to approve an event. They cover the head fields that identify the event and
+/// its expiry, but not its time, day, role, salt or body hash.
 ///
-/// An approval that the body already has is left out.
+/// Any approval already in the body is ignored.
 pub fn approval_message(head: &EventHead, body: &Body) -> Vec<u8> {
     let mut message = Tag::Governance.prefix();
     message.extend_from_slice(&head.chain_id.0);
@@ -90,9 +90,9 @@ pub fn approval_message(head: &EventHead, body: &Body) -> Vec<u8> {
     message
 }
 
-/// Checks the approval, which is there exactly if it `is_needed`.
+/// Verifies the approval, which must be present if and only if `is_needed`.
 ///
-/// Without one only a regulator may act.
+/// Without an approval, only a regulator may act.
 pub(crate) fn require_approval(
     turn: &mut Turn<'_, '_>,
     body: &Body,
@@ -137,7 +137,7 @@ pub(crate) fn set_parameters(turn: &mut Turn<'_, '_>, body: &Body, fields: &Para
 pub(crate) fn set_rules_version(turn: &mut Turn<'_, '_>, body: &Body, fields: &RulesVersion) -> Result<(), Fault> {
     require_approval(turn, body, fields.approval.as_ref(), true)?;
     let present = turn.rules_version()?;
-    // There is no way back: a version that nobody's program knows would stay for good.
+    // Upgrades cannot be reversed, so reject versions that this program does not implement.
     let known = present.saturating_add(1)..=RULES_VERSION;
     require(known.contains(&fields.version), Rule::GovernanceVersion)?;
     turn.put(turn.paths.rules(), Leaf::Rules(fields.version));
@@ -146,20 +146,20 @@ pub(crate) fn set_rules_version(turn: &mut Turn<'_, '_>, body: &Body, fields: &R
 }
 
 impl ValidatorsChange {
-    /// The keys that the set in force lacks, in the order of their signatures.
+    /// Returns the newly added keys, in the order of their signatures.
     pub fn new_keys<'k>(&'k self, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
         new_keys(&self.set, Some(in_force))
     }
 }
 
-/// The keys of `set` that the set in force lacks.
+/// Returns the keys in `set` that are not in the current set.
 fn new_keys<'k>(set: &'k ValidatorSet, in_force: Option<&'k ValidatorSet>) -> impl Iterator<Item = &'k PublicKey> {
     let present = in_force.map_or(&[][..], ValidatorSet::validators);
     let is_new = |key: &&PublicKey| !present.iter().any(|validator: &Validator| validator.key == **key);
     set.validators().iter().map(|validator| &validator.key).filter(is_new)
 }
 
-/// Where an act takes the validators' approval, if its kind knows one.
+/// Returns the act's approval field, if its kind has one.
 pub fn approval_of(act: &mut Act) -> Option<&mut Option<Approval>> {
     Some(match act {
         Act::MemberAdmit(fields) => &mut fields.approval,
@@ -175,7 +175,7 @@ pub fn approval_of(act: &mut Act) -> Option<&mut Option<Approval>> {
     })
 }
 
-/// The body's bytes before the approval's flag.
+/// Returns the encoded body up to the approval flag.
 fn up_to_approval(body: &Body) -> Vec<u8> {
     let mut bare = body.clone();
     if let Some(approval) = approval_of(&mut bare.act) {
@@ -185,7 +185,7 @@ fn up_to_approval(body: &Body) -> Vec<u8> {
         fields.signatures.clear();
     }
     let mut bytes = bare.to_bytes();
-    // The flag that says that there is none.
+    // Drop the "no approval" flag.
     bytes.pop();
     bytes
 }
@@ -200,7 +200,7 @@ impl Field for ValidatorsChange {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let set = Wire::get(reader)?;
         let approval: Option<Approval> = Field::get(reader)?;
-        // Without an approval there is no set to compare with; the rules refuse that body.
+        // Without an approval there is no set to compare with. The rules reject such a body later.
         let in_force = approval.as_ref().map(|approval| &approval.set);
         let count = in_force.map_or(0, |in_force| new_keys(&set, Some(in_force)).count());
         let signatures = reader.list(count)?;

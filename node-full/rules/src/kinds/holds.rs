@@ -1,4 +1,4 @@
-//! Kinds 1100 to 1103: items are held back and let go, each authority by its own bit.
+//! Kinds 1100 to 1103: placing and lifting holds on items. Each party has its own hold bit.
 
 use crate::{
     body::{
@@ -14,7 +14,7 @@ use crate::{
 use medproof_core::leaf::Holds;
 
 words! {
-    /// Why an item is held back.
+    /// The reason for a hold on an item.
     PackHoldReason {
         /// Not stated.
         NotStated = 0,
@@ -38,17 +38,17 @@ words! {
 fields! {
     /// Items are locked by their holder, issuer or a regulator.
     Lock {
-        /// Why.
+        /// The reason for the lock.
         reason: PackHoldReason,
-        /// What.
+        /// The items to lock.
         items: Items,
     }
 }
 
 fields! {
-    /// Items are unlocked by who locked them, or by a regulator.
+    /// Items are unlocked by the party that locked them, or by a regulator.
     Unlock {
-        /// What.
+        /// The items to unlock.
         items: Items,
     }
 }
@@ -56,19 +56,19 @@ fields! {
 fields! {
     /// Items are quarantined by their holder.
     Quarantine {
-        /// Why.
+        /// The reason for the quarantine.
         reason: PackHoldReason,
-        /// What.
+        /// The items to quarantine.
         items: Items,
     }
 }
 
 fields! {
-    /// Quality assurance lets items go.
+    /// Quality assurance releases items from quarantine.
     Release {
-        /// Minutes out of range that are accepted beyond those that there were.
+        /// Additional out-of-range minutes to accept, on top of those already recorded.
         allowance_minutes: u16,
-        /// What.
+        /// The items to release.
         items: Items,
     }
 }
@@ -86,7 +86,7 @@ pub(crate) fn quarantine(turn: &mut Turn<'_, '_>, fields: &Quarantine) -> Result
     set(turn, &fields.items, Column::Quarantine, Holds::QUARANTINE)
 }
 
-/// The regulator clears all locks, so that no holder is locked in by an absent issuer.
+/// Lifts the sender's lock. A regulator lifts all locks, so that an absent issuer cannot block a holder forever.
 pub(crate) fn unlock(turn: &mut Turn<'_, '_>, fields: &Unlock) -> Result<(), Fault> {
     let bits = match fields.items.capacity {
         Capacity::Issuer => Holds::ISSUER,
@@ -103,7 +103,7 @@ pub(crate) fn unlock(turn: &mut Turn<'_, '_>, fields: &Unlock) -> Result<(), Fau
 
 pub(crate) fn release(turn: &mut Turn<'_, '_>, fields: &Release) -> Result<(), Fault> {
     turn.each(&fields.items, Ask::new(Column::Release, fields.items.capacity), |turn, item| {
-        // An item in state 8 has at least one of these; in other states the table refuses.
+        // A quarantined item has at least one of these bits. The state table rejects all other states.
         item.set_holds(hold::bits(item.prior) & !hold::QUARANTINES, turn.today);
         let path = turn.exposure_path(&item.leaf);
         let exposure = turn.exposure_at(&path)?;

@@ -21,60 +21,61 @@ use medproof_core::{
 fields! {
     /// A key under a member's next number.
     NewKey {
-        /// Whose.
+        /// The key's owner.
         member: MemberId,
         /// The key.
         key: PublicKey,
-        /// Its signature over its registration under the next number.
+        /// The key's self-signature over its registration under the next number.
         key_signature: Signature,
-        /// From when it counts; 0 for at once.
+        /// The start of its validity, or 0 for immediately.
         valid_from: UnixMillis,
     }
 }
 
 fields! {
-    /// A further key.
+    /// Registration of an additional key.
     KeyRegister {
         /// The key.
         new: NewKey,
-        /// The validators' approval, exactly if the sender is not the member.
+        /// The validators' approval, required if and only if the sender is not the member.
         approval: Option<Approval>,
     }
 }
 
 fields! {
-    /// A further key that takes an old one's place.
+    /// Replacement of a key by a new one.
     KeyRotate {
         /// The new key.
         new: NewKey,
-        /// The key that is revoked by this.
+        /// The key to revoke.
         old: KeyNumber,
     }
 }
 
 fields! {
-    /// A key that does not count any more.
+    /// Revocation of a key.
     KeyRevoke {
-        /// Whose.
+        /// The key's owner.
         member: MemberId,
-        /// Which.
+        /// The key's number.
         number: KeyNumber,
-        /// The validators' approval, exactly if the sender is not the member, or from rules version 3 on if the key is the
-        /// member's last.
+        /// The validators' approval, required if and only if the sender is not the member or, from rules version 3, the
+        /// key is the member's last.
         approval: Option<Approval>,
     }
 }
 
 fields! {
-    /// A key with which others may have signed.
+    /// A report that a key was compromised.
     KeyCompromised {
-        /// Whose.
+        /// The key's owner.
         member: MemberId,
-        /// Which.
+        /// The key's number.
         number: KeyNumber,
-        /// From when on.
+        /// The start of the compromise.
         since: UnixMillis,
-        /// The validators' approval, exactly if the sender is not the member, or `since` is more than a week ago.
+        /// The validators' approval, required if and only if the sender is not the member or `since` is more than a
+        /// week ago.
         approval: Option<Approval>,
     }
 }
@@ -107,8 +108,8 @@ pub(crate) fn revoke(turn: &mut Turn<'_, '_>, body: &Body, fields: &KeyRevoke) -
     Ok(())
 }
 
-/// The mark never moves later and is never lifted: what the key released since then is not to be used for good. So one
-/// key, which may be stolen, reaches back a week and no further.
+/// Marks a key as compromised. The mark can never be moved later or lifted, so everything the key released since then
+/// is permanently unusable. For that reason a single, possibly stolen, key can backdate it by at most a week.
 pub(crate) fn mark_compromised(turn: &mut Turn<'_, '_>, body: &Body, fields: &KeyCompromised) -> Result<(), Fault> {
     let key = turn.key(fields.member, fields.number)?;
     let is_past = fields.since.0 >= 1 && fields.since <= turn.now;
@@ -122,15 +123,16 @@ pub(crate) fn mark_compromised(turn: &mut Turn<'_, '_>, body: &Body, fields: &Ke
     Ok(())
 }
 
-/// Writes a key's leaf and tells of it.
+/// Writes a key's leaf and records the effect.
 pub(crate) fn put(turn: &mut Turn<'_, '_>, member: MemberId, number: KeyNumber, after: Key) {
     turn.put(turn.paths.key(member, number), Leaf::Key(after.clone()));
     turn.effects.push(Effect::Key { member, number, after });
 }
 
-/// What is done to a key is final: no single member, a regulator neither, does it to another's.
+/// Requires an approval unless the key is the sender's own. Key changes are final, so not even a regulator may change
+/// another member's keys alone.
 ///
-/// Checked last: before the validators are asked, a node tries what the rules refuse besides.
+/// Call this last, so that a node can dry-run the other checks before it asks the validators.
 fn require_own_or_approved(
     turn: &mut Turn<'_, '_>,
     body: &Body,

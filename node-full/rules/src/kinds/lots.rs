@@ -27,13 +27,13 @@ fields! {
 }
 
 fields! {
-    /// A lot is quarantined, locked, or let go.
+    /// A lot is quarantined, locked or released from a restriction.
     LotHold {
         /// Its product.
         product: ProductCode,
         /// The lot.
         lot: Lot,
-        /// Why.
+        /// The reason.
         reason: HoldReason,
     }
 }
@@ -45,19 +45,19 @@ fields! {
         product: ProductCode,
         /// The lot.
         lot: Lot,
-        /// How severe.
+        /// The severity.
         severity: Severity,
-        /// How far down the chain.
+        /// The extent along the supply chain.
         depth: Depth,
     }
 }
 
 fields! {
-    /// A lot is recalled, and why.
+    /// A lot is recalled with a stated reason.
     LotRecallReason {
-        /// Which, how severe and how far.
+        /// The lot, severity and depth.
         measure: LotMeasure,
-        /// Why.
+        /// The reason for the recall.
         reason: RecallReason,
     }
 }
@@ -90,7 +90,7 @@ pub(crate) fn measure(turn: &mut Turn<'_, '_>, fields: &LotMeasure, column: LotC
     step(turn, &fields.product, &fields.lot, column)
 }
 
-/// A lot, with its path.
+/// Loads a lot and returns it with its path.
 pub(crate) fn find(turn: &mut Turn<'_, '_>, product: &ProductCode, lot: &Lot) -> Result<(Path, leaf::Lot), Fault> {
     let path = turn.paths.lot(product, lot);
     match turn.lot_at(&path)? {
@@ -99,7 +99,7 @@ pub(crate) fn find(turn: &mut Turn<'_, '_>, product: &ProductCode, lot: &Lot) ->
     }
 }
 
-/// Refuses what the state of the lot excludes.
+/// Looks up the lot's state in the state table and rejects a forbidden transition.
 pub(crate) fn check_state(turn: &mut Turn<'_, '_>, leaf: &leaf::Lot, column: LotColumn) -> Result<Cell, Fault> {
     let state = turn.known(leaf.state)?;
     match lot_cell(state, column) {

@@ -18,15 +18,15 @@ use medproof_core::{
 };
 
 words! {
-    /// Why a member's standing changes.
+    /// The reason for a change in a member's status.
     MemberReason {
         /// Not stated.
         NotStated = 0,
-        /// Its own wish.
+        /// The member requested it.
         OwnWish = 1,
         /// Its licence ended.
         LicenceEnded = 2,
-        /// Something happened to a key.
+        /// A security incident involving a key.
         KeyIncident = 3,
         /// An authority ordered it.
         Order = 4,
@@ -36,17 +36,17 @@ words! {
 fields! {
     /// A new member with its first key.
     MemberAdmit {
-        /// Its number, never used before.
+        /// The member's ID, which must never have been used.
         member: MemberId,
-        /// Bit r − 1 stands for role r.
+        /// Role bitmap: bit r − 1 is set for role r.
         roles: u16,
         /// Names, GLN and web domains.
         info: MemberInfo,
-        /// Its key number 1.
+        /// The member's first key (key number 1).
         key: PublicKey,
-        /// That key's signature over its registration.
+        /// The key's self-signature over its registration.
         key_signature: Signature,
-        /// The validators' approval, exactly if the member is to be a regulator.
+        /// The validators' approval, required if and only if the new member is a regulator.
         approval: Option<Approval>,
     }
 }
@@ -54,7 +54,7 @@ fields! {
 fields! {
     /// New names, GLN or web domains.
     MemberChange {
-        /// Whose.
+        /// The member.
         member: MemberId,
         /// The new information.
         info: MemberInfo,
@@ -62,13 +62,13 @@ fields! {
 }
 
 fields! {
-    /// Other roles.
+    /// A change of a member's roles.
     MemberRoles {
-        /// Whose.
+        /// The member.
         member: MemberId,
-        /// Bit r − 1 stands for role r.
+        /// Role bitmap: bit r − 1 is set for role r.
         roles: u16,
-        /// The validators' approval, exactly if the regulator's bit changes.
+        /// The validators' approval, required if and only if the regulator role changes.
         approval: Option<Approval>,
     }
 }
@@ -76,11 +76,11 @@ fields! {
 fields! {
     /// A member is suspended, resumed or excluded.
     MemberStanding {
-        /// Which.
+        /// The member.
         member: MemberId,
-        /// Why.
+        /// The reason.
         reason: MemberReason,
-        /// The validators' approval, exactly if the member is a regulator, or in an exclusion.
+        /// The validators' approval, required if and only if the member is a regulator or is being excluded.
         approval: Option<Approval>,
     }
 }
@@ -155,14 +155,14 @@ fn stand(
     Ok(())
 }
 
-/// A member that was not excluded for good.
+/// Loads a member, which must exist and not be excluded.
 pub(crate) fn not_excluded(turn: &mut Turn<'_, '_>, member: MemberId) -> Result<Member, Fault> {
     let Some(leaf) = turn.member_at(&turn.paths.member(member))? else { return refuse(Rule::MemberAbsent) };
     require(leaf.known_state() != Some(MemberState::Excluded), Rule::MemberExcluded)?;
     Ok(leaf)
 }
 
-/// Writes a member's leaf and tells of it.
+/// Writes a member's leaf and records the effect.
 pub(crate) fn put(
     turn: &mut Turn<'_, '_>,
     member: MemberId,

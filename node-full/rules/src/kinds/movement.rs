@@ -19,7 +19,7 @@ use medproof_core::{
 use super::trade::TradeId;
 
 words! {
-    /// Why goods go back.
+    /// The reason for a return.
     ReturnReason {
         /// Not stated.
         NotStated = 0,
@@ -39,48 +39,48 @@ words! {
 }
 
 fields! {
-    /// Goods leave for a consignee, which holds them from now on.
+    /// Goods are shipped to a consignee, which becomes their holder.
     Ship {
-        /// To whom.
+        /// The recipient.
         consignee: MemberId,
-        /// From where.
+        /// The site of departure.
         site: Site,
-        /// Under which trade, if any.
+        /// The related trade, if any.
         trade: Option<TradeId>,
-        /// What.
+        /// The shipped items.
         items: Items,
     }
 }
 
 fields! {
-    /// Goods go back.
+    /// Goods are returned.
     Return {
-        /// Why.
+        /// The reason for the return.
         reason: ReturnReason,
-        /// To whom.
+        /// The recipient.
         consignee: MemberId,
-        /// From where.
+        /// The site of departure.
         site: Site,
-        /// Under which trade, if any.
+        /// The related trade, if any.
         trade: Option<TradeId>,
-        /// What.
+        /// The returned items.
         items: Items,
     }
 }
 
 fields! {
-    /// Goods arrived.
+    /// Goods are received.
     Receive {
-        /// Where.
+        /// The site of arrival.
         site: Site,
-        /// Under which trade, if any.
+        /// The related trade, if any.
         trade: Option<TradeId>,
-        /// What.
+        /// The received items.
         items: Items,
     }
 }
 
-/// Bits of the roles that take goods in: 2 to 5.
+/// The role bits of members that may receive goods: roles 2 to 5.
 const CONSIGNEE_ROLES: u16 = 0b1_1110;
 
 pub(crate) fn ship(turn: &mut Turn<'_, '_>, fields: &Ship) -> Result<(), Fault> {
@@ -137,14 +137,14 @@ pub(crate) fn issue_to_ward(turn: &mut Turn<'_, '_>, fields: &AtSite) -> Result<
     turn.each(&fields.items, Ask::new(Column::WardIssue, fields.items.capacity), |_, _| Ok(()))
 }
 
-/// In transit to `consignee`, until it receives or the sender cancels.
+/// Puts the item in transit to `consignee`, until it is received or the shipment is cancelled.
 fn send(turn: &Turn<'_, '_>, item: &mut Item, consignee: MemberId, site: Site) {
     turn.keep_for_undo_as(item, State::Active.into(), item.quantity(), site);
     item.become_state(State::InTransit, turn.today);
     turn.give(item, consignee);
 }
 
-/// What was held on the way is no longer on the way.
+/// Changes the saved state of an item that was put on hold in transit to active.
 fn arrive_held(item: &mut Item) {
     if let Some(Prior::Held { state, holds }) = item.prior
         && state == State::InTransit.into()

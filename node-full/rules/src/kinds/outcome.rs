@@ -1,4 +1,4 @@
-//! Kinds 1000 to 1007: what becomes of packs in the end, and how a slip is undone.
+//! Kinds 1000 to 1007: final outcomes of packs, and undoing mistakes.
 
 use super::lots;
 use crate::{
@@ -22,7 +22,7 @@ use medproof_core::{
 use std::num::NonZeroU16;
 
 words! {
-    /// Why packs are destroyed.
+    /// The reason for destroying packs.
     DestroyReason {
         /// Not stated.
         NotStated = 0,
@@ -46,12 +46,12 @@ words! {
 pub struct Country([u8; 2]);
 
 impl Country {
-    /// Takes two letters `A-Z`.
+    /// Creates a country code from two letters `A-Z`.
     pub fn new(letters: [u8; 2]) -> Result<Self, DecodeError> {
         if letters.iter().all(u8::is_ascii_uppercase) { Ok(Self(letters)) } else { Err(DecodeError::Text) }
     }
 
-    /// The two letters.
+    /// Returns the two letters.
     pub const fn letters(self) -> [u8; 2] {
         self.0
     }
@@ -67,36 +67,36 @@ impl Field for Country {
     }
 }
 
-/// Some of the contents of packs is given out.
+/// Part of the contents of one or more packs is dispensed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct DispensePartly {
-    /// Where.
+    /// The dispensing site.
     pub site: Site,
-    /// From which packs, and how much. The order does not matter.
+    /// The packs and amounts, in any order.
     pub portions: Vec<Portion>,
 }
 
-/// How much is taken from a pack.
+/// An amount dispensed from one pack.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a portion is these three things")]
 pub struct Portion {
     /// The pack.
     pub pack: PackId,
-    /// What opens its holder.
+    /// The salt that opens its holder commitment.
     pub salt: EventSalt,
-    /// How many units of its contents; less than what is left.
+    /// The number of units dispensed, which must be less than the quantity left.
     pub amount: NonZeroU16,
 }
 
 fields! {
     /// Goods leave the market for another country.
     Export {
-        /// Which.
+        /// The destination country.
         country: Country,
-        /// From where.
+        /// The site of departure.
         site: Site,
-        /// What.
+        /// The exported items.
         items: Items,
     }
 }
@@ -104,31 +104,31 @@ fields! {
 fields! {
     /// Goods are destroyed.
     Destroy {
-        /// Why.
+        /// The reason for the destruction.
         reason: DestroyReason,
-        /// Where.
+        /// The site.
         site: Site,
-        /// What.
+        /// The destroyed items.
         items: Items,
     }
 }
 
 fields! {
-    /// A slip is taken back where it was made, within the undo days.
+    /// A mistake is undone at the site where it was made, within the undo period.
     Undo {
         /// The kind of event that is undone.
         undone: EventKind,
-        /// Where.
+        /// The site of the original event.
         site: Site,
-        /// What.
+        /// The affected items.
         items: Items,
     }
 }
 
 fields! {
-    /// Packs that were registered by mistake are taken back, before anything else happened to them.
+    /// The registration of packs is cancelled. This is only possible before any other event on them.
     TakeBack {
-        /// Which.
+        /// The packs that were registered by mistake.
         items: Items,
     }
 }
@@ -145,7 +145,7 @@ pub(crate) fn dispense_partly(turn: &mut Turn<'_, '_>, fields: &DispensePartly) 
     let mut amounts = fields.portions.iter().map(|portion| portion.amount.get());
     turn.each(&fields.items(), Ask::new(Column::DispensePartly, Capacity::Holder), |turn, item| {
         let amount = amounts.next().unwrap_or(0);
-        // All of it is a dispense, which counts once.
+        // Taking everything that is left must be a full dispense, which can happen only once.
         let Some(left) = item.quantity().checked_sub(amount).filter(|left| *left > 0) else {
             return refuse(Rule::QuantityShort);
         };
@@ -197,10 +197,10 @@ pub(crate) fn undo(turn: &mut Turn<'_, '_>, fields: &Undo) -> Result<(), Fault> 
 
 pub(crate) fn take_back(turn: &mut Turn<'_, '_>, fields: &TakeBack) -> Result<(), Fault> {
     turn.each(&fields.items, Ask::new(Column::Destroy, fields.items.capacity), |turn, item| {
-        // The holder of a pack that nothing happened to is who registered it.
+        // A pack with a single event is still held by the member that registered it.
         require(item.custody.events == 1, Rule::PackMoved)?;
         if let ItemLeaf::Pack { pack, lot, .. } = &item.leaf {
-            // What is held or recalled cannot come back under another lot.
+            // Packs of a held or recalled lot must not be freed for registration under another lot.
             let (_, lot) = lots::find(turn, &pack.product, lot)?;
             lots::check_state(turn, &lot, LotColumn::PackRegister)?;
         }
@@ -210,16 +210,16 @@ pub(crate) fn take_back(turn: &mut Turn<'_, '_>, fields: &TakeBack) -> Result<()
     })
 }
 
-/// Leaves the market, and may come back at the same place.
+/// Takes the item off the market in a way that can be undone at the same site.
 fn take_out(turn: &Turn<'_, '_>, item: &mut Item, site: Site) {
     turn.keep_for_undo(item, site);
     if let Cell::Becomes(state) = item.cell {
-        // From a partial dispense to the next the state stays, and the undo days begin anew.
+        // Reset `since` even if the state is unchanged, so that each partial dispense restarts the undo period.
         (item.state, item.since) = (state.into(), turn.today);
     }
 }
 
-/// Ends for good.
+/// Moves the item to a final state that cannot be undone.
 fn end(turn: &Turn<'_, '_>, item: &mut Item) {
     item.prior = None;
     if let Cell::Becomes(state) | Cell::BecomesByAuthority(state) = item.cell {
@@ -228,7 +228,7 @@ fn end(turn: &Turn<'_, '_>, item: &mut Item) {
 }
 
 impl DispensePartly {
-    /// The packs as items, in the order of the portions.
+    /// Returns the packs as items, in the order of the portions.
     pub(crate) fn items(&self) -> Items {
         let item = |portion: &Portion| PackItem { pack: portion.pack.clone(), salt: Some(portion.salt) };
         Items { packs: self.portions.iter().map(item).collect(), ..Items::new(Capacity::Holder) }

@@ -1,4 +1,4 @@
-//! Kinds 600 and 601: packs are registered, and named by other codes.
+//! Kinds 600 and 601: registration of packs and pack aliases.
 
 use super::{lots, products};
 use crate::{
@@ -33,9 +33,9 @@ fields! {
 }
 
 fields! {
-    /// Other codes on packs, before anything else happened to them.
+    /// Aliases are added to packs. This is only possible before any other event on them.
     PackAlias {
-        /// Each with the identity under which the pack stands; 1 to 10,000.
+        /// The aliases with their canonical identities, 1 to 10,000.
         aliases: Vec<AliasPair>,
     }
 }
@@ -45,7 +45,7 @@ fields! {
     AliasPair {
         /// The other identity, under an alias of the product.
         alias: PackId,
-        /// The identity under which the pack stands.
+        /// The pack's canonical identity.
         canonical: PackId,
     }
 }
@@ -95,7 +95,7 @@ pub(crate) fn register(turn: &mut Turn<'_, '_>, fields: &PackRegister) -> Result
     Ok(())
 }
 
-/// Registers one pack like `leaf`, but for its own holder commitment.
+/// Registers one pack, using `leaf` as a template and adding its holder commitment.
 fn register_one(turn: &mut Turn<'_, '_>, pack: PackId, lot: &Lot, leaf: &Pack) -> Result<(), Fault> {
     let path = turn.paths.pack(&pack);
     if !matches!(turn.leaves.leaf(&path)?, Some(Leaf::Pack(pack)) if was_taken_back(pack)) {
@@ -108,9 +108,10 @@ fn register_one(turn: &mut Turn<'_, '_>, pack: PackId, lot: &Lot, leaf: &Pack) -
     Ok(())
 }
 
-/// Whether a pack was registered by mistake and taken back, so that its serial is free again.
+/// Returns true if the pack's registration was cancelled, so that its serial is free again.
 ///
-/// It is destroyed with nothing left in it, after two events. No pack that was moved or given out comes to that.
+/// Such a pack is destroyed, empty and has exactly two events. No pack that was moved or dispensed can reach that
+/// state.
 pub fn was_taken_back(pack: &Pack) -> bool {
     (pack.state, pack.quantity_left, pack.events) == (State::Destroyed.into(), 0, 2)
 }

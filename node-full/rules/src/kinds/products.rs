@@ -14,7 +14,7 @@ use medproof_core::{
 };
 
 words! {
-    /// How severe a recall or withdrawal is; 1 is the worst.
+    /// The severity of a recall or withdrawal. Class 1 is the most severe.
     Severity {
         /// Not stated.
         NotStated = 0,
@@ -28,11 +28,11 @@ words! {
 }
 
 words! {
-    /// How far down the chain a recall or withdrawal reaches.
+    /// The extent of a recall or withdrawal along the supply chain.
     Depth {
         /// To wholesalers.
         Wholesalers = 1,
-        /// To those who dispense.
+        /// To dispensers.
         Dispensers = 2,
         /// To patients.
         Patients = 3,
@@ -40,7 +40,7 @@ words! {
 }
 
 words! {
-    /// Why a lot or product is held back, or let go.
+    /// The reason for placing or lifting a restriction on a lot or product.
     HoldReason {
         /// Not stated.
         NotStated = 0,
@@ -60,11 +60,11 @@ words! {
 }
 
 words! {
-    /// Why something is recalled.
+    /// The reason for a recall.
     RecallReason {
         /// Not stated.
         NotStated = 0,
-        /// Another defect of quality.
+        /// Another quality defect.
         Quality = 1,
         /// Contaminated, or not sterile.
         Contaminated = 2,
@@ -74,7 +74,7 @@ words! {
         WrongLabel = 4,
         /// A damaged or leaking pack.
         DamagedPack = 5,
-        /// Stored or transported in a wrong way.
+        /// Stored or transported incorrectly.
         WrongStorage = 6,
         /// Falsified.
         Falsified = 7,
@@ -88,7 +88,7 @@ fields! {
     ProductRegister {
         /// Its code.
         product: ProductCode,
-        /// Names, particulars and storage limits.
+        /// Names, details and storage limits.
         info: ProductInfo,
         /// Whether serials carry at least 64 random bits.
         random_serials: bool,
@@ -96,13 +96,13 @@ fields! {
 }
 
 fields! {
-    /// Other particulars or another issuer.
+    /// A change of a product's information or issuer.
     ProductChange {
-        /// Which.
+        /// The product.
         product: ProductCode,
-        /// All of its information anew.
+        /// The complete new information.
         info: ProductInfo,
-        /// Whether serials carry at least 64 random bits; once given up, for good.
+        /// Whether serials have at least 64 random bits. Once false, it cannot become true again.
         random_serials: bool,
         /// The issuer from now on, if it changes.
         new_issuer: Option<MemberId>,
@@ -112,21 +112,21 @@ fields! {
 fields! {
     /// A product is withdrawn or recalled.
     ProductMeasure {
-        /// Which.
+        /// The product.
         product: ProductCode,
-        /// How severe.
+        /// The severity.
         severity: Severity,
-        /// How far down the chain.
+        /// The extent along the supply chain.
         depth: Depth,
     }
 }
 
 fields! {
-    /// A product is recalled, and why.
+    /// A product is recalled with a stated reason.
     ProductRecallReason {
-        /// Which, how severe and how far.
+        /// The product, severity and depth.
         measure: ProductMeasure,
-        /// Why.
+        /// The reason for the recall.
         reason: RecallReason,
     }
 }
@@ -134,9 +134,9 @@ fields! {
 fields! {
     /// A recall or withdrawal ends.
     ProductLift {
-        /// Which.
+        /// The product.
         product: ProductCode,
-        /// Why.
+        /// The reason.
         reason: HoldReason,
     }
 }
@@ -146,7 +146,7 @@ fields! {
     ProductAlias {
         /// The other code.
         alias: ProductCode,
-        /// The code under which the product stands.
+        /// The product's canonical code.
         canonical: ProductCode,
     }
 }
@@ -211,7 +211,7 @@ pub(crate) fn name_alias(turn: &mut Turn<'_, '_>, fields: &ProductAlias) -> Resu
     Ok(())
 }
 
-/// Refuses what the state of the product excludes.
+/// Looks up the product's state in the state table and rejects a forbidden transition.
 pub(crate) fn check_state(turn: &mut Turn<'_, '_>, leaf: &Product, column: ProductColumn) -> Result<Cell, Fault> {
     let state = turn.known(leaf.state)?;
     match product_cell(state, column) {

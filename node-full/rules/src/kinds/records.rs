@@ -16,7 +16,7 @@ use medproof_core::{
 };
 
 words! {
-    /// What is suspected.
+    /// The reason for a suspicion report.
     SuspicionReason {
         /// Not stated.
         NotStated = 0,
@@ -64,11 +64,11 @@ pub struct AuditAnchor {
 }
 
 fields! {
-    /// Packs that look wrong; they need not be registered.
+    /// A report of suspicious packs, which need not be registered.
     Suspicion {
-        /// What is suspected.
+        /// The reason for the suspicion.
         reason: SuspicionReason,
-        /// Of which packs.
+        /// The suspicious packs.
         packs: Packs,
     }
 }

@@ -1,7 +1,7 @@
-//! Kind 1008: units that were dispensed from a pack go back into it.
+//! Kind 1008: dispensed units are returned to their pack.
 //!
-//! An undo (1006) restores the pack as it was before its last event, so it reverses only the newest dispensing, and only all
-//! of it. A return adds an amount instead. It leaves the pack opened: only an undo makes a pack whole again.
+//! An undo (1006) restores the pack to its state before the last event, so it can reverse only the latest dispensing,
+//! and only in full. A return adds an amount instead. The pack stays opened; only an undo makes it whole again.
 
 use crate::{
     body::{Items, Site, field::fields},
@@ -48,7 +48,7 @@ pub(crate) fn put_back(turn: &mut Turn<'_, '_>, fields: &DispenseReturn) -> Resu
         let Some(quantity) = fields.left.checked_add(fields.amount.get()).filter(is_below_whole) else {
             return refuse(Rule::QuantityOver);
         };
-        // `since` stays, so that a return does not extend the undo days.
+        // Leave `since` unchanged, so that a return does not extend the undo period.
         (item.state, item.prior) = (State::PartlyDispensed.into(), None);
         item.set_quantity(quantity);
         Ok(())

@@ -1,4 +1,4 @@
-//! Kinds 800 to 805: orders and what follows them. Their lines are in documents between the two parties.
+//! Kinds 800 to 805: orders and later trade steps. Line items are in documents exchanged between the two parties.
 
 use crate::{
     body::{

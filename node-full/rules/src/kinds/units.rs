@@ -1,4 +1,4 @@
-//! Kinds 700 to 702: packs and units go into units and come out (`docs/EVENTS.md` section 5).
+//! Kinds 700 to 702: aggregation and disaggregation of packs and units (`docs/EVENTS.md` section 5).
 
 use crate::{
     body::{
@@ -20,36 +20,36 @@ use medproof_core::{
     leaf::{Exposure, Leaf, MAX_UNIT_DEPTH, Parent, State, StorageLimits, Unit, UnitPlace},
 };
 
-/// Items go into a unit, which this makes if it is the next generation.
+/// Items are packed into a unit. Naming the next generation of an SSCC creates the unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct Aggregate {
-    /// Into which.
+    /// The target unit.
     pub unit: Parent,
-    /// What opens its holder; `None` where this event makes the generation.
+    /// The salt that opens its holder commitment, or `None` if this event creates the generation.
     pub unit_salt: Option<EventSalt>,
-    /// What goes in, held by the sender.
+    /// The items to pack, which the sender must hold.
     pub items: Items,
 }
 
-/// Items come out of a unit.
+/// Items are removed from a unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct Disaggregate {
-    /// Out of which.
+    /// The source unit.
     pub unit: Parent,
-    /// What opens its holder.
+    /// The salt that opens its holder commitment.
     pub unit_salt: EventSalt,
-    /// What comes out: direct children, without salts.
+    /// The direct children to remove, without salts.
     pub items: Items,
 }
 
 fields! {
-    /// Everything comes out of a unit, whose generation ends.
+    /// A unit is emptied completely, which ends its generation.
     Dissolve {
-        /// Which.
+        /// The unit.
         unit: Parent,
-        /// What opens the holder, in the topmost unit's leaf.
+        /// The salt that opens the holder commitment of the outermost unit.
         salt: EventSalt,
     }
 }
@@ -106,7 +106,7 @@ pub(crate) fn dissolve(turn: &mut Turn<'_, '_>, fields: &Dissolve) -> Result<(),
     }
 }
 
-/// It leaves the unit around it first, which must itself be in none.
+/// Dissolves a nested unit by first removing it from its parent, which must be an outermost unit.
 fn dissolve_inside(turn: &mut Turn<'_, '_>, mut item: Item, outer: Parent, salt: EventSalt) -> Result<(), Fault> {
     let mut around = turn.open_unit(outer, Some(salt), &AS_PARENT)?;
     turn.settle(&mut around)?;
@@ -122,7 +122,7 @@ fn dissolve_inside(turn: &mut Turn<'_, '_>, mut item: Item, outer: Parent, salt:
     Ok(())
 }
 
-/// The unit that takes items in: the present generation, or the next.
+/// Loads the target unit, or creates it if the event names the next generation.
 fn parent(turn: &mut Turn<'_, '_>, fields: &Aggregate) -> Result<Item, Fault> {
     let head = turn.unit_head(fields.unit.sscc)?;
     if head == Some(fields.unit.generation) {
@@ -138,7 +138,7 @@ fn parent(turn: &mut Turn<'_, '_>, fields: &Aggregate) -> Result<Item, Fault> {
     Ok(new_generation(turn, fields.unit))
 }
 
-/// A generation is followed by another only when it was dissolved.
+/// Checks that the previous generation was dissolved.
 fn check_last(turn: &mut Turn<'_, '_>, last: Parent) -> Result<(), Fault> {
     let (path, leaf) = turn.named_unit(last)?;
     if matches!(leaf.place, UnitPlace::Dissolved(_)) {
@@ -170,7 +170,7 @@ fn new_generation(turn: &mut Turn<'_, '_>, unit: Parent) -> Item {
     item
 }
 
-/// What a unit carries while items go in.
+/// A unit's child count, depth, limits and exposure, accumulated while items are added.
 struct Load {
     children: u32,
     levels: u8,
@@ -188,7 +188,7 @@ impl Load {
         Ok(Self { children, levels, limits, exposure_before: exposure.clone(), exposure })
     }
 
-    /// One more child with these levels of packing, limits and exposure.
+    /// Adds a child with these packing levels, limits and exposure.
     fn add(&mut self, levels: u8, limits: Option<StorageLimits>, exposure: Option<&Exposure>) -> Result<(), Fault> {
         let is_first = self.children == 0 && self.exposure.is_none();
         let Some(children) = self.children.checked_add(1) else { return refuse(Rule::UnitFull) };
@@ -206,7 +206,7 @@ impl Load {
         Ok(())
     }
 
-    /// Whether all together were outside for longer than the narrowest limits allow.
+    /// Rejects the unit if the combined exposure exceeds the narrowest limits.
     fn check(&self) -> Result<(), Fault> {
         let is_over =
             self.limits.zip(self.exposure.as_ref()).is_some_and(|(limits, of)| exposure::is_over(of, &limits));
@@ -224,7 +224,7 @@ impl Load {
     }
 }
 
-/// A child goes in.
+/// Adds a child to the unit.
 fn join(turn: &mut Turn<'_, '_>, mut item: Item, into: Parent, unit: &Item, load: &mut Load) -> Result<(), Fault> {
     turn.settle(&mut item)?;
     let (levels, limits) = match &item.leaf {
@@ -241,7 +241,7 @@ fn join(turn: &mut Turn<'_, '_>, mut item: Item, into: Parent, unit: &Item, load
     Ok(())
 }
 
-/// A direct child comes out, held by the sender, with what it inherits.
+/// Removes a direct child, which inherits the unit's holds and exposure and is then held by the sender.
 fn take_out(turn: &mut Turn<'_, '_>, mut item: Item, from: Parent, unit: &Item) -> Result<(), Fault> {
     require(item.place == UnitPlace::Inside(from), Rule::UnitNotChild)?;
     item.check_state(Column::DisaggregateChild)?;

@@ -3,7 +3,7 @@
 use super::{Cell, cells::*, find};
 use medproof_core::leaf::State;
 
-/// What is done to a lot.
+/// An action on a lot: a column of the lot state table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(usize)]
 #[non_exhaustive]
@@ -26,7 +26,7 @@ pub enum LotColumn {
     PackRegister,
 }
 
-/// A row for each state that can stand in the leaf; the columns are named above them.
+/// The lot state table, with one row per possible state.
 #[rustfmt::skip]
 pub const LOT: [(State, [Cell; 8]); 5] = [
     //                        501   502   503   504   505   506   507   600
@@ -37,7 +37,7 @@ pub const LOT: [(State, [Cell; 8]); 5] = [
     (State::Recalled,        [X,    X,    X,    X,    X,    X,    B8,   X]),
 ];
 
-/// What `state` allows a lot.
+/// Returns the cell for a lot in `state`.
 pub fn lot_cell(state: State, column: LotColumn) -> Cell {
     find(&LOT, state, Some(column as usize))
 }

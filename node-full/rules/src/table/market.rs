@@ -1,18 +1,19 @@
-//! Section 6.5: what the state of lot and product, and the expiry, mean for events on packs.
+//! Section 6.5: the effect of lot state, product state and expiry on pack events.
 
 use super::Column;
 
-/// A row: kinds that are refused together, or go on in any case.
+/// A group of event kinds that lot and product restrictions affect in the same way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MarketRow {
     /// The kinds.
     pub columns: &'static [Column],
-    /// Whether the goods go forward, so that a lot in 7 to 10, a product in 9 or 10, and expiry refuse.
+    /// Whether these kinds move goods forward. If so, they are refused for lot states 7 to 10, product states 9 and 10,
+    /// and after expiry.
     pub is_forward: bool,
 }
 
-/// Forward, and all the rest.
+/// The kinds that move goods forward, followed by all others.
 pub const MARKET: [MarketRow; 2] = [
     MarketRow {
         columns: &[Column::Ship, Column::WardIssue, Column::Dispense, Column::DispensePartly, Column::Export],
@@ -40,7 +41,8 @@ pub const MARKET: [MarketRow; 2] = [
     },
 ];
 
-/// Whether `column` takes packs forward: not while their lot or product is held back, nor after expiry.
+/// Returns true if `column` moves packs forward, which is forbidden after expiry or while the lot or product is
+/// restricted.
 pub fn goes_forward(column: Column) -> bool {
     MARKET.iter().any(|row| row.is_forward && row.columns.contains(&column))
 }

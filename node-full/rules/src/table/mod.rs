@@ -1,4 +1,4 @@
-//! The state tables of `docs/EVENTS.md` section 6, cell by cell as they stand on the page.
+//! The state tables of `docs/EVENTS.md` section 6, transcribed cell by cell.
 
 mod lot;
 mod market;
@@ -14,36 +14,37 @@ pub use unit::{UNIT, unit_cell};
 
 use medproof_core::leaf::State;
 
-/// What a state allows.
+/// A state table entry: the result of an action in a given state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Cell {
     /// `×`: refused with the state's code.
     Refused,
-    /// `=`: allowed, the state stays.
+    /// `=`: allowed, and the state is unchanged.
     Stays,
-    /// `= t`: allowed and the state stays, but refused as in transit while the prior state is that.
+    /// `= t`: allowed without a state change, unless the prior state is in transit.
     StaysUnlessInTransit,
-    /// `= a`: allowed where neither issuer nor regulator holds the item, or to the regulator.
+    /// `= a`: allowed for a regulator, or if neither the issuer nor a regulator has locked the item.
     StaysByAuthority,
     /// A number: the next state.
     Becomes(State),
-    /// A number with `a`: the next state where neither issuer nor regulator holds the item, or to the regulator.
+    /// A number with `a`: the next state. Allowed for a regulator, or if neither the issuer nor a regulator has locked
+    /// the item.
     BecomesByAuthority(State),
-    /// `p`: back to the prior.
+    /// `p`: restores the prior state.
     Prior,
     /// `u`: there is nothing to undo.
     NothingToUndo,
-    /// `H`: by the hold rule.
+    /// `H`: the hold rule determines the state.
     Hold,
     /// `h`: there is no hold to lift.
     NoHold,
-    /// `yes`: allowed; the kind says what changes.
+    /// `yes`: allowed. The event kind determines what changes.
     Yes,
 }
 
 impl Cell {
-    /// The cell as the page writes it.
+    /// Returns the cell's notation in `docs/EVENTS.md`.
     pub fn notation(self) -> String {
         match self {
             Self::Refused => "×".into(),
@@ -61,18 +62,18 @@ impl Cell {
     }
 }
 
-/// A column of the tables for packs and units: a kind, or the part that an item has in it.
+/// A column of the pack and unit tables: an event kind, or an item's role in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(usize)]
 #[non_exhaustive]
 pub enum Column {
-    /// Naming another code of a pack (601).
+    /// Adding a pack alias (601).
     Alias,
-    /// Taking items in (700).
+    /// Being the target unit of an aggregation (700).
     AggregateParent,
     /// Joining a unit (700).
     AggregateChild,
-    /// Letting items out (701).
+    /// Being the source unit of a disaggregation (701).
     DisaggregateParent,
     /// Leaving a unit (701).
     DisaggregateChild,
@@ -116,13 +117,13 @@ pub enum Column {
     Reading,
 }
 
-/// The cell of `state` in the row list of one table.
+/// Looks up a cell by state and column index. A missing row or column means refused.
 fn find<const N: usize>(rows: &[(State, [Cell; N])], state: State, place: Option<usize>) -> Cell {
     let row = rows.iter().find(|(of, _)| *of == state).map(|(_, row)| row);
     row.zip(place).and_then(|(row, place)| row.get(place)).copied().unwrap_or(Cell::Refused)
 }
 
-/// Short names, so that the tables in code look like those on the page.
+/// Abbreviations that make the tables in code resemble those in the documentation.
 mod cells {
     use super::Cell;
     use medproof_core::leaf::State;

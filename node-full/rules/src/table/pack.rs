@@ -3,7 +3,7 @@
 use super::{Cell, Column, cells::*, find};
 use medproof_core::leaf::State;
 
-/// A row for each state that can stand in the leaf; the columns are named above them.
+/// The pack state table, with one row per possible state.
 #[rustfmt::skip]
 pub const PACK: [(State, [Cell; 21]); 10] = [
     //                        601   700c  701c  900   901   902   903   904   905   1000  1001  1002  1003  1004  1005  1006  1100  1101  1102  1103  1200
@@ -19,7 +19,7 @@ pub const PACK: [(State, [Cell; 21]); 10] = [
     (State::Destroyed,       [X; 21]),
 ];
 
-/// What `state` allows a pack.
+/// Returns the cell for a pack in `state`.
 pub fn pack_cell(state: State, column: Column) -> Cell {
     let place = match column {
         Column::Alias => Some(0),

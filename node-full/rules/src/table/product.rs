@@ -3,7 +3,7 @@
 use super::{Cell, cells::*, find};
 use medproof_core::leaf::State;
 
-/// What is done to a product.
+/// An action on a product: a column of the product state table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(usize)]
 #[non_exhaustive]
@@ -16,7 +16,7 @@ pub enum ProductColumn {
     Recall,
     /// 404.
     Lift,
-    /// Naming another code (405).
+    /// Adding a product alias (405).
     Alias,
     /// Releasing a lot (500).
     LotRelease,
@@ -24,7 +24,7 @@ pub enum ProductColumn {
     PackRegister,
 }
 
-/// A row for each state that can stand in the leaf; the columns are named above them.
+/// The product state table, with one row per possible state.
 #[rustfmt::skip]
 pub const PRODUCT: [(State, [Cell; 7]); 3] = [
     //                        401   402   403   404   405   500   600
@@ -33,7 +33,7 @@ pub const PRODUCT: [(State, [Cell; 7]); 3] = [
     (State::Recalled,        [S,    X,    X,    B1,   X,    X,    X]),
 ];
 
-/// What `state` allows a product.
+/// Returns the cell for a product in `state`.
 pub fn product_cell(state: State, column: ProductColumn) -> Cell {
     find(&PRODUCT, state, Some(column as usize))
 }

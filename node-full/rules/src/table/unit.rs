@@ -3,7 +3,7 @@
 use super::{Cell, Column, cells::*, find};
 use medproof_core::leaf::State;
 
-/// A row for each state that can stand in the leaf; the columns are named above them.
+/// The unit state table, with one row per possible state.
 #[rustfmt::skip]
 pub const UNIT: [(State, [Cell; 20]); 7] = [
     //                        700   700c  701   701c  702   900   901   902   903   904   905   1003  1004  1005  1006  1100  1101  1102  1103  1200
@@ -16,7 +16,7 @@ pub const UNIT: [(State, [Cell; 20]); 7] = [
     (State::Destroyed,       [X; 20]),
 ];
 
-/// What `state` allows a unit. Kinds for packs only never ask.
+/// Returns the cell for a unit in `state`. Pack-only kinds are always refused.
 pub fn unit_cell(state: State, column: Column) -> Cell {
     let place = column as usize;
     let place = match column {

@@ -1,4 +1,4 @@
-//! A ledger in memory with members of every role, and what an index would know from effects alone.
+//! An in-memory test ledger with members of every role, and an index built only from effects.
 
 #![allow(
     dead_code,
@@ -47,10 +47,10 @@ pub const CLINIC: u32 = 6;
 /// A member with all five roles.
 pub const ALL_ROLES: u32 = 7;
 
-/// The site of every event that does not care.
+/// The default site for events.
 pub const SITE: Site = Site(4_012_345_000_009);
 
-/// The leaves, the chain's clock, and what an index knows.
+/// The test ledger's leaves, clock and index.
 #[derive(Clone)]
 pub struct Ledger {
     pub chain_id: Digest,
@@ -66,7 +66,7 @@ pub struct Ledger {
     pub log: Vec<LogEntry>,
 }
 
-/// What effects alone tell.
+/// An index built only from effects.
 #[derive(Clone, Default)]
 pub struct Index {
     pub held: BTreeMap<ItemName, (MemberId, EventSalt)>,
@@ -83,7 +83,7 @@ impl State for Ledger {
 }
 
 impl Ledger {
-    /// A chain with members 1 to 5 in the roles 1 to 5, a second hospital, and one with all roles.
+    /// Creates a chain with members 1 to 5 in roles 1 to 5, a second hospital, and a member with all roles.
     pub fn new() -> Self {
         let mut validators: Vec<SigningKey> = (0..4).map(|n| signing_key(&format!("validator {n}"))).collect();
         validators.sort_by_key(public_key);
@@ -113,7 +113,8 @@ impl Ledger {
         }
     }
 
-    /// A chain with product 1 (random serials, 2 to 8 °C for 10 h), its lot `L1`, and these packs of 30 units.
+    /// Creates a chain with product 1 (random serials, 2 to 8 °C, 10 h out of range), its lot `L1`, and these packs of
+    /// 30 units.
     pub fn stocked(serials: &[&str]) -> Self {
         let mut ledger = Self::new();
         ledger.ok(MANUFACTURER, register_product(1, Some(LIMITS)));
@@ -124,7 +125,7 @@ impl Ledger {
         ledger
     }
 
-    /// As [`Self::stocked`], with the packs shipped to and received by `member`.
+    /// Like [`Self::stocked`], but the packs are also shipped to and received by `member`.
     pub fn stocked_at(member: u32, serials: &[&str]) -> Self {
         let mut ledger = Self::stocked(serials);
         ledger.bring(member, serials);
@@ -143,7 +144,7 @@ impl Ledger {
         Day((self.now.0 / DAY_MS) as u32)
     }
 
-    /// Puts a version of the rules in force, without an approval.
+    /// Sets the rules version directly, without an approval.
     pub fn force_rules(&mut self, version: u32) {
         let path = self.paths().rules();
         self.values.insert(path, Leaf::Rules(version).to_value());
@@ -157,31 +158,31 @@ impl Ledger {
         Paths::new(&self.chain_id)
     }
 
-    /// Packs of product 1 with what opens their holder.
+    /// Returns packs of product 1 with their holder salts.
     pub fn held(&self, serials: &[&str]) -> Items {
         let add =
             |items: Items, serial: &&str| items.pack(pack(1, serial), self.salt(&ItemName::Pack(pack(1, serial))));
         serials.iter().fold(Items::new(Capacity::Holder), add)
     }
 
-    /// Packs of product 1 with what opens their place.
+    /// Returns packs of product 1 with their undo salts.
     pub fn done(&self, serials: &[&str]) -> Items {
         let undo = |serial: &&str| self.index.undo.get(&ItemName::Pack(pack(1, serial))).copied();
         let salt = |serial: &&str| undo(serial).unwrap_or(EventSalt([9; 32]));
         serials.iter().fold(Items::new(Capacity::Shipper), |items, serial| items.pack(pack(1, serial), salt(serial)))
     }
 
-    /// Packs of product 1 without salts.
+    /// Returns packs of product 1 without salts.
     pub fn named(&self, capacity: Capacity, serials: &[&str]) -> Items {
         serials.iter().fold(Items::new(capacity), |items, serial| items.pack(pack(1, serial), None))
     }
 
-    /// A unit with what opens its holder.
+    /// Returns a unit with its holder salt.
     pub fn held_unit(&self, unit: Parent) -> Items {
         Items::new(Capacity::Holder).unit(unit, self.salt(&ItemName::Unit(unit)))
     }
 
-    /// The salt that opens the holder of an item: its own, or that of the topmost unit above it.
+    /// Returns the salt that opens an item's holder commitment: its own, or that of its outermost unit.
     pub fn salt(&self, item: &ItemName) -> EventSalt {
         let inside = match item {
             ItemName::Pack(pack) => self.index.packs.get(pack).and_then(|(_, leaf)| match leaf.place {
@@ -199,7 +200,7 @@ impl Ledger {
         }
     }
 
-    /// The head of the next event of `member` in `role`.
+    /// Builds the head of the next event of `member` in `role`.
     pub fn head(&mut self, member: u32, role: u8, act: &Act) -> EventHead {
         self.salts += 1;
         let counter = self.counters.entry(member).or_default();
@@ -220,7 +221,7 @@ impl Ledger {
         }
     }
 
-    /// Signs and applies one event in a block of its own.
+    /// Applies one event in its own block.
     pub fn apply(&mut self, event: &Event) -> Result<Applied, Refusal> {
         let mut executor = Executor::new(self.chain_id, &*self, self.now);
         let applied = match executor.apply(event) {
@@ -238,7 +239,7 @@ impl Ledger {
         Ok(applied)
     }
 
-    /// The signed event of what `member` does, and the length of its body.
+    /// Signs an action by `member`. Returns the event and the length of its body.
     pub fn prepare(&mut self, member: u32, act: Act) -> (Event, usize) {
         let head = self.head(member, member as u8, &act);
         let body = Body::new(Digest::ZERO, act).to_bytes();
@@ -246,14 +247,14 @@ impl Ledger {
         (sign(head, body, &signing_key(&format!("member {member}"))), len_bytes)
     }
 
-    /// What a block of this event changes, and its effects.
+    /// Executes an event without committing it. Returns its changes and effects.
     pub fn execute(&self, event: &Event) -> (Changes, Vec<Effect>) {
         let mut executor = Executor::new(self.chain_id, self, self.now);
         let applied = executor.apply(event).expect("the event is accepted");
         (executor.finish(), applied.effects)
     }
 
-    /// Writes what [`Self::execute`] gave.
+    /// Commits the result of [`Self::execute`].
     pub fn take(&mut self, (changes, effects): (Changes, Vec<Effect>)) {
         for (path, value) in changes.leaves {
             match value {
@@ -264,7 +265,7 @@ impl Ledger {
         self.index.take(&effects);
     }
 
-    /// What `member` does in its first role.
+    /// Applies an action by `member` in its first role.
     pub fn act(&mut self, member: u32, act: Act) -> Result<Applied, Refusal> {
         let role = match member {
             CLINIC => 4,
@@ -274,30 +275,30 @@ impl Ledger {
         self.act_as(member, role, act)
     }
 
-    /// What `member` does in `role`.
+    /// Applies an action by `member` in `role`.
     pub fn act_as(&mut self, member: u32, role: u8, act: Act) -> Result<Applied, Refusal> {
         self.send(member, role, Body::new(Digest::ZERO, act))
     }
 
-    /// An event with any body.
+    /// Signs and applies an event with the given body.
     pub fn send(&mut self, member: u32, role: u8, body: Body) -> Result<Applied, Refusal> {
         let head = self.head(member, role, &body.act);
         self.apply(&sign(head, body.to_bytes(), &signing_key(&format!("member {member}"))))
     }
 
-    /// An act that must be accepted.
+    /// Applies an action and panics if it is refused.
     pub fn ok(&mut self, member: u32, act: Act) -> Applied {
         let kind = act.kind();
         self.act(member, act).unwrap_or_else(|refusal| panic!("{kind:?} of member {member}: {refusal}"))
     }
 
-    /// The code of an act that must be refused.
+    /// Returns the refusal code of an action and panics if it is accepted.
     pub fn refused(&mut self, member: u32, act: Act) -> &'static str {
         let kind = act.kind();
         self.act(member, act).err().unwrap_or_else(|| panic!("{kind:?} of member {member} is accepted")).code()
     }
 
-    /// An act with the approval of the first `signers` validators, which `put` puts in its place.
+    /// Applies an action approved by the first `signers` validators. `put` inserts the approval into the action.
     pub fn approved(
         &mut self,
         member: u32,
@@ -321,7 +322,7 @@ impl Ledger {
         self.values.get(&path).map(|value| Leaf::from_value(value).expect("a leaf"))
     }
 
-    /// The leaf of a pack of product 1.
+    /// Returns the leaf of a pack of product 1.
     pub fn pack(&self, serial: &str) -> Pack {
         match self.leaf(self.paths().pack(&pack(1, serial))) {
             Some(Leaf::Pack(leaf)) => leaf,
@@ -336,21 +337,21 @@ impl Ledger {
         }
     }
 
-    /// Writes a pack's leaf past the rules.
+    /// Modifies a pack's leaf directly, bypassing the rules.
     pub fn force_pack(&mut self, serial: &str, change: impl FnOnce(&mut Pack)) {
         let mut leaf = self.pack(serial);
         change(&mut leaf);
         self.values.insert(self.paths().pack(&pack(1, serial)), Leaf::Pack(leaf).to_value());
     }
 
-    /// Writes a unit's leaf past the rules.
+    /// Modifies a unit's leaf directly, bypassing the rules.
     pub fn force_unit(&mut self, unit: Parent, change: impl FnOnce(&mut Unit)) {
         let mut leaf = self.unit(unit);
         change(&mut leaf);
         self.values.insert(self.paths().unit(unit), Leaf::Unit(leaf).to_value());
     }
 
-    /// Writes a lot's leaf past the rules.
+    /// Modifies a lot's leaf directly, bypassing the rules.
     pub fn force_lot(&mut self, lot: &str, change: impl FnOnce(&mut leaf::Lot)) {
         let path = self.paths().lot(&product(1), &lot_name(lot));
         let Some(Leaf::Lot(mut leaf)) = self.leaf(path) else { panic!("no lot {lot}") };
@@ -358,7 +359,7 @@ impl Ledger {
         self.values.insert(path, Leaf::Lot(leaf).to_value());
     }
 
-    /// Writes product 1's leaf past the rules.
+    /// Modifies product 1's leaf directly, bypassing the rules.
     pub fn force_product(&mut self, change: impl FnOnce(&mut leaf::Product)) {
         let path = self.paths().product(&product(1));
         let Some(Leaf::Product(mut leaf)) = self.leaf(path) else { panic!("no product") };
@@ -366,7 +367,7 @@ impl Ledger {
         self.values.insert(path, Leaf::Product(leaf).to_value());
     }
 
-    /// Every pack's and unit's chain of steps ends where its leaf says.
+    /// Checks that every custody chain replays to the head in its leaf.
     pub fn check_chains(&self) {
         for (name, steps) in &self.index.chains {
             let replayed = Chain(steps.clone()).replay();
@@ -417,7 +418,7 @@ impl Index {
     }
 }
 
-/// 2 to 8 °C, 10 hours outside.
+/// Storage limits of 2 to 8 °C, with 10 hours allowed out of range.
 pub const LIMITS: StorageLimits = StorageLimits { min_decicelsius: 20, max_decicelsius: 80, cumulative_minutes: 600 };
 
 pub fn register_product(number: u32, limits: Option<StorageLimits>) -> Act {
@@ -509,7 +510,7 @@ pub fn set_of(keys: &[SigningKey]) -> ValidatorSet {
     ValidatorSet::new(validators).expect("distinct keys, sorted")
 }
 
-/// A key's registration by itself.
+/// Returns a key's self-signature over its registration.
 pub fn registration(chain_id: &Digest, member: u32, number: u16, key: &SigningKey) -> Signature {
     signature(key, &registration_message(chain_id, MemberId(member), KeyNumber(number), &public_key(key)))
 }

@@ -1,4 +1,4 @@
-//! Reading `docs/EVENTS.md`: headings, tables, and what their cells say.
+//! A parser for the headings and tables of `docs/EVENTS.md`.
 
 #![allow(
     dead_code,
@@ -12,12 +12,12 @@
 use medproof_core::leaf::State;
 use medproof_rules::table::Column;
 
-/// The whole page.
+/// Returns the whole document.
 pub fn text() -> String {
     std::fs::read_to_string("../../docs/EVENTS.md").expect("the page")
 }
 
-/// The text under the heading that begins with `heading`, up to the next heading of any level.
+/// Returns the text under the heading that starts with `heading`, up to the next heading of any level.
 pub fn under(heading: &str) -> String {
     let page = text();
     let start = page.find(&format!("\n{heading}")).unwrap_or_else(|| panic!("no heading {heading}")) + 1;
@@ -25,7 +25,7 @@ pub fn under(heading: &str) -> String {
     body.split("\n#").next().expect("a body").to_string()
 }
 
-/// The tables in a text: rows of cells, the header first.
+/// Parses the tables in a text into rows of cells, with the header row first.
 pub fn tables(text: &str) -> Vec<Vec<Vec<String>>> {
     let mut tables = vec![Vec::new()];
     for line in text.lines() {
@@ -43,7 +43,7 @@ pub fn tables(text: &str) -> Vec<Vec<Vec<String>>> {
     tables
 }
 
-/// Numbers written as `100, 102–105` or `1000, 1001`.
+/// Parses a number list such as `100, 102–105` or `1000, 1001`.
 pub fn numbers(text: &str) -> Vec<u16> {
     let number = |text: &str| text.trim().parse::<u16>().unwrap_or_else(|_| panic!("{text} is no kind"));
     let range = |part: &str| match part.split_once('–') {
@@ -53,14 +53,14 @@ pub fn numbers(text: &str) -> Vec<u16> {
     text.split(',').flat_map(range).collect()
 }
 
-/// The states that a row of a state table is for.
+/// Parses the states in the first cell of a state table row.
 pub fn states(cell: &str) -> Vec<State> {
     let of = |number: &str| number.parse::<usize>().ok().and_then(|number| State::ALL.get(number.wrapping_sub(1)));
     let words = cell.split([' ', ',']).filter(|word| !word.is_empty());
     words.map_while(of).copied().collect()
 }
 
-/// The column of the state tables that a heading names.
+/// Maps a table heading to its state table column.
 pub fn column(heading: &str) -> Option<Column> {
     Some(match heading.split(' ').next()? {
         "601" => Column::Alias,

@@ -1,4 +1,4 @@
-//! Refusals about members, their keys, and what needs approval.
+//! Refusal scenarios for members, keys and approvals.
 
 use super::Met;
 use crate::ledger::{
@@ -91,7 +91,7 @@ pub(super) fn last_key(met: &mut Met) {
     under(2).ok(HOSPITAL, revoke.clone());
     let mut ledger = under(3);
     met.meet("rules.key.last", ledger.refused(HOSPITAL, revoke.clone()));
-    // A key that counts only from tomorrow does not replace it.
+    // A key that becomes valid only tomorrow cannot replace it.
     let new = second(&ledger, ledger.now.0 + DAY_MS);
     met.meet("rules.key.last", ledger.refused(HOSPITAL, Act::KeyRotate(KeyRotate { new: new.clone(), old: number })));
     ledger.ok(HOSPITAL, Act::KeyRegister(KeyRegister { new, approval: None }));
@@ -137,7 +137,7 @@ pub(super) fn keys(met: &mut Met) {
     met.meet("rules.key.time", ledger.refused(HOSPITAL, compromised(0)));
     ledger.ok(HOSPITAL, compromised(now));
     met.meet("rules.key.time", ledger.refused(HOSPITAL, compromised(now)));
-    // A stolen key would otherwise spoil all that was ever released with it.
+    // Otherwise a stolen key could invalidate everything that was ever released with it.
     let week = now - 7 * DAY_MS;
     for since in [1, week - 1] {
         met.meet("rules.governance.approval", ledger.refused(HOSPITAL, compromised(since)));
@@ -152,7 +152,7 @@ pub(super) fn keys(met: &mut Met) {
     let marked = at(&ledger, 2);
     assert_eq!((marked.valid_from.0, marked.revoked_at), (later, Some(ledger.now)), "as it was registered and revoked");
     assert_eq!(marked.compromised_since, Some(UnixMillis(2)));
-    // A key that was not revoked yet is revoked by the mark.
+    // Marking a key as compromised also revokes it.
     let mut hasty = ledger.clone();
     hasty.ok(HOSPITAL, register(key(3, 0)));
     assert_eq!((at(&hasty, 3).valid_from, at(&hasty, 3).revoked_at), (hasty.now, None));
@@ -160,7 +160,7 @@ pub(super) fn keys(met: &mut Met) {
     let (member, number, since) = (MemberId(HOSPITAL), KeyNumber(3), UnixMillis(now));
     hasty.ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
     assert_eq!(at(&hasty, 3).revoked_at, Some(hasty.now));
-    // What is final is done to others with the validators' approval only, and to oneself without.
+    // Changing another member's keys requires an approval. Changing one's own must not have one.
     let mut robbed = ledger.clone();
     let marked = Act::KeyCompromised(KeyCompromised {
         member: MemberId(HOSPITAL),
@@ -174,14 +174,14 @@ pub(super) fn keys(met: &mut Met) {
         met.meet_result("rules.governance.power-short", robbed.approved(CLINIC, 4, act, 2, set_approval));
     }
     met.meet_result("rules.governance.power-short", robbed.approved(HOSPITAL, 4, compromised(1), 2, set_approval));
-    // What is wrong besides is told without an approval, before anybody signs.
+    // Other errors are reported before the missing approval, so that validators do not sign in vain.
     met.meet("rules.key.absent", robbed.refused(CLINIC, revoke(9)));
     met.meet("rules.key.refused", robbed.refused(CLINIC, register(key(9, 0))));
     met.meet("rules.key.time", robbed.refused(CLINIC, compromised(0)));
     robbed.approved(CLINIC, 4, revoke(1), 3, set_approval).expect("approved");
     robbed.approved(REGULATOR, 1, register(key(3, 0)), 3, set_approval).expect("approved");
     assert!(at(&robbed, 1).revoked_at.is_some() && at(&robbed, 3).revoked_at.is_none());
-    // A member may revoke the key that signs; then it no longer does.
+    // A member may revoke its signing key, which then stops working.
     ledger.ok(HOSPITAL, rotate(key(3, 0), 1));
     met.meet("rules.event.key", ledger.refused(HOSPITAL, revoke(3)));
 
@@ -224,7 +224,7 @@ pub(super) fn approvals(met: &mut Met) {
         set_approval(act, Approval { set: set_of(&[key]), signers }, message);
     });
     met.meet_result("rules.governance.set", own_set);
-    // An approval names the number of its event: it cannot be played again.
+    // An approval covers its event's number, so it cannot be replayed.
     let mut kept = None;
     let taken = ledger.approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
         kept = Some(approval.clone());
@@ -234,7 +234,7 @@ pub(super) fn approvals(met: &mut Met) {
     let mut again = Act::MemberAdmit(admission(&ledger, 22, 1));
     set_approval(&mut again, kept.expect("an approval"), &[]);
     met.meet_result("rules.governance.signature", ledger.act(PHARMACY, again));
-    // A regulator is suspended, and regulators are made and unmade, by the validators only.
+    // Only the validators can suspend, appoint or remove a regulator.
     let standing = MemberStanding { member: MemberId(REGULATOR), reason: MemberReason::Order, approval: None };
     met.meet("rules.governance.approval", ledger.refused(ALL_ROLES, Act::MemberSuspend(standing.clone())));
     let roles = MemberRoles { member: MemberId(HOSPITAL), roles: 9, approval: None };
@@ -244,7 +244,7 @@ pub(super) fn approvals(met: &mut Met) {
     met.meet("rules.event.suspended", ledger.refused(REGULATOR, Act::MemberChange(change(HOSPITAL))));
 }
 
-/// A regulator's key is stolen, and everybody else is suspended with it.
+/// Tests recovery after a stolen regulator key was used to suspend all other members.
 pub(super) fn repair(met: &mut Met) {
     let mut ledger = Ledger::new();
     let standing = |member, reason| MemberStanding { member: MemberId(member), reason, approval: None };
@@ -255,12 +255,12 @@ pub(super) fn repair(met: &mut Met) {
     met.meet("rules.event.suspended", ledger.refused(HOSPITAL, thief.clone()));
     met.meet("rules.event.suspended", ledger.refused(HOSPITAL, Act::MemberChange(change(HOSPITAL))));
     met.meet_result("rules.governance.power-short", ledger.approved(HOSPITAL, 4, thief.clone(), 2, set_approval));
-    // An approval that the change does not need opens nothing.
+    // An unnecessary approval does not bypass the suspension.
     let resume = |member| Act::MemberResume(standing(member, MemberReason::OwnWish));
     met.meet_result("rules.governance.approval", ledger.approved(HOSPITAL, 4, resume(HOSPITAL), 4, set_approval));
     ledger.approved(HOSPITAL, 4, thief, 3, set_approval).expect("a suspended member brings it");
     met.meet("rules.event.suspended", ledger.refused(REGULATOR, resume(HOSPITAL)));
-    // The hospital takes the office over, and lets the others act again.
+    // The hospital becomes a regulator and resumes the others.
     let office = MemberRoles { member: MemberId(HOSPITAL), roles: 9, approval: None };
     ledger.approved(CLINIC, 4, Act::MemberRoles(office), 3, set_approval).expect("approved");
     ledger.approved(HOSPITAL, 4, resume(HOSPITAL), 3, set_approval).expect("approved");
@@ -271,7 +271,7 @@ pub(super) fn repair(met: &mut Met) {
     met.meet_result("rules.event.member", ledger.approved(REGULATOR, 1, excluded, 4, set_approval));
 }
 
-/// The validators approve an event for as long as its head says, and no longer.
+/// Tests that an approval expires at the time given in the event's head.
 pub(super) fn time(met: &mut Met) {
     let mut ledger = Ledger::new();
     let (member, reason) = (MemberId(CLINIC), MemberReason::Order);
@@ -321,7 +321,7 @@ pub(super) fn governance(met: &mut Met) {
 
     let version = |version| Act::RulesVersion(RulesVersion { version, approval: None });
     met.meet("rules.governance.approval", ledger.refused(REGULATOR, version(1)));
-    // There is no way back, and no way to what no program knows.
+    // Downgrades and unknown versions are refused.
     for unknown in [0, RULES_VERSION + 1, u32::MAX] {
         met.meet_result("rules.governance.version", ledger.approved(HOSPITAL, 4, version(unknown), 3, set_approval));
     }

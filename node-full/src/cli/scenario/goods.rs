@@ -1,4 +1,4 @@
-//! What is ordered in the story: one medicine, 500 packs in ten cases, and a pack of another lot.
+//! The scenario's goods: one medicine, 500 packs in ten cases, and one pack of another lot.
 
 use super::super::output::Result;
 use medproof_node::{
@@ -10,11 +10,11 @@ use medproof_node::{
 };
 use serde_json::{Value, json};
 
-/// The goods of the story.
+/// The goods in the scenario.
 pub(super) struct Goods {
     /// The medicine's code.
     pub(super) gtin: String,
-    /// The cases' SSCCs, of which the last is picked pack by pack.
+    /// The cases' SSCCs. The last case is picked pack by pack.
     pub(super) cases: Vec<String>,
     /// The packs, in the order of the cases.
     pub(super) packs: Vec<Pack>,
@@ -23,7 +23,7 @@ pub(super) struct Goods {
     year: u16,
 }
 
-/// One pack, with what is printed on it.
+/// A pack and its printed data.
 #[derive(Clone)]
 pub(super) struct Pack {
     /// The serial.
@@ -34,7 +34,7 @@ pub(super) struct Pack {
 }
 
 impl Goods {
-    /// The goods, with serials from the demonstration's seed; they expire in three years.
+    /// Generates the goods, with serials from the demo seed. They expire in three years.
     pub(super) fn new() -> Result<Self> {
         let (gtin, mut dice) = (region::gtin(1), Dice::new("scenario"));
         let this_year = jiff::Timestamp::now().strftime("%Y").to_string().parse::<u16>();
@@ -47,7 +47,7 @@ impl Goods {
         Ok(Self { gtin, cases, packs, foreign, year })
     }
 
-    /// The medicine, as it is registered.
+    /// Returns the request body that registers the medicine.
     pub(super) fn medicine(&self) -> Value {
         json!({
             "product": self.gtin, "name_zh": "阿莫西林", "name_en": "Amoxicillin", "holder": "North Shore Pharmaceuticals",
@@ -55,22 +55,22 @@ impl Goods {
         })
     }
 
-    /// The last day of use.
+    /// Returns the expiry date.
     pub(super) fn expiry(&self) -> String {
         format!("{}-05-31", self.year)
     }
 
-    /// The same, as it is printed in a code.
+    /// Returns the expiry date as printed in a code.
     pub(super) fn yymmdd(&self) -> String {
         yymmdd(self.year)
     }
 
-    /// The packs of the cases that stay closed, and those of the case that is picked pack by pack.
+    /// Splits the packs into those in sealed cases and those picked individually.
     pub(super) fn split(&self) -> (&[Pack], &[Pack]) {
         self.packs.split_at(PACKS - CASE)
     }
 
-    /// The cases that stay closed.
+    /// Returns the cases that stay sealed.
     pub(super) fn closed(&self) -> &[String] {
         self.cases.split_last().map_or(&[], |(_, closed)| closed)
     }
@@ -81,33 +81,33 @@ impl Pack {
         Ok(Self { serial: dice.serial()?.as_str().to_owned(), gtin: gtin.to_owned(), lot, yymmdd })
     }
 
-    /// The same pack with another lot printed on it.
+    /// Returns a copy with a different lot printed on it.
     pub(super) fn misprinted(&self, lot: &'static str) -> Self {
         Self { lot, ..self.clone() }
     }
 
-    /// The code as people read it.
+    /// Returns the human-readable code.
     pub(super) fn code(&self) -> String {
         format!("(01){}(21){}(10){}(17){}", self.gtin, self.serial, self.lot, self.yymmdd)
     }
 
-    /// The code to send to a node.
+    /// Returns the code to send to a node.
     pub(super) fn scan(&self) -> String {
         self.code()
     }
 }
 
-/// The code of a case as people read it.
+/// Returns the human-readable code of a case.
 pub(super) fn case_code(sscc: &str) -> String {
     format!("(00){sscc}")
 }
 
-/// The codes of packs as a scanner reads them.
+/// Returns the scans of `packs`.
 pub(super) fn scans<'a>(packs: impl IntoIterator<Item = &'a Pack>) -> Vec<String> {
     packs.into_iter().map(Pack::scan).collect()
 }
 
-/// The codes of cases as a scanner reads them.
+/// Returns the scans of `cases`.
 pub(super) fn case_scans(cases: &[String]) -> Vec<String> {
     cases.iter().map(|sscc| case_code(sscc)).collect()
 }
@@ -116,7 +116,7 @@ fn yymmdd(year: u16) -> String {
     format!("{:02}0531", year % 100)
 }
 
-/// Packs that are ordered.
+/// The number of packs ordered.
 pub(super) const PACKS: usize = 500;
 /// Packs in a case.
 pub(super) const CASE: usize = 50;

@@ -1,5 +1,4 @@
-//! The node on which a story runs: a chain of the demonstration's members that begins now, with its interface on a
-//! free port of this machine.
+//! The node for a scenario: a new chain of the demo's members, with its API on a free local port.
 
 use super::super::{node_client::NodeClient, output::Result};
 use medproof_consensus::Handle;
@@ -23,7 +22,7 @@ use medproof_node::{
 };
 use std::{net::Ipv4Addr, path::Path, sync::Arc};
 
-/// A node that runs for a story.
+/// A running scenario node.
 pub(super) struct House {
     node: Arc<Node>,
     consensus: Handle,
@@ -31,7 +30,7 @@ pub(super) struct House {
     language: Language,
 }
 
-/// Where the story's people call, and who gives them their tokens.
+/// The node's API address and the token issuer for the scenario's users.
 pub(super) struct Doors {
     api: String,
     issuer: Issuer,
@@ -41,7 +40,7 @@ pub(super) struct Doors {
 }
 
 impl House {
-    /// Makes the node in a new folder and lets it run.
+    /// Creates the node in a new folder and starts it.
     pub(super) async fn open(folder: &Path, language: Language) -> Result<Self> {
         let data = Folder::new(folder.join("node"));
         let mut config = Config::default();
@@ -55,7 +54,7 @@ impl House {
         Ok(Self { node, consensus, serving, language })
     }
 
-    /// Where to call.
+    /// Returns the connection details.
     pub(super) fn doors(&self) -> Result<Doors> {
         Ok(Doors {
             api: format!("http://{}", self.serving.address()),
@@ -65,23 +64,23 @@ impl House {
         })
     }
 
-    /// Returns when the node cannot go on, with the reason.
+    /// Waits until consensus stops, and returns the cause.
     pub(super) async fn ended(&mut self) -> Fault {
         let cause =
             self.consensus.ended().await.err().map_or_else(|| "it stopped".to_owned(), |cause| cause.to_string());
         Fault::new(Code::NodeConsensus).with("cause", cause)
     }
 
-    /// Lets running calls end and stops the node.
+    /// Stops the node after in-flight requests finish.
     pub(super) async fn stop(self) {
         self.serving.stop().await;
-        // The story is over: how the engine ends changes nothing of it.
+        // The scenario is over, so a shutdown error does not affect its result.
         let _ = self.consensus.stop().await;
     }
 }
 
 impl Doors {
-    /// The interface, as somebody of a member calls it.
+    /// Builds a client for a staff role of `member`.
     pub(super) fn of(&self, member: MemberId, staff: Staff) -> fault::Result<NodeClient> {
         let purpose = Some(staff.usual_purpose());
         let caller = Caller { subject: staff.name().into(), member, staff: vec![staff], purpose };

@@ -1,4 +1,4 @@
-//! `medproof scenario`: stories that run on a node of their own, over its interface, with a proof at each step.
+//! `medproof scenario`: scenarios that run against their own node's API, with a proof at each step.
 //!
 //! ```text
 //! DIR/node/     the data folder of the node: a chain of the demonstration's members that begins now
@@ -25,17 +25,17 @@ use std::path::{Path, PathBuf};
 use step::Step;
 use story::Story;
 
-/// Play a scenario on its own node, with a proof at each step.
+/// Run a scenario on its own node, with a proof at each step.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Scenario {
-    /// A hospital orders 500 packs. It gets 498, and one meant for somebody else.
+    /// A hospital orders 500 packs. It receives 498, plus one meant for another hospital.
     Hospital(Hospital),
 }
 
-/// A hospital orders 500 packs. It gets 498, and one meant for somebody else.
+/// A hospital orders 500 packs. It receives 498, plus one meant for another hospital.
 #[derive(Debug, Args)]
 pub(crate) struct Hospital {
-    /// The folder for the node and the proofs, which is made; otherwise one among the system's temporary files.
+    /// The folder to create for the node and proofs; defaults to a temporary one.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
 }

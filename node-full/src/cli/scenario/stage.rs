@@ -1,4 +1,4 @@
-//! Where a story is told: calls by its people, and what came of each step.
+//! The scenario harness: creates clients, checks responses and records each step's results.
 
 use super::{
     super::{
@@ -22,7 +22,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The calls and steps of a story.
+/// A recorder of a scenario's steps and proofs.
 pub(super) struct Stage {
     doors: Doors,
     proofs: PathBuf,
@@ -30,7 +30,7 @@ pub(super) struct Stage {
 }
 
 impl Stage {
-    /// A stage that keeps its proofs below `folder`.
+    /// Creates a recorder that saves proofs under `folder`.
     pub(super) fn new(doors: Doors, folder: &Path) -> Result<Self> {
         let proofs = folder.join(PROOFS);
         fs::create_dir_all(&proofs).map_err(|cause| Fault::file(&proofs, &cause))?;
@@ -38,29 +38,28 @@ impl Stage {
         Ok(Self { doors, proofs, steps: Vec::new() })
     }
 
-    /// The interface, as somebody of a member calls it.
+    /// Builds a client for a staff role of `member`.
     pub(super) fn of(&self, member: MemberId, staff: Staff) -> Result<NodeClient> {
         Ok(self.doors.of(member, staff)?)
     }
 
-    /// Begins a step; what is noted from now on belongs to it.
+    /// Starts a step. Everything recorded afterwards belongs to it.
     pub(super) fn begin(&mut self, code: &'static str) {
         self.steps.push(Step::new(code));
     }
 
-    /// Notes an event, by the node's answer to it.
+    /// Records an event from the node's response.
     pub(super) fn event(&mut self, name: &'static str, answer: &Value) {
         let height = answer.get("height").and_then(Value::as_u64).unwrap_or_default();
         self.note(|step| step.events.push((name, height)));
     }
 
-    /// Notes figures.
+    /// Records the step's counts.
     pub(super) fn figures(&mut self, figures: Value) {
         self.note(|step| step.figures = figures);
     }
 
-    /// Notes that a call was refused, as it has to be, because of `rule` and with the alert of the European system that
-    /// belongs to it.
+    /// Checks that a request was refused because of `rule`, with the expected EMVS alert, and records the refusal.
     pub(super) fn refused(&mut self, answer: Result<Value>, rule: Rule, alert: Option<&str>) -> Result<()> {
         let found = refusals(answer)?;
         let wanted = json!({ "code": rule.code(), "emvs_alert": alert });
@@ -71,11 +70,11 @@ impl Stage {
         Ok(())
     }
 
-    /// Fetches the proof about `code`, verifies it as `medproof verify` does, and keeps it; another verdict than
-    /// `overall` ends the story.
+    /// Fetches and saves the proof for `code`, and verifies it as `medproof verify` does. Fails unless the verdict is
+    /// `overall`.
     pub(super) fn prove(&mut self, name: &str, code: &str, purpose: For, overall: &str) -> Result<()> {
         let file = format!("{:02}-{name}.mproof", self.steps.len());
-        // Proofs are for everybody; the token is not looked at.
+        // Proofs are public, so any token will do.
         let bytes = proof(&self.of(medproof_node::demo::HOSPITAL, Staff::Nurse)?, &self.doors.anchor, ("code", code))?;
         folder::write_public(&self.proofs.join(&file), &bytes)?;
         let verdict = verdict(&self.doors.anchor.to_bytes(), code, &bytes, (purpose, "online"))?;
@@ -86,7 +85,7 @@ impl Stage {
         Ok(())
     }
 
-    /// What came of each step.
+    /// Returns the recorded steps.
     pub(super) fn into_steps(self) -> Vec<Step> {
         self.steps
     }
@@ -98,7 +97,7 @@ impl Stage {
     }
 }
 
-/// The answer to a call about items, of which every one was done.
+/// Returns the response if every item in it succeeded.
 pub(super) fn done(answer: Value) -> Result<Value> {
     let items = answer.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     match items.iter().find(|item| !is_done(item)) {
@@ -107,7 +106,7 @@ pub(super) fn done(answer: Value) -> Result<Value> {
     }
 }
 
-/// Why a call was refused, or some of its items were.
+/// Returns the reasons why a request, or some of its items, was refused.
 fn refusals(answer: Result<Value>) -> Result<Vec<Value>> {
     let answer = match answer {
         Ok(answer) | Err(Failure::Refused(answer)) => answer,
@@ -118,7 +117,7 @@ fn refusals(answer: Result<Value>) -> Result<Vec<Value>> {
     Ok(refused.map(|item| json!({ "code": item.get("type"), "emvs_alert": item.get("emvs_alert") })).collect())
 }
 
-/// The scenario failed.
+/// Builds the error for an unexpected result.
 pub(super) fn other(expected: &str, found: &str) -> Failure {
     let cause = format!("{expected} was expected, {found} found");
     Fault::new(Code::CliScenarioOther).with("cause", cause).into()
@@ -126,5 +125,5 @@ pub(super) fn other(expected: &str, found: &str) -> Failure {
 
 /// The folder of the proofs.
 pub(super) const PROOFS: &str = "proofs";
-/// The anchor among them.
+/// The anchor file in that folder.
 pub(super) const ANCHOR: &str = "anchor.mpanchor";

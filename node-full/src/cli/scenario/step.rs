@@ -1,4 +1,4 @@
-//! What came of one step of a story, and the table of all of them.
+//! The results of a scenario's steps, and their table.
 
 use super::super::{
     check::For,
@@ -8,17 +8,17 @@ use medproof_core::plain::Verdict;
 use serde_json::{Value, json};
 use std::path::Path;
 
-/// One step of a story.
+/// The results of one scenario step.
 pub(super) struct Step {
-    /// Its code in the catalogue, where the problem and what solved it stand.
+    /// The code of the catalogue message that describes the problem and its solution.
     pub(super) code: &'static str,
-    /// The events, by their names, each with its block.
+    /// The name and block height of each event.
     pub(super) events: Vec<(&'static str, u64)>,
-    /// What could be proved then.
+    /// The proofs verified in this step.
     pub(super) proofs: Vec<Proved>,
-    /// Why calls and items were refused, as they have to be.
+    /// The expected refusals of requests and items.
     pub(super) refused: Vec<Value>,
-    /// Figures of the step.
+    /// The step's counts.
     pub(super) figures: Value,
 }
 
@@ -26,21 +26,21 @@ pub(super) struct Step {
 pub(super) struct Proved {
     /// Its file.
     pub(super) file: String,
-    /// The code, as it stands on the pack.
+    /// The code as printed on the pack.
     pub(super) code: String,
-    /// For whom the verdict is.
+    /// The verdict's audience.
     pub(super) purpose: For,
     /// The verdict.
     pub(super) verdict: Verdict,
 }
 
 impl Step {
-    /// A step of which nothing came yet.
+    /// Creates an empty step.
     pub(super) const fn new(code: &'static str) -> Self {
         Self { code, events: Vec::new(), proofs: Vec::new(), refused: Vec::new(), figures: Value::Null }
     }
 
-    /// As JSON; the files of the proofs lie in `folder`.
+    /// Converts the step to JSON. `folder` holds the proof files.
     pub(super) fn view(&self, output: &Output, folder: &Path) -> Value {
         let text = output.message(&self.told());
         let proofs: Vec<Value> = self.proofs.iter().map(|proved| proved.view(folder)).collect();
@@ -66,7 +66,7 @@ impl Proved {
     }
 }
 
-/// The steps as a table: step, event, verdict, proof.
+/// Formats the steps as a table: step, event, verdict, proof.
 pub(super) fn table(output: &Output, steps: &[Step]) -> Vec<String> {
     let mut rows = vec![COLUMNS.map(|code| title(output, code))];
     for (number, step) in (1..).zip(steps) {
@@ -97,7 +97,7 @@ fn line(row: &[String], widths: &[usize]) -> String {
     row.iter().zip(widths).map(pad).collect::<Vec<_>>().join("  ").trim_end().to_owned()
 }
 
-/// How many columns of a terminal a text takes: Chinese characters and their punctuation take two.
+/// Returns the display width of `text`. Chinese characters and punctuation take two columns.
 fn width(text: &str) -> usize {
     text.chars().map(|c| if matches!(c, '\u{2e80}'..='\u{9fff}' | '\u{ff00}'..='\u{ff60}') { 2 } else { 1 }).sum()
 }

@@ -1,4 +1,4 @@
-//! The hospital's story: 500 packs are ordered, 498 arrive and one that was not for this hospital.
+//! The hospital scenario: 500 packs are ordered; 498 arrive, plus one meant for another hospital.
 
 use super::{
     super::{check::For, output::Result},
@@ -13,20 +13,20 @@ use medproof_rules::{Level, Rule};
 use serde_json::{Value, json};
 use std::path::Path;
 
-/// A story on its way.
+/// The state of the running scenario.
 pub(super) struct Story {
     stage: Stage,
     goods: Goods,
-    /// The newest step of the trade, which the next one follows.
+    /// The id of the latest trade step, which the next one follows.
     trade: Option<String>,
-    /// The despatch advice, to which the goods belong.
+    /// The id of the despatch advice for the goods.
     advice: String,
 }
 
-/// A step of the story.
+/// A function that runs one step.
 type Telling = fn(&mut Story) -> Result<()>;
 
-/// The steps, by their codes in the catalogue.
+/// The steps, each with its message code.
 pub(super) const STEPS: [(&str, Telling); 12] = [
     ("cli.scenario.order", Story::order),
     ("cli.scenario.confirmation", Story::confirmation),
@@ -43,12 +43,12 @@ pub(super) const STEPS: [(&str, Telling); 12] = [
 ];
 
 impl Story {
-    /// A story that keeps its proofs below `folder`.
+    /// Creates a scenario that saves proofs under `folder`.
     pub(super) fn new(doors: Doors, folder: &Path) -> Result<Self> {
         Ok(Self { stage: Stage::new(doors, folder)?, goods: Goods::new()?, trade: None, advice: String::new() })
     }
 
-    /// Lets it pass; `progress` is told after each step.
+    /// Runs all steps, calling `progress` after each.
     pub(super) fn pass(mut self, progress: impl Fn()) -> Result<Vec<Step>> {
         self.stock()?;
         for (code, telling) in STEPS {
@@ -59,7 +59,8 @@ impl Story {
         Ok(self.stage.into_steps())
     }
 
-    /// What was there before: 500 packs in ten cases with the wholesaler, and a pack that it sends to another hospital.
+    /// Sets up the initial state: the wholesaler holds 500 packs in ten cases, and ships one more pack to another
+    /// hospital.
     fn stock(&self) -> Result<()> {
         let (maker, goods) = (self.stage.of(MAKER, Staff::Machine)?, &self.goods);
         maker.post("/v1/medicines", &[], &goods.medicine())?;
@@ -117,7 +118,7 @@ impl Story {
         self.stage.prove("case", &case, For::Receiver, "ok")
     }
 
-    /// The goods are scanned as they stand at the door: what is not the hospital's is refused, the rest is received.
+    /// Scans the delivered goods. The pack meant for another hospital is refused, and the rest are received.
     fn delivery(&mut self) -> Result<()> {
         let goods_in = self.stage.of(HOSPITAL, Staff::GoodsIn)?;
         let answer = goods_in.post("/v1/packs/receive", &[("trade", &self.advice)], &json!(self.at_the_door()))?;
@@ -129,7 +130,7 @@ impl Story {
         self.prove_pack("foreign", &self.goods.foreign.clone(), For::Receiver, "ok")
     }
 
-    /// What the despatch advice covers against what was scanned; the pack with the wrong print is set aside.
+    /// Compares the despatch advice with the scans, and quarantines the misprinted pack.
     fn discrepancy(&mut self) -> Result<()> {
         let goods_in = self.stage.of(HOSPITAL, Staff::GoodsIn)?;
         let report = goods_in.post("/v1/deliveries/check", &[("advice", &self.advice)], &json!(self.at_the_door()))?;
@@ -147,7 +148,7 @@ impl Story {
         self.prove_pack("misaligned", &misprinted, For::Receiver, "do-not-use")
     }
 
-    /// The wholesaler looks for the two packs and does not find them.
+    /// Reports the two missing packs as stolen after the wholesaler fails to find them.
     fn loss(&mut self) -> Result<()> {
         let (_, loose) = self.goods.split();
         let lost = scans(loose.iter().take(LOST));
@@ -178,8 +179,8 @@ impl Story {
         self.prove_pack("ward", &self.given(), For::Dispenser, "ok")
     }
 
-    /// Given out once; the second scan is refused, and says that it was here. So is a copy of the code elsewhere, and
-    /// that is suspect.
+    /// Dispenses a pack once. A second scan is refused as already dispensed here, and a copy of the code at another
+    /// hospital is refused as suspicious.
     fn dispense(&mut self) -> Result<()> {
         let (nurse, given) = (self.stage.of(HOSPITAL, Staff::Nurse)?, self.given());
         let dispense = || nurse.post("/v1/packs/dispense", &[("site", WARD)], &json!([given.scan()]));
@@ -192,7 +193,7 @@ impl Story {
         self.prove_pack("again", &given, For::Dispenser, "do-not-use")
     }
 
-    /// The pack with the wrong print goes back to the wholesaler, still set aside.
+    /// Returns the misprinted pack to the wholesaler, still in quarantine.
     fn give_back(&mut self) -> Result<()> {
         let (goods_in, back) = (self.stage.of(HOSPITAL, Staff::GoodsIn)?, self.misprinted());
         let query = [("consignee", &*number(WHOLESALER)), ("reason", WRONG_GOODS)];
@@ -201,7 +202,7 @@ impl Story {
         self.prove_pack("returned", &back, For::Dispenser, "do-not-use")
     }
 
-    /// The maker recalls the lot: who has it is one question, and no pack of it goes forward.
+    /// Recalls the lot. One query finds all holders, and no pack of the lot can be dispensed.
     fn recall(&mut self) -> Result<()> {
         let quality = self.stage.of(MAKER, Staff::Qa)?;
         let lot = json!({ "measure": "recall", "product": self.goods.gtin, "lot": LOT, "severity": 1, "depth": 3 });
@@ -217,7 +218,7 @@ impl Story {
         self.prove_pack("other-lot", &self.goods.foreign.clone(), For::Receiver, "ok")
     }
 
-    /// Takes a step of the trade, which follows the one before it.
+    /// Records the next trade step, linked to the previous one.
     fn trade(&mut self, step: &'static str, by: (MemberId, Staff), with: MemberId, document: Value) -> Result<()> {
         let body = json!({ "step": step, "counterparty": with.0, "follows": self.trade, "document": document });
         let answer = self.stage.of(by.0, by.1)?.post("/v1/orders", &[], &body)?;
@@ -230,7 +231,7 @@ impl Story {
         self.stage.prove(name, &pack.code(), purpose, overall)
     }
 
-    /// The scans at the hospital's door: nine closed cases, 48 packs, and the one that was for somebody else.
+    /// Returns the delivery's scans: nine sealed cases, 48 packs, and the pack meant for another hospital.
     fn at_the_door(&self) -> Vec<String> {
         let (_, loose) = self.goods.split();
         let mut scans = case_scans(self.goods.closed());
@@ -240,7 +241,7 @@ impl Story {
         scans
     }
 
-    /// The pack of the order on which the other lot is printed.
+    /// Returns the ordered pack that has the wrong lot printed on it.
     fn misprinted(&self) -> Pack {
         let (_, loose) = self.goods.split();
         loose.get(LOST).unwrap_or(&self.goods.foreign).misprinted(OTHER_LOT)
@@ -256,18 +257,18 @@ impl Story {
         loose.get(LOST + 1).unwrap_or(&self.goods.foreign).clone()
     }
 
-    /// The packs that go to a ward.
+    /// Returns the packs issued to a ward.
     fn on_ward(&self) -> &[Pack] {
         self.goods.packs.get(..TO_WARD).unwrap_or_default()
     }
 
-    /// The pack that a patient is given.
+    /// Returns the pack dispensed to a patient.
     fn given(&self) -> Pack {
         self.goods.packs.first().unwrap_or(&self.goods.foreign).clone()
     }
 }
 
-/// How many packs a report names, by what is the matter with them.
+/// Counts the packs in each category of a delivery report.
 fn figures(report: &Value) -> Value {
     let count = |value: &Value| value.as_array().map_or_else(|| value.clone(), |list| json!(list.len()));
     let names = ["advised", "arrived", "agreed", "missing", "over", "misaligned"];
@@ -278,20 +279,20 @@ fn number(member: MemberId) -> String {
     member.0.to_string()
 }
 
-/// Why a pack that was given out is not given out again.
+/// The rule that refuses a second dispensing.
 const GIVEN_OUT: Rule = Rule::State(State::Dispensed, Level::Pack);
 
-/// The region's members in the story, besides the hospital.
+/// The scenario's members other than the hospital.
 const MAKER: MemberId = MemberId(2);
 const WHOLESALER: MemberId = MemberId(7);
 const OTHER_HOSPITAL: MemberId = MemberId(14);
 
-/// A ward of the hospital, by a number of its own.
+/// The hospital's internal site number for a ward.
 const WARD: &str = "10000000000042";
-/// Packs that go there.
+/// The number of packs issued to the ward.
 const TO_WARD: usize = 20;
-/// Packs that are lost on the way.
+/// The number of packs lost in transit.
 const LOST: usize = 2;
-/// Reasons, as `docs/EVENTS.md` numbers them.
+/// Reason codes from `docs/EVENTS.md`.
 const DOCUMENTS: &str = "4";
 const WRONG_GOODS: &str = "1";

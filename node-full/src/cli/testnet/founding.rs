@@ -16,7 +16,8 @@ use medproof_node::{
 };
 use std::path::Path;
 
-/// Makes the folders that are missing. The nodes' own program makes their ledgers, so an older one can open them.
+/// Creates any missing data folders. Each node's own binary initialises its ledger, so that an older version can open
+/// it.
 pub(super) fn found(dir: &Path, nodes: &[Process], validators: usize, has_first_rules: bool) -> Result {
     let path = dir.join("genesis.toml");
     if !path.exists() {

@@ -1,4 +1,4 @@
-//! `medproof testnet`: a whole network on this machine, to try what happens when a node fails.
+//! `medproof testnet`: a whole network on this machine, for trying out node failures.
 
 mod founding;
 mod order;
@@ -27,16 +27,16 @@ use tokio::{sync::mpsc, task::block_in_place};
 /// Run several nodes on this machine. Type commands to stop, pause or cut off one.
 #[derive(Debug, Args)]
 pub(crate) struct Testnet {
-    /// How many validators.
+    /// The number of validators.
     #[arg(value_parser = clap::value_parser!(u8).range(1..=10))]
     validators: u8,
-    /// How many more nodes only follow.
+    /// The number of additional follower nodes.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=5))]
     followers: u8,
-    /// The folder for the nodes' data. A network that is already there continues.
+    /// The folder for the nodes' data. An existing network is resumed.
     #[arg(long, value_name = "DIR", default_value = "./medproof-testnet")]
     dir: PathBuf,
-    /// Begin with this older program and the first rules, to try an upgrade.
+    /// Start with this older binary and the first rules version, to try an upgrade.
     #[arg(long, value_name = "FILE")]
     program: Option<PathBuf>,
 }
@@ -61,7 +61,7 @@ impl Testnet {
     }
 }
 
-/// Starts the nodes, then does what each line of standard input says.
+/// Starts the nodes, then executes commands from standard input.
 async fn obey(context: &Context, nodes: &mut [Process]) -> Result<()> {
     let mut lines = Vec::new();
     for node in nodes.iter_mut() {
@@ -105,7 +105,8 @@ async fn follow(context: &Context, nodes: &mut [Process], line: &str) -> Result<
     Ok(Answer::lines(vec![said], json!({ "done": line.trim() })))
 }
 
-/// The lines of standard input. A thread of its own reads them, or the runtime would wait for one more at its end.
+/// Streams lines from standard input. They are read on a separate thread, or the runtime would block on a pending read
+/// at shutdown.
 fn input() -> mpsc::Receiver<String> {
     let (sender, lines) = mpsc::channel(1);
     std::thread::spawn(move || {

@@ -1,6 +1,6 @@
-//! What a person types to a test network.
+//! The interactive commands of a test network.
 
-/// What to do with one node.
+/// An action on one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Order {
     Status,
@@ -12,12 +12,12 @@ pub(super) enum Order {
     Cut(bool),
     /// Restart it with a clock that is ahead by this many seconds.
     Clock(i32),
-    /// Restart it with this program.
+    /// Restart it with the current binary.
     Upgrade,
 }
 
 impl Order {
-    /// The order in `line`, and its node counted from 0.
+    /// Parses `line` into a command and a zero-based node index.
     pub(super) fn read(line: &str) -> Option<(Self, usize)> {
         let words: Vec<&str> = line.split_whitespace().collect();
         let order = match words.as_slice() {

@@ -1,4 +1,4 @@
-//! One node of a test network: a process of its own, with its log in its folder.
+//! One node of a test network: a child process that logs to its data folder.
 
 use crate::cli::run_file::RunFile;
 use medproof_node::{
@@ -17,7 +17,7 @@ use std::{
 };
 use tokio::{process::Child, sync::watch};
 
-/// A node, running or not. Dropped, it is killed.
+/// A node, running or not. Dropping it kills the process.
 pub(super) struct Process {
     pub(super) folder: Folder,
     pub(super) program: PathBuf,
@@ -31,7 +31,7 @@ impl Process {
         Self { folder, program, clock_shift_s: 0, is_cut: watch::Sender::new(false), child: None }
     }
 
-    /// Its program, on its folder.
+    /// Builds the command that runs the node's binary on its folder.
     pub(super) fn command(&self) -> Command {
         let mut command = Command::new(&self.program);
         command.arg("--data").arg(self.folder.path()).stdin(Stdio::null());
@@ -56,18 +56,18 @@ impl Process {
         Err(Fault::new(Code::CliTestnetNode).with("path", path.display()))
     }
 
-    /// Ends it, paused or not, and waits for that.
+    /// Sends `signal` and waits for the process to exit, resuming it if it is paused.
     pub(super) async fn end(&mut self, signal: Signal) {
         self.signal(signal);
         self.signal(Signal::CONT);
         if let Some(mut child) = self.child.take() {
             let _ = child.wait().await;
-            // Its ports may go to somebody else now.
+            // Its ports may now be reused.
             RunFile::remove(&self.folder);
         }
     }
 
-    /// A node that has ended needs no signal.
+    /// Sends `signal` if the process is running.
     pub(super) fn signal(&self, signal: Signal) {
         if let Some(pid) = self.child.as_ref().and_then(Child::id).and_then(|id| Pid::from_raw(id.cast_signed())) {
             let _ = kill_process(pid, signal);

@@ -1,4 +1,4 @@
-//! The links of a test network. Nodes reach each other through relays, so a node can be cut off while it goes on serving.
+//! The links of a test network. Nodes connect through relays, so a node can be cut off while it keeps serving.
 
 use super::{process::Process, runtime};
 use crate::cli::run_file::RunFile;
@@ -12,7 +12,7 @@ use tokio::{
     sync::watch,
 };
 
-/// Opens a relay from each node to each other, and writes their addresses into the nodes' configurations.
+/// Opens a relay for each ordered pair of nodes, and writes the addresses to the nodes' configurations.
 pub(super) async fn connect(nodes: &[Process]) -> Result {
     let any = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
     for from in nodes {

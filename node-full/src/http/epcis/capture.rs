@@ -1,4 +1,4 @@
-//! `/epcis/capture`: documents as jobs; `POST /epcis/events`: one event.
+//! `/epcis/capture` captures documents as jobs; `POST /epcis/events` captures a single event.
 
 use super::{
     super::{
@@ -28,7 +28,7 @@ use serde_json::{
 };
 use std::{borrow::Cow, collections::BTreeMap};
 
-/// Takes a document: 202 with the job's address, or what is wrong with it and nothing kept.
+/// Accepts a document and returns 202 with the job's location. An invalid document is rejected and nothing is stored.
 pub(in crate::http) async fn capture(
     State(app): State<Shared>,
     asked: Asked,
@@ -42,7 +42,7 @@ pub(in crate::http) async fn capture(
     Ok(announced(located(StatusCode::ACCEPTED.into_response(), &place)))
 }
 
-/// A job, as it stands.
+/// Returns a job's current status.
 pub(in crate::http) async fn job(
     State(app): State<Shared>,
     asked: Asked,
@@ -52,8 +52,8 @@ pub(in crate::http) async fn job(
     Ok(announced(answer::bytes(job, answer::JSON)))
 }
 
-/// Takes one event: 201 with its address, when the ledger has it. What the rules refuse is refused, unless the caller
-/// says `proceed`: then it is stored only.
+/// Captures one event and returns 201 with its location once it is on the ledger. An event that the rules refuse is
+/// rejected, unless the caller sets `proceed`; it is then only stored.
 pub(in crate::http) async fn event(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let proceed = proceeds(&asked)?;
     let bytes = read(&asked, &bytes)?;
@@ -78,7 +78,7 @@ pub(in crate::http) async fn event(State(app): State<Shared>, asked: Asked, byte
     Ok(announced(located((StatusCode::CREATED, answer).into_response(), &place)))
 }
 
-/// The event as the standard answers, with what became of it.
+/// Renders the event in the standard's format, merged with its capture result.
 fn with_event(done: &Value, kept: &Kept, format: EpcFormat) -> Result<String, Problem> {
     let (context, record_time) = (kept.context()?, kept.recorded());
     let event = StoredEvent { bytes: &kept.bytes, context: &context, record_time: &record_time };
@@ -98,7 +98,7 @@ fn proceeds(asked: &Asked) -> Result<bool, Problem> {
     }
 }
 
-/// The body in JSON: what says that it is JSON or XML, and what is XML whatever it says.
+/// Converts the body to JSON. Accepts JSON and XML content types, and XML bodies of any content type.
 fn read<'b>(asked: &Asked, bytes: &'b [u8]) -> Result<Cow<'b, [u8]>, Problem> {
     let media_type = asked.headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let essence = media_type.split(';').next().unwrap_or_default().trim();
@@ -115,7 +115,7 @@ pub(super) fn located(mut response: Response, place: &str) -> Response {
     response
 }
 
-/// Text as one segment of a path.
+/// Percent-encodes text as one path segment.
 pub fn encoded(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for byte in text.bytes() {

@@ -1,4 +1,4 @@
-//! `/epcis/events` and `/epcis/epcs/{epc}/events`: the caller's own events, found again.
+//! `/epcis/events` and `/epcis/epcs/{epc}/events`: queries over the caller's own events.
 
 use super::{
     super::{
@@ -29,7 +29,7 @@ use medproof_epcis::{
 
 pub(super) type Pairs = Parameters<Vec<(String, String)>>;
 
-/// The caller's events that fit the parameters.
+/// Returns the caller's events that match the parameters.
 pub(in crate::http) async fn find(
     State(app): State<Shared>,
     asked: Asked,
@@ -38,7 +38,7 @@ pub(in crate::http) async fn find(
     answer(&app, &asked, query(&pairs)?, (SIMPLE, &pairs))
 }
 
-/// Those with one value of the parameter `name`: the interface's resources, such as objects and places.
+/// Returns the events whose `name` parameter matches the path value, for resources such as objects and locations.
 pub(in crate::http) async fn of(
     name: &'static str,
     State(app): State<Shared>,
@@ -50,7 +50,7 @@ pub(in crate::http) async fn of(
     answer(&app, &asked, query, (SIMPLE, &pairs))
 }
 
-/// One event by its identifier, with those that declare it wrong: they have the same one.
+/// Returns the event with this id, along with its error declarations, which share the id.
 pub(in crate::http) async fn one(
     State(app): State<Shared>,
     asked: Asked,
@@ -62,7 +62,7 @@ pub(in crate::http) async fn one(
     document(&app, &asked, SIMPLE, events.iter().map(|(context, kept)| (kept, &**context)))
 }
 
-/// What shows to anybody that the event is anchored.
+/// Returns a proof that the event is anchored, which anyone can verify.
 pub(in crate::http) async fn proof(
     State(app): State<Shared>,
     asked: Asked,
@@ -72,7 +72,7 @@ pub(in crate::http) async fn proof(
     Ok(announced(answer::json(&serde_json::json!(proof))))
 }
 
-/// The events that fit a query, as an answer to the query `name` that was asked with `pairs`.
+/// Builds the response for one page of the query `name`, requested with `pairs`.
 pub(super) fn answer(
     app: &AppState,
     asked: &Asked,
@@ -90,7 +90,7 @@ pub(super) fn answer(
     Ok(response)
 }
 
-/// An answer to the query `name` with these events, in the form that the caller wants.
+/// Builds the result document for the query `name`, in the caller's identifier format.
 fn document<'a>(
     app: &AppState,
     asked: &Asked,
@@ -108,7 +108,7 @@ fn document<'a>(
     Ok(announced(answer::bytes(text.into_bytes(), JSON)))
 }
 
-/// A query from its parameters.
+/// Parses a query from its parameters.
 pub(super) fn query(pairs: &[(String, String)]) -> Result<Query, Problem> {
     Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str()))).map_err(|error| wrong(&error))
 }
@@ -117,7 +117,7 @@ fn wrong(error: &QueryError) -> Problem {
     parameter(&error.parameter).extra("expected", error.expected.clone())
 }
 
-/// In which form the caller wants identifiers.
+/// Returns the identifier format that the caller requested.
 pub(super) fn format(asked: &Asked) -> Result<EpcFormat, Problem> {
     let Some(value) = asked.headers.get(EPC_FORMAT) else { return Ok(EpcFormat::default()) };
     let format = value.to_str().ok().and_then(EpcFormat::of_header);
@@ -132,8 +132,8 @@ fn next_page(path: &str, pairs: &[(String, String)], token: &str) -> String {
     link + "nextPageToken=" + token + ">; rel=\"next\""
 }
 
-/// The header that says how identifiers are written.
+/// The header that selects the identifier format.
 pub(super) const EPC_FORMAT: &str = "gs1-epc-format";
 
-/// What the standard calls a query without a name.
+/// The standard's name for an unnamed query.
 const SIMPLE: &str = "SimpleEventQuery";

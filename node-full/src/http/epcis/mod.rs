@@ -1,6 +1,6 @@
 //! The REST binding of EPCIS 2.0: capture and query of the caller's own events.
 //!
-//! Documents are taken in XML, too; answers are JSON.
+//! Documents can also be submitted as XML; responses are always JSON.
 
 pub(super) mod capture;
 pub(super) mod events;
@@ -18,7 +18,7 @@ use axum::{
 };
 use medproof_epcis::{document::Limits, fault::Fault};
 
-/// The problem of a document: its first fault, and all of them as a list.
+/// Builds the problem for an invalid document from its first error, with the errors listed under `errors`.
 fn refused(faults: &[Fault]) -> Problem {
     let code = faults.first().map_or(Code::RequestBody, |fault| fault.rule.into());
     let mut problem = Problem::new(code);
@@ -29,14 +29,15 @@ fn refused(faults: &[Fault]) -> Problem {
     problem.extra("errors", faults.iter().take(MOST_FAULTS).map(fault_view).collect::<Vec<_>>())
 }
 
-/// What the node speaks and takes, for `OPTIONS`: to anybody, since it says nothing of any member.
+/// Responds to `OPTIONS` with the supported versions and limits. This is public, since it reveals nothing about any
+/// member.
 pub(super) fn discovery() -> Response {
     let mut response = announced(StatusCode::NO_CONTENT.into_response());
     response.headers_mut().insert("gs1-capture-error-behaviour", HeaderValue::from_static("rollback"));
     response
 }
 
-/// The answer with the headers in which the standard announces versions and limits.
+/// Adds the standard's version and limit headers to a response.
 fn announced(mut response: Response) -> Response {
     let limits: Limits = crate::service::capture::limits();
     let numbers = [("gs1-epcis-capture-limit", limits.events), ("gs1-epcis-capture-file-size-limit", limits.bytes)];
@@ -58,5 +59,5 @@ const SPOKEN: [(&str, &str); 5] = [
     ("gs1-vendor-version", env!("CARGO_PKG_VERSION")),
 ];
 
-/// Faults that an answer lists.
+/// Maximum number of errors listed in a response.
 const MOST_FAULTS: usize = 100;

@@ -1,4 +1,4 @@
-//! `/epcis/queries`: named queries, and their answers.
+//! `/epcis/queries`: named queries and their results.
 
 use super::{
     super::{
@@ -24,12 +24,12 @@ use axum::{
     response::{IntoResponse, Response},
 };
 
-/// All of the caller's member.
+/// Lists the named queries of the caller's member.
 pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     Ok(announced(answer::json(&named_queries::all(&*app.rows, asked.caller()?.member)?)))
 }
 
-/// Keeps one. The same again changes nothing; another one under the same name is refused.
+/// Creates a named query. Repeating the request changes nothing; a different query with the same name is rejected.
 pub(in crate::http) async fn keep(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let named: NamedQuery = ask::json_with_names(&asked, &bytes)?;
     let member = asked.caller()?.member;
@@ -43,12 +43,12 @@ pub(in crate::http) async fn keep(State(app): State<Shared>, asked: Asked, bytes
     Ok(announced(located(StatusCode::CREATED.into_response(), &place)))
 }
 
-/// The caller's query of this name.
+/// Looks up the caller's query by name.
 pub(super) fn named(app: &AppState, asked: &Asked, name: &str) -> Result<NamedQuery, Problem> {
     Ok(named_queries::find(&*app.rows, asked.caller()?.member, name)?.ok_or_else(absent)?)
 }
 
-/// One by its name.
+/// Returns one named query.
 pub(in crate::http) async fn one(
     State(app): State<Shared>,
     Path(name): Path<String>,
@@ -58,7 +58,7 @@ pub(in crate::http) async fn one(
     Ok(announced(answer::json(&named)))
 }
 
-/// Forgets one.
+/// Deletes a named query and its subscriptions.
 pub(in crate::http) async fn forget(
     State(app): State<Shared>,
     Path(name): Path<String>,
@@ -70,8 +70,7 @@ pub(in crate::http) async fn forget(
     Ok(announced(StatusCode::NO_CONTENT.into_response()))
 }
 
-/// The events that answer it now; the address may say which page, and how many are on one. Over WebSocket the caller is told
-/// of new ones.
+/// Returns the events that currently match, paged as the URL specifies. A WebSocket client receives new events instead.
 pub(in crate::http) async fn answered(
     State(app): State<Shared>,
     Path(name): Path<String>,
@@ -89,5 +88,5 @@ pub(in crate::http) async fn answered(
     events::answer(&app, &asked, events::query(&all)?, (&named.name, &pairs))
 }
 
-/// The longest name, in bytes.
+/// Maximum length of a query name, in bytes.
 const MAX_NAME: usize = 200;

@@ -1,4 +1,4 @@
-//! `/epcis/queries/{name}/subscriptions`: other systems to which the node sends new events.
+//! `/epcis/queries/{name}/subscriptions`: webhooks that receive new events.
 
 use super::{
     super::{
@@ -25,7 +25,7 @@ use medproof_core::header::UnixMillis;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// A subscription as the standard asks for it.
+/// A subscription request in the standard's format.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Body {
@@ -39,7 +39,7 @@ struct Body {
     schedule: Option<Schedule>,
 }
 
-/// Those of a query.
+/// Lists a query's subscriptions.
 pub(in crate::http) async fn list(
     State(app): State<Shared>,
     Path(name): Path<String>,
@@ -52,7 +52,7 @@ pub(in crate::http) async fn list(
     Ok(announced(answer::json(&shown)))
 }
 
-/// Begins one.
+/// Creates a subscription.
 pub(in crate::http) async fn begin(
     State(app): State<Shared>,
     Path(name): Path<String>,
@@ -77,7 +77,7 @@ pub(in crate::http) async fn begin(
     Ok(announced(located(answer::with_status(StatusCode::CREATED, &shown(&subscription)), &place)))
 }
 
-/// One of them.
+/// Returns one subscription.
 pub(in crate::http) async fn one(
     State(app): State<Shared>,
     Path(path): Path<(String, String)>,
@@ -86,7 +86,7 @@ pub(in crate::http) async fn one(
     Ok(announced(answer::json(&shown(&find(&app, &asked, &path)?))))
 }
 
-/// Ends one.
+/// Deletes a subscription.
 pub(in crate::http) async fn end(
     State(app): State<Shared>,
     Path(path): Path<(String, String)>,
@@ -103,7 +103,7 @@ fn find(app: &Shared, asked: &Asked, (name, id): &(String, String)) -> Result<Su
     Ok(found.next().ok_or_else(absent)?)
 }
 
-/// Either at once or by a schedule: whoever says neither may not know what comes.
+/// Requires either streaming or a schedule. There is no default, so that deliveries never surprise the client.
 pub(super) fn when(is_stream: bool, schedule: Option<Schedule>) -> Result<When, Problem> {
     match (is_stream, schedule) {
         (true, None) => Ok(When::Stream),
@@ -112,13 +112,13 @@ pub(super) fn when(is_stream: bool, schedule: Option<Schedule>) -> Result<When, 
     }
 }
 
-/// A moment with its offset.
+/// Parses a timestamp with a UTC offset.
 pub(super) fn time(text: &str) -> Result<UnixMillis, Problem> {
     let time = text.parse::<jiff::Timestamp>().ok().and_then(|time| time.as_millisecond().try_into().ok());
     time.map(UnixMillis).ok_or_else(|| parameter("initialRecordTime"))
 }
 
-/// What the standard's answers say of a subscription: never the word for signatures.
+/// Renders a subscription in the standard's format, without its signature token.
 fn shown(subscription: &Subscription) -> Value {
     let mut shown = json!({
         "subscriptionID": subscription.id,

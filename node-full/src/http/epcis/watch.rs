@@ -1,4 +1,4 @@
-//! A named query over WebSocket: whoever holds the connection is told of new events.
+//! Streams new events that match a named query over WebSocket.
 
 use super::{
     super::{app_state::Shared, ask::Asked},
@@ -26,7 +26,7 @@ use medproof_epcis::{answer::EpcFormat, query::Query};
 use std::time::Duration;
 use tokio::{task::block_in_place, time::interval};
 
-/// Somebody who holds a connection.
+/// The state of one WebSocket subscriber.
 struct Watcher {
     app: Shared,
     member: MemberId,
@@ -34,11 +34,11 @@ struct Watcher {
     query: Query,
     place: Place,
     format: EpcFormat,
-    /// The request's headers: their token may end earlier than the connection.
+    /// The request's headers, for rechecking the token, which may expire before the connection ends.
     headers: HeaderMap,
 }
 
-/// Takes a connection; the address says when the caller wants to be told.
+/// Accepts a WebSocket connection. The query parameters select streaming or a schedule.
 pub(super) fn begin(
     app: Shared,
     asked: &Asked,
@@ -58,7 +58,7 @@ pub(super) fn begin(
 }
 
 impl Watcher {
-    /// Tells what is new until the caller goes or the token ends.
+    /// Sends new events until the client disconnects or the token expires.
     async fn watch(mut self, mut socket: WebSocket) {
         let (mut tick, mut sign) = (interval(TICK), interval(SIGN_OF_LIFE));
         loop {
@@ -86,7 +86,7 @@ impl Watcher {
         }
     }
 
-    /// The next document with what came since the last one, and whether that was all.
+    /// Returns the next document of new events, and whether the subscriber has caught up.
     fn news(&mut self) -> Result<(Option<String>, bool)> {
         self.app.gate.authenticate(&self.headers)?;
         let (rows, now) = (&*self.app.rows, self.app.node.clock().now());
@@ -99,13 +99,13 @@ impl Watcher {
     }
 }
 
-/// The last message: why nothing follows.
+/// Builds the close frame for an error.
 fn ended(fault: &Fault) -> Message {
     Message::Close(Some(CloseFrame { code: close_code::POLICY, reason: fault.code().as_str().into() }))
 }
 
-/// The caller has nothing to say.
+/// Clients are not expected to send anything.
 const MAX_SAID_BYTES: usize = 1 << 10;
 
-/// Proxies cut connections on which nothing moves.
+/// The keep-alive interval; proxies close idle connections.
 const SIGN_OF_LIFE: Duration = Duration::from_secs(30);

@@ -1,4 +1,4 @@
-//! Several resources in one call: all of them or none, or each for itself.
+//! Transaction bundles, which are atomic, and batch bundles, whose entries are independent.
 
 use super::{Answer, by, document, find_kind, manner::Manner, search, shown, tag};
 use crate::{
@@ -19,7 +19,7 @@ use serde_json::{
 };
 use tokio::task::block_in_place;
 
-/// One entry of the answer.
+/// One entry of the response.
 #[derive(Serialize)]
 struct Entry {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -27,7 +27,7 @@ struct Entry {
     response: Value,
 }
 
-/// Does what a bundle of type `transaction` or `batch` asks for.
+/// Processes a bundle of type `transaction` or `batch`.
 pub(in crate::http) async fn perform(State(app): State<Shared>, manner: Manner, asked: Asked, bytes: Bytes) -> Answer {
     let bundle = Bundle::read(&document(&manner, &asked, &bytes)?)?;
     if bundle.is_batch() {
@@ -39,7 +39,7 @@ pub(in crate::http) async fn perform(State(app): State<Shared>, manner: Manner, 
     shown(&asked, &json!({ "resourceType": "Bundle", "type": "transaction-response", "entry": entry }))
 }
 
-/// Does what each entry asks for. What is refused keeps none of the others from it.
+/// Processes each entry of a batch. A refused entry does not affect the others.
 fn each(app: &AppState, manner: &Manner, asked: &Asked, bundle: &Bundle) -> Answer {
     #[derive(Serialize)]
     #[serde(rename_all = "camelCase")]
@@ -61,13 +61,13 @@ fn each(app: &AppState, manner: &Manner, asked: &Asked, bundle: &Bundle) -> Answ
     let entry = (0..bundle.len()).map(|at| one(at).unwrap_or_else(|problem| refused(&problem, asked))).collect();
     let mut response = shown(asked, &Told { resource_type: "Bundle", r#type: "batch-response", entry })?;
     if (0..bundle.len()).any(|at| bundle.question(at).is_some()) {
-        // Answers that are kept for calls that come again lie in the open: this one has patients' data.
+        // The idempotency store is unencrypted, so it must not cache this response, which has patient data.
         response.extensions_mut().insert(Passing);
     }
     Ok(response)
 }
 
-/// What an entry asks to see: a resource by its name, or what a search finds.
+/// Executes an entry that reads a resource by id or runs a search.
 fn found(app: &AppState, manner: &Manner, asked: &Asked, question: &str) -> Result<Entry, Problem> {
     let question = question.trim_start_matches('/');
     let resource = match question.split_once('/') {
@@ -92,7 +92,7 @@ fn entry(written: &Written) -> Result<Entry, Problem> {
     Ok(Entry { resource: None, response })
 }
 
-/// An answer has no more resources behind the one that brings it to so many bytes.
+/// Once a response exceeds this size, further reads in the batch are refused.
 const MOST_BYTES: usize = 4 << 20;
 
 fn refused(problem: &Problem, asked: &Asked) -> Entry {

@@ -1,9 +1,9 @@
-//! What this interface can do, as FHIR describes it.
+//! The FHIR capability statement.
 
 use crate::service::records::{Kind, Parameter};
 use serde_json::{Value, json};
 
-/// The capability statement.
+/// Builds the capability statement.
 pub(super) fn statement() -> Value {
     let mut resources: Vec<Value> = Kind::ALL.into_iter().map(resource).collect();
     resources.push(json!({
@@ -36,7 +36,7 @@ fn resource(kind: Kind) -> Value {
     })
 }
 
-/// By what resources are found. For records that is the patient, or the product's code and the lot's number.
+/// Returns a resource type's search parameters. Records are searched by patient, or by product code and lot number.
 fn parameters(kind: Kind) -> Vec<Value> {
     let records = |code, lot| {
         vec![search_parameter("patient", "reference"), search_parameter(code, "token"), search_parameter(lot, "string")]

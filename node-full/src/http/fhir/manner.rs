@@ -1,4 +1,4 @@
-//! How a caller speaks: what its headers ask of an answer, and under which address it knows this node.
+//! The client's response preferences, and the host name that it uses for this node.
 
 use crate::{
     api::problem::Problem,
@@ -10,12 +10,12 @@ use axum::{
     http::{HeaderMap, HeaderName, header, request::Parts},
 };
 
-/// What the headers `Accept`, `Prefer` and `Host` say.
+/// The values of the `Accept`, `Prefer` and `Host` headers.
 #[derive(Clone, Debug)]
 pub(in crate::http) struct Manner {
     accept: String,
     prefer: String,
-    /// Host and port as the caller wrote them.
+    /// The host and port as sent by the client.
     host: Option<String>,
     is_encrypted: bool,
 }
@@ -29,7 +29,7 @@ impl FromRequestParts<Shared> for Manner {
         Ok(Self {
             accept: all(&parts.headers, &header::ACCEPT),
             prefer: all(&parts.headers, &PREFER),
-            // HTTP/2 has it in the address.
+            // HTTP/2 carries the host in the URI.
             host: host.or_else(|| parts.uri.authority().map(ToString::to_string)),
             is_encrypted: api.tls_certificate.is_some() || api.behind_proxy,
         })
@@ -37,22 +37,22 @@ impl FromRequestParts<Shared> for Manner {
 }
 
 impl Manner {
-    /// Whether a parameter that is not known is to be refused.
+    /// Returns true if unknown parameters must be rejected.
     pub(super) fn is_strict(&self) -> bool {
         self.prefers("handling=strict")
     }
 
-    /// Whether the caller wants to see what it wrote. FHIR's own programs do where they do not say.
+    /// Returns true if the client wants the written resource in the response. This is the default for FHIR clients.
     pub(super) fn wants_resource(&self) -> bool {
         self.prefers("return=representation") || (self.accept.contains("fhir") && !self.prefer.contains("return="))
     }
 
-    /// Whether it asks for plain JSON, as our own programs do.
+    /// Returns true if the client asks for plain JSON, as MedProof's own clients do.
     pub(super) fn is_plain(&self) -> bool {
         self.accept == JSON
     }
 
-    /// A path of this node, as the caller reaches it.
+    /// Returns the URL of `path` as the client reaches this node.
     pub(super) fn address(&self, path: &str) -> String {
         let scheme = if self.is_encrypted { "https" } else { "http" };
         match &self.host {
@@ -61,7 +61,7 @@ impl Manner {
         }
     }
 
-    /// A document in which references to this node's own address are like those within it: `Patient/ID`.
+    /// Rewrites absolute references to this node as relative ones: `Patient/ID`.
     pub(super) fn at_home(&self, document: &str) -> String {
         let Some(host) = &self.host else { return document.to_owned() };
         with_references(document, |reference| {
@@ -76,7 +76,7 @@ impl Manner {
     }
 }
 
-/// All values of a header, with commas between them.
+/// Joins all values of a header with commas.
 fn all(headers: &HeaderMap, name: &HeaderName) -> String {
     let values = headers.get_all(name).iter().filter_map(|value| value.to_str().ok());
     values.collect::<Vec<_>>().join(",")

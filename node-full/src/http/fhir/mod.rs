@@ -1,14 +1,14 @@
-//! Patients and their records, as FHIR R4 has them (<https://hl7.org/fhir/R4/http.html>).
+//! The FHIR R4 API for patients and their records (<https://hl7.org/fhir/R4/http.html>).
 //!
-//! | call | answer |
+//! | request | response |
 //! |---|---|
-//! | create, update | where the resource is (`Location`) and which version (`ETag`); the resource itself, if it is wanted |
-//! | transaction, batch | the same of each resource of a bundle |
-//! | read, search | the resource, or a bundle of those that were found |
-//! | refused | an `OperationOutcome` with the stable code and the sentences of the catalogue |
+//! | create, update | `Location` and `ETag`, plus the resource if requested |
+//! | transaction, batch | the same for each resource in the bundle |
+//! | read, search | the resource, or a bundle of matches |
+//! | refused | an `OperationOutcome` with the stable code and the catalogue's message |
 //!
-//! Names and numbers of patients stand in no path. Whoever does not want them in a query, where proxies write them down,
-//! searches by `POST …/_search`.
+//! Paths never contain patients' names or numbers. To keep them out of query strings too, which proxies log, search
+//! with `POST …/_search`.
 
 pub(super) mod bundle;
 mod capabilities;
@@ -38,15 +38,15 @@ use serde::Serialize;
 use serde_json::json;
 use tokio::task::block_in_place;
 
-/// The answer of a call.
+/// The result of a handler.
 type Answer = Result<Response, Problem>;
 
-/// What this interface can do.
+/// Returns the capability statement.
 pub(super) async fn metadata(asked: Asked) -> Answer {
     shown(&asked, &capabilities::statement())
 }
 
-/// Writes a new resource, or answers the one that `If-None-Exist` finds.
+/// Creates a resource, or returns the existing one that `If-None-Exist` matches.
 pub(super) async fn create(
     State(app): State<Shared>,
     Path(kind): Path<String>,
@@ -65,7 +65,7 @@ pub(super) async fn create(
     written(status, &manner, &asked, &done.kept)
 }
 
-/// Writes a resource anew, in place of the version that `If-Match` names, or the document's own `meta.versionId`.
+/// Replaces the version of a resource named by `If-Match`, or else by the document's `meta.versionId`.
 pub(super) async fn update(
     State(app): State<Shared>,
     Path((kind, id)): Path<(String, String)>,
@@ -74,7 +74,7 @@ pub(super) async fn update(
     bytes: Bytes,
 ) -> Answer {
     let resource = read(&manner, &asked, find_kind(&kind)?, &bytes)?;
-    // A document of another patient in this one's place would be the end of this one.
+    // Require a matching id, so that one patient's document cannot overwrite another's.
     if resource.own_id() != Some(&id) {
         return Err(Problem::new(Code::RecordElement).with("name", "id"));
     }
@@ -86,12 +86,12 @@ pub(super) async fn update(
     written(StatusCode::OK, &manner, &asked, &kept)
 }
 
-/// A resource in its newest version.
+/// Returns the latest version of a resource.
 pub(super) async fn one(State(app): State<Shared>, Path((kind, id)): Path<(String, String)>, asked: Asked) -> Answer {
     version_of(&app, &asked, (&kind, &id), None)
 }
 
-/// A resource in an older version.
+/// Returns a specific version of a resource.
 pub(super) async fn version(
     State(app): State<Shared>,
     Path((kind, id, version)): Path<(String, String, String)>,
@@ -109,7 +109,7 @@ fn version_of(app: &AppState, asked: &Asked, (kind, id): (&str, &str), version: 
     Ok(response)
 }
 
-/// Chosen fields of a record, to be checked against the ledger by whoever has them.
+/// Returns selected fields of a record in a form that anyone can verify against the ledger.
 pub(super) async fn disclose(
     State(app): State<Shared>,
     Path((kind, id)): Path<(String, String)>,
@@ -121,14 +121,14 @@ pub(super) async fn disclose(
     Ok(answer::message(&disclosure, DISCLOSURE))
 }
 
-/// Erases a patient with everything about them.
+/// Erases a patient and all their data.
 pub(super) async fn erase(State(app): State<Shared>, Path(id): Path<String>, asked: Asked) -> Answer {
     let (by, id) = (by(&app, &asked)?, id.parse::<Id>()?);
     block_in_place(|| app.records.erase(by, id))?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
-/// Removes what nobody can read any more, so that others are answered about again.
+/// Removes records that can no longer be decrypted, so that the others can be read again.
 pub(super) async fn give_up_lost(State(app): State<Shared>) -> Answer {
     let count = block_in_place(|| app.records.give_up_lost())?;
     Ok(answer::json(&json!({ "count": count })))
@@ -146,7 +146,7 @@ fn read(manner: &Manner, asked: &Asked, kind: Kind, bytes: &[u8]) -> Result<Reso
     Ok(Resource::read(kind, &document(manner, asked, bytes)?)?)
 }
 
-/// A JSON document, as this node keeps it.
+/// Validates a JSON body and normalises it for storage.
 fn document(manner: &Manner, asked: &Asked, bytes: &[u8]) -> Result<String, Problem> {
     ask::require_json(asked)?;
     let document = ask::body_text(asked, bytes)?;
@@ -154,18 +154,18 @@ fn document(manner: &Manner, asked: &Asked, bytes: &[u8]) -> Result<String, Prob
     Ok(manner.at_home(&document))
 }
 
-/// The version that the caller has seen, as `ETag` named it.
+/// Returns the version from `If-Match`.
 fn seen(headers: &HeaderMap) -> Option<u32> {
     version_in(headers.get(header::IF_MATCH)?.to_str().ok()?)
 }
 
-/// The answer to a call that wrote `kept`, with what was written if the caller wants it.
+/// Builds the response to a write, including the resource if the client wants it.
 fn written(status: StatusCode, manner: &Manner, asked: &Asked, kept: &Kept) -> Answer {
     let mut response = status.into_response();
     if manner.wants_resource() {
         response = shown(asked, kept)?;
         *response.status_mut() = status;
-        // Answers that are kept for calls that come again lie in the open: this one is made again from the record.
+        // The idempotency store is unencrypted, so do not cache this response; a retry rebuilds it from the record.
         response.extensions_mut().insert(Passing);
     }
     let place = format!("/fhir/{}/{}/_history/{}", kept.resource.kind().name(), kept.id, kept.version);
@@ -187,5 +187,5 @@ fn shown(asked: &Asked, answer: &impl Serialize) -> Answer {
 /// FHIR's media type for JSON.
 pub(super) const FHIR_JSON: &str = "application/fhir+json";
 
-/// FHIR's own way not to enter somebody twice.
+/// FHIR's header for conditional create, which prevents duplicates.
 const IF_NONE_EXIST: &str = "if-none-exist";

@@ -1,4 +1,4 @@
-//! A patient's way to the own data: a code from the counter, and the token that it is exchanged for.
+//! Patients' access to their own data: an invitation code issued at the counter is exchanged for a token.
 
 use super::Answer;
 use crate::{
@@ -17,16 +17,16 @@ use axum::{
 };
 use tokio::task::block_in_place;
 
-/// A code for the patient, to be shown at the counter.
+/// Issues an invitation code to show to the patient at the counter.
 pub(in crate::http) async fn invite(State(app): State<Shared>, Path(id): Path<String>, asked: Asked) -> Answer {
-    // Tokens and what leads to them follow the wall clock, whatever time a demonstration chain has.
+    // Tokens and invitations use the wall clock, even on a demo chain with simulated time.
     let by = By { caller: asked.caller()?, now: Clock::wall().now() };
     let id = id.parse()?;
     let invitation = block_in_place(|| app.records.invite(by, id))?;
     Ok(answer::json(&Invitation { code: invitation.code, until_ms: invitation.until.0 }))
 }
 
-/// The token of whoever shows such a code.
+/// Exchanges an invitation code for a token.
 pub(in crate::http) async fn token(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Answer {
     let shown: ShownInvitation = ask::json(&asked, &bytes)?;
     Ok(answer::json(&patient_login::redeem(&app, &shown.code)?))

@@ -1,4 +1,4 @@
-//! Searches, by a query or by a form, and the links from one part of an answer to the next.
+//! Searches by query string or form, and their pagination links.
 
 use super::{Answer, by, find_kind, manner::Manner, shown, view};
 use crate::{
@@ -22,16 +22,16 @@ use serde_json::{
 };
 use tokio::task::block_in_place;
 
-/// A search as it was written: `name=value` pairs with `&` between them.
+/// A raw search: `name=value` pairs joined by `&`.
 struct Written {
-    /// Where it is asked.
+    /// The request path.
     path: String,
     text: String,
-    /// Whether it may stand in no link.
+    /// Whether the search terms must not appear in links.
     is_hidden: bool,
 }
 
-/// Resources that have what the query says.
+/// Searches by query string.
 pub(in crate::http) async fn search(
     State(app): State<Shared>,
     Path(kind): Path<String>,
@@ -43,7 +43,7 @@ pub(in crate::http) async fn search(
     perform(&app, &kind, &manner, (&asked, &written), |found| shown(&asked, found))
 }
 
-/// The same, with the parameters in a form.
+/// Searches with the parameters in a form body.
 pub(in crate::http) async fn search_by_form(
     State(app): State<Shared>,
     Path(kind): Path<String>,
@@ -60,7 +60,7 @@ pub(in crate::http) async fn search_by_form(
     perform(&app, &kind, &manner, (&asked, &written), |found| shown(&asked, found))
 }
 
-/// What a search within a bundle finds: its parameters were in no address either.
+/// Runs a search from a bundle entry. As with a form, its parameters stay out of links.
 pub(super) fn within(app: &AppState, manner: &Manner, asked: &Asked, question: &str) -> Result<Box<RawValue>, Problem> {
     let (kind, text) = question.split_once('?').unwrap_or((question, ""));
     let written = Written { path: format!("/fhir/{kind}"), text: text.to_owned(), is_hidden: true };
@@ -68,7 +68,7 @@ pub(super) fn within(app: &AppState, manner: &Manner, asked: &Asked, question: &
     perform(app, kind, manner, (asked, &written), raw)
 }
 
-/// Who did what with a patient's data.
+/// Returns the access log of a patient's data.
 pub(in crate::http) async fn accesses(
     State(app): State<Shared>,
     manner: Manner,
@@ -99,7 +99,7 @@ fn perform<T>(
 }
 
 impl Written {
-    /// What a query says, or the form whose next part it leads to.
+    /// Reads the search from a query string, unsealing it if it is the next-page link of a form search.
     fn of_query(app: &AppState, asked: &Asked, query: String) -> Result<Self, Problem> {
         let path = asked.path.clone();
         match asked.text(LINKED) {
@@ -108,7 +108,7 @@ impl Written {
         }
     }
 
-    /// The link to the part that begins at `next`, and the one that says what was searched for.
+    /// Builds the `next` link, starting at `next`, and the `self` link.
     fn links(
         &self,
         app: &AppState,
@@ -124,19 +124,19 @@ impl Written {
             let search = rest.fold(format!("{name}={value}"), |search, pair| search + "&" + pair);
             links.push(link("next", self.hidden(app, search)?));
         }
-        // Our own programs from before follow the first link, whatever it leads to.
+        // Older MedProof clients follow the first link whatever its relation, so they get no `self` link.
         if !manner.is_plain() {
             links.push(link("self", used.iter().map(|(_, pair)| *pair).collect::<Vec<_>>().join("&")));
         }
         Ok(links)
     }
 
-    /// Each parameter's name, and the whole of it as it was written.
+    /// Returns each parameter's name with its raw `name=value` text.
     fn pairs(&self) -> impl Iterator<Item = (String, &str)> {
         self.text.split('&').filter_map(|pair| Some((ask::pairs(pair).ok()?.pop()?.0, pair)))
     }
 
-    /// The same search, sealed where it may stand in no link.
+    /// Seals `search` if its terms must not appear in links.
     fn hidden(&self, app: &AppState, search: String) -> Result<String, Problem> {
         if !self.is_hidden {
             return Ok(search);

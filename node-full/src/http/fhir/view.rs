@@ -1,4 +1,4 @@
-//! What FHIR calls the things that answers are made of.
+//! The FHIR structures used in responses.
 
 use super::answer::set;
 use crate::{
@@ -9,7 +9,7 @@ use medproof_core::{header::UnixMillis, identity::MemberId};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-/// What a search found.
+/// A `searchset` bundle.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Bundle<'a> {
@@ -30,23 +30,23 @@ struct Entry<'a> {
     search: Value,
 }
 
-/// What was found, with links.
+/// Builds a bundle from search results and links.
 pub(super) fn bundle(found: &Found, link: Vec<Value>) -> Bundle<'_> {
     let entry = found.kept.iter().map(|resource| Entry { resource, search: json!({ "mode": "match" }) }).collect();
     Bundle { resource_type: "Bundle", kind: "searchset", total: found.total, link, entry }
 }
 
-/// A link of a bundle.
+/// Builds a bundle link.
 pub(super) fn link(relation: &str, url: String) -> Value {
     json!({ "relation": relation, "url": url })
 }
 
-/// Who did what with a patient's data, as audit events of R4, with links.
+/// Builds a bundle of R4 `AuditEvent`s from a patient's access log.
 pub(super) fn audit_events(accesses: &[Access], patient: Id, observer: MemberId, links: Vec<Value>) -> Value {
     let entry = accesses.iter().map(|access| json!({ "resource": audit_event(access, patient, observer) }));
     let mut bundle = json!({ "resourceType": "Bundle", "type": "searchset" });
     for (name, list) in [("entry", entry.collect::<Vec<Value>>()), ("link", links)] {
-        // FHIR has no empty lists.
+        // FHIR does not allow empty lists.
         if !list.is_empty() {
             set(&mut bundle, name, list);
         }

@@ -1,4 +1,4 @@
-//! Bundles: what a device keeps to check again later, with names and a timeline.
+//! Bundles: proofs with names and a timeline, which a device stores to verify again later.
 
 use super::proof::guess_quota;
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
 use axum::{extract::State, response::Response};
 use medproof_core::{header::Height, info::is_domain};
 
-/// The bundle about one scan, `code`, or about the member that states the domain `seller` as its own.
+/// Returns the bundle for the scan `code`, or for the member that claims the domain `seller`.
 pub(in crate::http) async fn bundle(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let form = choose(&asked.headers, &[(Form::Bytes, BUNDLE), (Form::Json, JSON)])?;
     let have = asked.optional("have")?.map(Height);

@@ -15,7 +15,7 @@ use axum::{
 };
 use medproof_core::{header::Height, log::TreeSize};
 
-/// The anchor in use, or the newest one.
+/// Returns the anchor in use, or the newest one.
 pub(in crate::http) async fn anchor(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let anchor = chain::anchor(&app.node, asked.optional("newest")?.unwrap_or(false));
     if choose(&asked.headers, &[(Form::Bytes, ANCHOR), (Form::Json, JSON)])? == Form::Bytes {
@@ -24,7 +24,8 @@ pub(in crate::http) async fn anchor(State(app): State<Shared>, asked: Asked) -> 
     Ok(answer::json(&chain::anchor_view(&app.node, &anchor, app.gate.clock.now())?))
 }
 
-/// What a client at `from` needs to reach the newest header; `size` is its log's, where it is not the header's.
+/// Returns the update that takes a client from `from` to the newest header. `size` is the client's log size if it
+/// differs from its header's.
 pub(in crate::http) async fn update(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let form = choose(&asked.headers, &[(Form::Bytes, UPDATE), (Form::Json, JSON)])?;
     let from = Height(asked.optional("from")?.unwrap_or(0));
@@ -40,7 +41,7 @@ pub(in crate::http) async fn update(State(app): State<Shared>, asked: Asked) -> 
     }))
 }
 
-/// A header with its certificate, as an update that leads nowhere else.
+/// Returns a header and its certificate, as an update without hand-overs or a consistency proof.
 pub(in crate::http) async fn header(
     State(app): State<Shared>,
     Path(height): Path<String>,

@@ -1,4 +1,4 @@
-//! GS1 Digital Link at the node's own address: the page for a phone's camera, a link set, or the proof.
+//! GS1 Digital Link on the node's own address: the page for a phone's camera, a link set, or the proof.
 
 use super::{page, proof::guess_quota};
 use crate::{
@@ -18,7 +18,7 @@ use axum::{
 use medproof_core::header::Height;
 use serde_json::json;
 
-/// Answers a link by `Accept`: the page with the code filled in, a link set (RFC 9264) or the proof.
+/// Resolves a link according to `Accept`: the page with the code filled in, a link set (RFC 9264) or the proof.
 pub(in crate::http) async fn link(
     State(app): State<Shared>,
     asked: Asked,
@@ -49,7 +49,7 @@ pub(in crate::http) async fn link(
     Ok(response)
 }
 
-/// Where else there is something about what `path` names (GS1 Digital Link, resolver section 7).
+/// Builds the set of related links for `path` (GS1 Digital Link, resolver section 7).
 fn link_set(path: &str) -> Response {
     let target =
         |href: String, title: &str, media_type: &str| json!({ "href": href, "title": title, "type": media_type });
@@ -65,7 +65,7 @@ fn link_set(path: &str) -> Response {
     response
 }
 
-/// The path as the value of a query parameter: a link of a host that nobody contacts.
+/// Encodes the path as a query value, in the form of a link to a placeholder host.
 fn encoded(path: &str) -> String {
     let link = format!("https://id.example{path}");
     link.bytes()

@@ -1,4 +1,4 @@
-//! What everybody may ask, from any origin.
+//! Public endpoints, which need no token and allow any origin.
 
 pub(super) mod bundle;
 pub(super) mod chain;

@@ -1,4 +1,4 @@
-//! Recall notices: for whoever has a recalled pack in hand.
+//! Recall notices for people who hold a recalled pack.
 
 use crate::{
     api::problem::Problem,
@@ -12,7 +12,7 @@ use crate::{
 use axum::{extract::State, response::Response};
 use medproof_core::header::Height;
 
-/// Who recalled a lot or product, when and why. Whoever asks names no pack.
+/// Returns who recalled a lot or product, when and why. The request does not identify a pack.
 pub(in crate::http) async fn notice(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let product = ask::product(asked.text("product").ok_or_else(|| parameter("product"))?)?;
     let lot = asked.text("lot").map(ask::lot).transpose()?;

@@ -17,34 +17,34 @@ use axum::{
 };
 use medproof_core::encoding::Message;
 
-/// The patient page.
+/// Serves the patient page.
 pub(in crate::http) async fn index(State(app): State<Shared>, asked: Asked) -> Response {
     patient(&app, &asked.headers)
 }
 
-/// Any other page, or a file of one.
+/// Serves any other page or static file.
 pub(in crate::http) async fn file(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     if let Some(found) = app.pages.find(&asked.path, &asked.headers).or_else(|| anchor(&app, &asked)) {
         return Ok(found);
     }
-    // A folder's own files are named relative to it.
+    // Redirect to the trailing slash, because a folder's files use relative URLs.
     let folder = format!("/{}/", asked.path.trim_matches('/'));
     let page = app.pages.find(&folder, &asked.headers).map(|_| Redirect::permanent(&folder).into_response());
     page.ok_or_else(|| Problem::new(Code::RequestPath))
 }
 
-/// The anchor beside the pages: whoever loads a page here trusts this node for both.
+/// Serves the anchor with the pages. A user who loads a page from this node trusts it for both.
 fn anchor(app: &AppState, asked: &Asked) -> Option<Response> {
     let name = Some(asked.path.trim_start_matches('/')).filter(|name| *name == "anchor.mpanchor")?;
     Pages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &asked.headers)
 }
 
-/// What a demonstration chain holds, without its tokens.
+/// Serves a demo chain's `demo.json` without its tokens.
 pub(in crate::http) async fn demo(State(app): State<Shared>) -> Result<Response, Problem> {
     Ok(answer::json(&demo::contents(&app.node)?))
 }
 
-/// The patient page, or, where the node has no pages, a plain one that says so.
+/// Returns the patient page, or a placeholder if the node has no pages.
 pub(in crate::http) fn patient(app: &AppState, headers: &HeaderMap) -> Response {
     app.pages.find("", headers).unwrap_or_else(|| Html(WITHOUT_PAGES).into_response())
 }

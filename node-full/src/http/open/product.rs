@@ -1,4 +1,4 @@
-//! Products, for those who ask without a token: what the box should say.
+//! Public product details, as they should be printed on the box.
 
 use crate::{
     api::problem::Problem,
@@ -15,7 +15,7 @@ use axum::{
 };
 use medproof_core::header::Height;
 
-/// A product's information, or the proof of its leaf.
+/// Returns a product's details, or the proof of its leaf.
 pub(in crate::http) async fn product(
     State(app): State<Shared>,
     Path((scheme, code)): Path<(String, String)>,

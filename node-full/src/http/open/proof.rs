@@ -1,4 +1,4 @@
-//! Proofs about scans, and buckets.
+//! Proofs for scans, and buckets.
 
 use crate::{
     api::{
@@ -27,7 +27,7 @@ use medproof_core::{
     text,
 };
 
-/// The proof about one scan, `code`, or about the commitment to a patient's record, `record`.
+/// Returns the proof for the scan `code`, or for the commitment to the patient record `record`.
 pub(in crate::http) async fn one(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let form = choose(&asked.headers, FORMS)?;
     let have = asked.optional("have")?.map(Height);
@@ -39,11 +39,11 @@ pub(in crate::http) async fn one(State(app): State<Shared>, asked: Asked) -> Res
     serve(&proofs::prove(&app.node, &[code], have, guess_quota(&app, &asked))?, form)
 }
 
-/// One proof about many scans.
+/// Returns one proof for many scans.
 pub(in crate::http) async fn many(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let form = choose(&asked.headers, FORMS)?;
     let many: ProofRequest = ask::json(&asked, &bytes)?;
-    // Thousands of leaves take a while: other calls go on meanwhile.
+    // Proving thousands of leaves is slow, so keep it off the async workers.
     let work = tokio::task::spawn_blocking(move || {
         let codes: Vec<&str> = many.codes.iter().map(String::as_str).collect();
         let proof = proofs::prove(&app.node, &codes, many.have.map(Height), guess_quota(&app, &asked))?;
@@ -52,7 +52,7 @@ pub(in crate::http) async fn many(State(app): State<Shared>, asked: Asked, bytes
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
 }
 
-/// All packs of the product `product` under a prefix, so that the one asked about stays hidden.
+/// Returns all packs of `product` under a prefix, which hides the pack that the client is interested in.
 pub(in crate::http) async fn bucket(
     State(app): State<Shared>,
     Path((bits, hex)): Path<(String, String)>,
@@ -98,7 +98,7 @@ fn serve(proof: &Proof, form: Form) -> Result<Response, Problem> {
     })
 }
 
-/// A prefix of so many bits, as so many hexadecimal digits as they need.
+/// Parses a prefix of `bits` bits from the minimum number of hexadecimal digits.
 fn prefix(bits: u8, hex: &str) -> Option<Prefix> {
     let digits = usize::from(bits).div_ceil(4);
     if hex.len() != digits {

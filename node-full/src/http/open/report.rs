@@ -1,4 +1,4 @@
-//! What people without a token hand in: suspected falsifications, and evidence of a fork.
+//! Public submissions: reports of suspected falsification, and fork evidence.
 
 use crate::{
     api::{code::Code, problem::Problem},
@@ -16,7 +16,7 @@ use axum::{
     response::Response,
 };
 
-/// Takes a report into the alert inbox.
+/// Adds a report to the alert inbox.
 pub(in crate::http) async fn report(
     State(app): State<Shared>,
     asked: Asked,
@@ -26,7 +26,7 @@ pub(in crate::http) async fn report(
     Ok(answer::with_status(StatusCode::ACCEPTED, &handed_in))
 }
 
-/// Takes two certified headers of one height.
+/// Accepts fork evidence: two certified headers at the same height.
 pub(in crate::http) async fn fork(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     if asked.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != FORK) {
         return Err(Problem::new(Code::RequestMediaType));

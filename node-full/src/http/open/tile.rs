@@ -1,6 +1,6 @@
 //! The event log as tiles (C2SP tlog-tiles), with its head as a signed note (C2SP tlog-checkpoint).
 //!
-//! Tiles hold log entries and their hashes: what happened, which day, by which role.
+//! Tiles hold log entries and their hashes. An entry reveals the event kind, the day and the role.
 
 use crate::{
     api::{code::Code, problem::Problem},
@@ -12,12 +12,12 @@ use axum::{
     response::Response,
 };
 
-/// The head of the log, with the witnesses' signatures.
+/// Returns the log's checkpoint with the witnesses' signatures.
 pub(in crate::http) async fn checkpoint(State(app): State<Shared>) -> Result<Response, Problem> {
     Ok(answer::bytes(app.witnesses.checkpoint()?.to_string().into_bytes(), TEXT))
 }
 
-/// A tile of hashes, `<level>/<index>`, or of entries, `entries/<index>`; `.p/<width>` behind a partial one.
+/// Returns a hash tile (`<level>/<index>`) or an entry tile (`entries/<index>`). Partial tiles end in `.p/<width>`.
 pub(in crate::http) async fn tile(State(app): State<Shared>, Path(path): Path<String>) -> Result<Response, Problem> {
     let absent = || Problem::new(Code::RequestNotFound);
     let (level, rest) = path.split_once('/').ok_or_else(absent)?;
@@ -26,11 +26,12 @@ pub(in crate::http) async fn tile(State(app): State<Shared>, Path(path): Path<St
         "entries" => tiles::entries(&app.node, index, width)?,
         level => tiles::hashes(&app.node, level.parse().map_err(|_| absent())?, index, width)?,
     };
-    // What is in a tile never changes.
+    // Tiles are immutable.
     Ok(answer::kept_for(A_YEAR_S, answer::bytes(bytes, "application/octet-stream")))
 }
 
-/// Index and width: groups of three digits, an `x` before all but the last, and `.p/<width>` behind a partial tile.
+/// Parses a tile's index and width: groups of three digits, all but the last prefixed with `x`, then `.p/<width>` for a
+/// partial tile.
 fn place(text: &str) -> Option<(u64, u16)> {
     let (index, width) = match text.split_once(".p/") {
         Some((index, width)) => (index, width.parse().ok().filter(|width| (1..256).contains(width))?),

@@ -1,4 +1,4 @@
-//! Timelines: what happened to a pack or unit, which day, by which role. Not who: that is for members.
+//! Timelines: the events of a pack or unit, with day and role. Only members can see who acted.
 
 use super::proof::guess_quota;
 use crate::{
@@ -12,8 +12,8 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// The steps of a pack's or unit's custody chain, oldest first, with what a client needs to fold them into the
-/// running hash of the leaf.
+/// Returns the custody chain of a pack or unit, oldest first, with the data a client needs to recompute the leaf's
+/// running hash.
 pub(in crate::http) async fn timeline(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let code = asked.text("code").ok_or_else(|| parameter("code"))?;
     Ok(answer::json(&timeline::of_scan(&app.node, code, guess_quota(&app, &asked))?))

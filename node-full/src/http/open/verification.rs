@@ -1,6 +1,7 @@
-//! Verification requests of other systems: GS1's Lightweight Messaging Standard for Verification of Product Identifiers 1.1.
+//! Verification requests from other systems: GS1's Lightweight Messaging Standard for Verification of Product
+//! Identifiers 1.1.
 //!
-//! A wholesaler in the United States asks so about a pack that came back. The node answers for every registered product.
+//! US wholesalers use it to verify returned packs. The node responds for every registered product.
 
 use super::proof::guess_quota;
 use crate::{
@@ -15,14 +16,14 @@ use axum::{
 };
 use medproof_core::identity::{Lot, Serial};
 
-/// Whether the service answers.
+/// Responds to a connectivity check.
 pub(in crate::http) async fn connectivity(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     gln(asked.text("reqGLN"))?;
     gtin(asked.text("gtin").unwrap_or_default())?;
     Ok(private(&Connectivity { responder_gln: own_gln(&app.node)? }))
 }
 
-/// Whether a pack is registered with this batch and expiry date.
+/// Checks whether a pack is registered with this batch and expiry date.
 pub(in crate::http) async fn verify(
     State(app): State<Shared>,
     Path((code, lot, serial)): Path<(String, String, String)>,
@@ -39,12 +40,12 @@ pub(in crate::http) async fn verify(
 }
 
 fn gln(text: Option<&str>) -> Result<(), Problem> {
-    // Not its check digit: the standard's own example has a wrong one.
+    // Skip the check digit, because the standard's own example has a wrong one.
     let is_right = text.is_some_and(|text| text.len() == 13 && is_digits(text));
     if is_right { Ok(()) } else { Err(parameter("reqGLN")) }
 }
 
-/// A GTIN of 8, 12, 13 or 14 digits, with 14.
+/// Pads a GTIN of 8, 12, 13 or 14 digits to 14.
 fn gtin(text: &str) -> Result<String, Problem> {
     let is_right = matches!(text.len(), 8 | 12..=14) && is_digits(text);
     if is_right { Ok(format!("{text:0>14}")) } else { Err(parameter("gtin")) }
@@ -54,7 +55,7 @@ fn is_digits(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// A random UUID (version 4).
+/// Returns true for a version 4 (random) UUID.
 fn is_uuid(text: &str) -> bool {
     let is_fit = |(place, byte): (usize, u8)| match place {
         8 | 13 | 18 | 23 => byte == b'-',
@@ -65,7 +66,7 @@ fn is_uuid(text: &str) -> bool {
     text.len() == 36 && text.bytes().enumerate().all(is_fit)
 }
 
-/// An answer that nobody on the way keeps.
+/// Builds a JSON response that shared caches must not store.
 fn private(value: &impl serde::Serialize) -> Response {
     let mut response = answer::json(value);
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-cache"));

@@ -1,4 +1,4 @@
-//! The alert inbox, as staff read it.
+//! The alert inbox for staff.
 
 use crate::{
     api::{alert::SettledAlert, problem::Problem},
@@ -15,8 +15,8 @@ use axum::{
     response::Response,
 };
 
-/// The newest alerts that concern the caller's member, of one `cause` if it is given, from before the alert `before`;
-/// with `open` those alone that nobody looked at.
+/// Lists the newest alerts for the caller's member. `cause` filters by cause, `before` selects the page, and `open`
+/// returns only unresolved alerts.
 pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let member = asked.caller()?.member;
     let query = AlertQuery {
@@ -28,7 +28,7 @@ pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Re
     Ok(answer::json(&alert_inbox::list(&app, member, &query)?))
 }
 
-/// Says what became of an alert.
+/// Records the outcome of an alert.
 pub(in crate::http) async fn settle(
     State(app): State<Shared>,
     Path(id): Path<String>,

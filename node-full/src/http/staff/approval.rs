@@ -1,4 +1,4 @@
-//! What the validators approve: the set in force, requests for their approval, and handing in what they approved.
+//! Governance endpoints: the current validators and parameters, approval requests, and submitting approved ones.
 
 use crate::{
     api::problem::Problem,
@@ -11,12 +11,12 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
-/// The validators that sign the next block.
+/// Returns the validators that sign the next block.
 pub(in crate::http) async fn validators(State(app): State<Shared>) -> Result<Response, Problem> {
     Ok(answer::json(&governance::validators(&app.node)?))
 }
 
-/// A request to approve that other validators sign from the block after on.
+/// Builds an approval request for a new validator set, effective from the following block.
 pub(in crate::http) async fn change_validators(
     State(app): State<Shared>,
     asked: Asked,
@@ -26,12 +26,12 @@ pub(in crate::http) async fn change_validators(
     Ok(answer::json(&governance::propose_validators(&app, &ask::call(&asked)?, request)?))
 }
 
-/// The parameters in force, and the version of the rules.
+/// Returns the current parameters and rules version.
 pub(in crate::http) async fn parameters(State(app): State<Shared>) -> Result<Response, Problem> {
     Ok(answer::json(&governance::parameters(&app.node)?))
 }
 
-/// A request to approve other parameters; those that are not named stay.
+/// Builds an approval request for new parameters. Omitted ones are unchanged.
 pub(in crate::http) async fn change_parameters(
     State(app): State<Shared>,
     asked: Asked,
@@ -41,7 +41,7 @@ pub(in crate::http) async fn change_parameters(
     Ok(answer::json(&governance::propose_parameters(&app, &ask::call(&asked)?, request)?))
 }
 
-/// Signs and sends what the validators approved. Sent again it answers as the first time.
+/// Signs and submits an approved request. A retry gets the same response.
 pub(in crate::http) async fn send(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let receipt = approving::send(&app, asked.caller()?, &ask::json(&asked, &bytes)?).await?;
     Ok(answer::with_status(StatusCode::CREATED, &recorded(&receipt)))

@@ -1,4 +1,4 @@
-//! The audit log, as far as the caller may read it.
+//! Export of the audit entries that the caller may read.
 
 use crate::{
     api::problem::Problem,

@@ -1,4 +1,4 @@
-//! A delivery against what the ledger says was sent.
+//! Compares a delivery with the shipment recorded on the ledger.
 
 use crate::{
     api::{packs::PackItem, problem::Problem},
@@ -11,7 +11,7 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, response::Response};
 
-/// Compares the scans of the body with what was sent under the despatch advice that the query names.
+/// Compares the scans in the body with the shipment under the despatch advice given in the query.
 pub(in crate::http) async fn check(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let items: Vec<PackItem> = ask::json(&asked, &bytes)?;
     let scans: Vec<String> = items.into_iter().map(PackItem::into_code).collect();

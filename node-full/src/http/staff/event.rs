@@ -1,4 +1,4 @@
-//! Events: handing in signed ones, and watching those that are agreed on.
+//! Submitting signed events, and streaming committed ones.
 
 use crate::{
     api::{code::Code, problem::Problem, proof::StreamedEvent},
@@ -24,7 +24,7 @@ use serde_json::json;
 use std::{convert::Infallible, time::Duration};
 use tokio::{sync::watch, time::timeout};
 
-/// Takes an event that the caller's member signed itself.
+/// Accepts an event that the caller's member signed itself.
 pub(in crate::http) async fn submit(
     State(app): State<Shared>,
     asked: Asked,
@@ -37,8 +37,8 @@ pub(in crate::http) async fn submit(
     Ok(answer::with_status(StatusCode::CREATED, &events::submit(&app, asked.caller()?.member, event).await?))
 }
 
-/// Every event from now on, or from behind `Last-Event-ID`, as it is agreed on. The id is
-/// the block's height and the event's place in it.
+/// Streams events as they are committed, starting now or after `Last-Event-ID`. An event's id is its block height and
+/// its position in the block.
 pub(in crate::http) async fn stream(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let last = asked.headers.get("last-event-id").map(|value| value.to_str().unwrap_or_default().to_owned());
     let next = events::stream_start(&app.node, last.as_deref().or(asked.text("after")))?;
@@ -51,7 +51,7 @@ struct Watching {
     app: Shared,
     tip: watch::Receiver<Header>,
     next: u64,
-    /// The request's headers: the stream ends when their token does.
+    /// The request's headers, for rechecking the token. The stream ends when it expires.
     headers: HeaderMap,
 }
 

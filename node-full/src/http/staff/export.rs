@@ -1,4 +1,4 @@
-//! Lists for spreadsheets.
+//! Export of lists as spreadsheets.
 
 use super::super::{
     answer,
@@ -14,7 +14,7 @@ use axum::{
 use medproof_lists::Format;
 use tokio::task::block_in_place;
 
-/// The list that the path names, as a file.
+/// Returns the list named in the path as a file.
 pub(in crate::http) async fn export(
     State(app): State<Shared>,
     Path(name): Path<String>,

@@ -1,4 +1,4 @@
-//! Figures: stock and statistics.
+//! Stock and statistics.
 
 use crate::{
     api::problem::Problem,
@@ -11,7 +11,7 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// The packs of the caller's member, by product and lot; with `wards`, what is in each ward by itself.
+/// Returns the stock of the caller's member by product and lot. With `wards`, each ward gets its own rows.
 pub(in crate::http) async fn stock(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let member = asked.caller()?.member;
     let product = asked.text("product").map(ask::product).transpose()?;
@@ -19,12 +19,12 @@ pub(in crate::http) async fn stock(State(app): State<Shared>, asked: Asked) -> R
     Ok(answer::json(&inventory::own_stock(&app, member, product.as_ref(), is_by_ward)?))
 }
 
-/// Packs of the caller's member of which a part was given out.
+/// Lists the partly dispensed packs of the caller's member.
 pub(in crate::http) async fn opened(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     Ok(answer::json(&inventory::opened_packs(&app.node, asked.caller()?.member)?))
 }
 
-/// Figures of the chain and of the caller's member.
+/// Returns statistics for the chain and for the caller's member.
 pub(in crate::http) async fn stats(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     Ok(answer::json(&inventory::statistics(&app.node, asked.caller()?.member)?))
 }

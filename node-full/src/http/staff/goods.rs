@@ -1,4 +1,4 @@
-//! Making lots, packs and units.
+//! Creating lots, packs and units.
 
 use crate::{
     api::problem::Problem,
@@ -31,19 +31,19 @@ pub(in crate::http) async fn register(
     Ok(answer::with_status(StatusCode::CREATED, &goods::register_packs(&app, &ask::call(&asked)?, request).await?))
 }
 
-/// Registers other codes on packs; the codes are those of an alias of the product.
+/// Registers alternative codes for packs. The codes must belong to an alias of the product.
 pub(in crate::http) async fn alias(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let request = ask::json(&asked, &bytes)?;
     Ok(answer::with_status(StatusCode::CREATED, &goods::add_aliases(&app, &ask::call(&asked)?, request).await?))
 }
 
-/// Puts packs and units into a unit, which is made if it is not there.
+/// Puts packs and units into a unit, creating it if needed.
 pub(in crate::http) async fn pack(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let request = ask::json(&asked, &bytes)?;
     Ok(answer::with_status(StatusCode::CREATED, &goods::pack(&app, &ask::call(&asked)?, request).await?))
 }
 
-/// Takes packs and units out of a unit, or everything.
+/// Takes the given packs and units out of a unit, or all of them.
 pub(in crate::http) async fn unpack(
     State(app): State<Shared>,
     asked: Asked,

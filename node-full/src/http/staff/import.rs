@@ -1,4 +1,4 @@
-//! Registering a list of medicines, lots and packs: a preview, then the act.
+//! Previewing and importing a list of medicines, lots and packs.
 
 use crate::{
     api::problem::Problem,
@@ -14,10 +14,11 @@ use medproof_lists::{DateOrder, List, Options};
 use serde_json::json;
 use tokio::{sync::Mutex, task::block_in_place};
 
-/// Held while a list is read. A small workbook can take hundreds of megabytes, which the gate does not count.
+/// Held while a list is parsed. A small workbook can expand to hundreds of megabytes, which the body memory budget does
+/// not cover.
 static READING: Mutex<()> = Mutex::const_new(());
 
-/// What registering the list of the body would do; with `parts` also the list as it goes to [`register`] part by part.
+/// Previews importing the list in the body. With `parts`, also returns the list split into bodies for [`register`].
 pub(in crate::http) async fn preview(
     State(app): State<Shared>,
     asked: Asked,
@@ -33,7 +34,7 @@ pub(in crate::http) async fn preview(
     Ok(answer::json(&answer))
 }
 
-/// Registers the list of the body; with `proceed`, without the rows that cannot be.
+/// Imports the list in the body. With `proceed`, skips the rows that cannot be registered.
 pub(in crate::http) async fn register(
     State(app): State<Shared>,
     asked: Asked,
@@ -53,7 +54,7 @@ fn plan(app: &AppState, asked: &Asked, bytes: &[u8]) -> Result<Plan, Problem> {
     import::prepare(&app.node, asked.caller()?.member, list)
 }
 
-/// The list of the body: a file as people save it, or a part of one that was read before.
+/// Parses the body as a list: either an uploaded file or a JSON part from a preview.
 fn list(asked: &Asked, bytes: &[u8]) -> Result<List, Problem> {
     let list = if ask::require_json(asked).is_ok() {
         ask::json::<Part>(asked, bytes)?.into_list()
@@ -78,5 +79,5 @@ fn options(asked: &Asked) -> Result<Options, Problem> {
     })
 }
 
-/// The most rows of one preview.
+/// Maximum number of rows in a preview.
 const MOST_ROWS: usize = 1_000;

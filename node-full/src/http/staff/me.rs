@@ -7,12 +7,12 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// Who the token says that its bearer is.
+/// Returns the caller's identity.
 pub(in crate::http) async fn me(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     Ok(answer::json(&members::describe_caller(&app.node, asked.caller()?)?))
 }
 
-/// The members, by number.
+/// Lists the members by number.
 pub(in crate::http) async fn members(State(app): State<Shared>) -> Result<Response, Problem> {
     Ok(answer::json(&members::list(&app.node)?))
 }

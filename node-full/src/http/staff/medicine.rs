@@ -11,7 +11,8 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
-/// Products whose names, initials, codes, holder or ATC code have the words of `q`; all without it.
+/// Finds products whose names, initials, codes, holder or ATC code contain the words of `q`. Returns all products
+/// without `q`.
 pub(in crate::http) async fn find(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     if let Some(codes) = asked.text("codes") {
         return Ok(answer::json(&medicines::by_codes(&app.node, codes)?));

@@ -1,7 +1,7 @@
 //! Members and their keys: admitting, roles, suspending; registering, rotating and revoking keys.
 //!
-//! What changes regulators, and what is final for others, needs the validators' approval (`docs/EVENTS.md`, kinds 100 to
-//! 203). With `approval=request` a call answers the request that they sign, and changes nothing.
+//! Changes to regulators, and irreversible changes to other members, need the validators' approval (`docs/EVENTS.md`,
+//! kinds 100 to 203). With `approval=request`, an endpoint changes nothing and returns the request for them to sign.
 
 use crate::{
     api::problem::Problem,
@@ -26,7 +26,7 @@ pub(in crate::http) async fn admit(State(app): State<Shared>, asked: Asked, byte
     Ok(respond(members::admit(&app, &ask::call(&asked)?, request, asked.text("approval")).await?))
 }
 
-/// Changes a member: its information, its roles, whether it is suspended.
+/// Changes a member's details, roles or status.
 pub(in crate::http) async fn change(
     State(app): State<Shared>,
     Path(member): Path<String>,

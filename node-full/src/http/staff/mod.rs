@@ -1,4 +1,4 @@
-//! What people and programs with a token do.
+//! Endpoints that require a token.
 
 pub(super) mod alert;
 pub(super) mod approval;

@@ -1,4 +1,4 @@
-//! What was given out or set aside while no quorum answered.
+//! Events queued while no quorum was reachable.
 
 use crate::{
     api::problem::Problem,
@@ -7,7 +7,7 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// What the caller's member gave out or set aside that the ledger does not have yet.
+/// Lists the packs that the caller's member dispensed or set aside and that the ledger does not have yet.
 pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     Ok(answer::json(&events::pending(&app, asked.caller()?.member)?))
 }

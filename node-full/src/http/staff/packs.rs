@@ -1,4 +1,4 @@
-//! Calls that do something to packs and units: an array of scans in, one answer for each out.
+//! Actions on packs and units. Each takes an array of scans and returns one result per scan.
 
 use crate::{
     api::{
@@ -31,7 +31,7 @@ use medproof_rules::{Rule, body::number};
 use serde_json::{Map, Value, json};
 use tokio::task::block_in_place;
 
-/// Does `kind` to every item of the body, leaving out those that cannot be.
+/// Applies the action `kind` to every item in the body, skipping those that are refused.
 pub(in crate::http) async fn act(
     kind: EventKind,
     State(app): State<Shared>,
@@ -77,7 +77,7 @@ fn answer(asked: &Asked, kind: EventKind, Done { acted, left_out }: Done) -> Res
     response
 }
 
-/// What became of the call: where it stands on the ledger, or that it waits.
+/// Builds the result with the event's position on the ledger, or marks it as pending.
 fn done(acted: &Acted, kind: EventKind, items: Vec<ItemDone>) -> PacksDone {
     let done = |event| PacksDone { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };
     match acted {

@@ -1,4 +1,4 @@
-//! Recalls and other measures against lots and products, and whom they reach.
+//! Recalls and other restrictions on lots and products, and their impact.
 
 use crate::{
     api::problem::Problem,
@@ -11,7 +11,7 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
-/// Takes a measure.
+/// Imposes or lifts a restriction.
 pub(in crate::http) async fn measure(
     State(app): State<Shared>,
     asked: Asked,
@@ -21,12 +21,13 @@ pub(in crate::http) async fn measure(
     Ok(answer::with_status(StatusCode::CREATED, &recalls::apply(&app, &ask::call(&asked)?, &request).await?))
 }
 
-/// What is in force.
+/// Lists the restrictions in force.
 pub(in crate::http) async fn list(State(app): State<Shared>) -> Result<Response, Problem> {
     Ok(answer::json(&recalls::in_force(&app.node)?))
 }
 
-/// Who has how many packs of a product or lot. The regulator and the issuer see all; others what they have.
+/// Returns pack counts by member for a product or lot. The regulator and the issuer see all members; others see only
+/// their own.
 pub(in crate::http) async fn impact(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let product = ask::product(asked.text("product").ok_or_else(|| parameter("product"))?)?;
     let lot = asked.text("lot").map(ask::lot).transpose()?;

@@ -1,7 +1,7 @@
 //! Trades: orders, confirmations, sales, despatch advices, deliveries, discrepancies.
 //!
-//! The ledger holds a step's id, which step it follows, the other party, and a commitment to its document. The
-//! document, with its lines and volumes, stays with those who have it.
+//! The ledger holds a step's id, its predecessor, the counterparty and a commitment to its document. The document
+//! itself, with its lines and volumes, stays off the ledger.
 
 use crate::{
     api::problem::Problem,
@@ -15,15 +15,15 @@ use crate::{
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_core::log::LeafIndex;
 
-/// Takes a step of a trade: keeps its document and puts its commitment on the ledger.
+/// Records a trade step: stores its document and puts a commitment to it on the ledger.
 pub(in crate::http) async fn step(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
     let request = ask::json_with_names(&asked, &bytes)?;
     Ok(answer::with_status(StatusCode::CREATED, &trade::record_step(&app, &ask::call(&asked)?, &request).await?))
 }
 
-/// The steps that the caller's member took or that name it, newest first, with the documents that this node has: at most
-/// `most`, from before the event `before`. With `awaited`, only despatches that nobody said arrived; with `unsent`, only
-/// orders for which nothing was sent.
+/// Lists the trade steps that involve the caller's member, newest first, with the documents that this node has. `most`
+/// and `before` select the page. `awaited` returns only despatches with no reported delivery, and `unsent` only orders
+/// with no shipment.
 pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
     let member = asked.caller()?.member;
     let before = asked.optional("before")?.map_or(LeafIndex(u64::MAX), LeafIndex);

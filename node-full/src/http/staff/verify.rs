@@ -1,4 +1,4 @@
-//! Verdicts for programs that cannot verify themselves.
+//! Verdicts for clients that cannot verify proofs themselves.
 
 use crate::{
     api::{code::Code, packs::PackItem, problem::Problem},
@@ -11,7 +11,7 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, response::Response};
 
-/// A verdict about each scan of the body, for the purpose that the query names: `dispenser` unless it says otherwise.
+/// Returns a verdict for each scan in the body. The `purpose` parameter defaults to `dispenser`.
 pub(in crate::http) async fn verify(
     State(app): State<Shared>,
     asked: Asked,

@@ -1,4 +1,4 @@
-//! Blocks on their way into the archive, and out of it into a ledger.
+//! Writing blocks to the archive, and replaying them into a ledger.
 
 use super::{
     Archive, SENT_TABLE,
@@ -13,7 +13,8 @@ use medproof_core::{certificate::Certificate, header::Height};
 use medproof_store::{Row, Store, View};
 
 impl Archive {
-    /// A writer stores the blocks and full tiles that the archive lacks; a reader notes which blocks it has. Gives the last.
+    /// On a writer, stores the blocks and full tiles that the archive lacks; on a reader, records which blocks it has.
+    /// Returns the last archived height.
     pub fn catch_up(&self, store: &Store) -> Result<Height> {
         let newest = tip(&store.view())?.height().0;
         loop {
@@ -62,7 +63,8 @@ impl Archive {
         self.get(&name)?.map(read).transpose()
     }
 
-    /// The span of a segment whose blocks are those of `view`, as far as that has them. Certificates may have other signers.
+    /// Checks a segment's blocks against those that `view` has, and returns its span. Certificates may have different
+    /// signers.
     pub(super) fn compared(&self, view: &View, first: u64, blocks: &[(Block, Certificate)]) -> Result<Span> {
         for (block, _) in blocks {
             let own = chain::decided(view, block.header.height())?;
@@ -73,7 +75,8 @@ impl Archive {
         Ok(Span { first, last: first + blocks.len() as u64 - 1 })
     }
 
-    /// Whoever stores a segment first says where it ends: another writer, or this one before a crash.
+    /// Stores or reads the segment that starts at `first`. If it already exists, written by another node or before a
+    /// crash, its end is kept.
     fn next_segment(&self, view: &View, first: u64) -> Result<Option<Span>> {
         if self.writes() {
             let (span, bytes) = segment::write(view, first)?;
@@ -98,7 +101,7 @@ impl Archive {
         Ok(())
     }
 
-    /// Tells the archive's end from a hole in it.
+    /// Fails if the missing segment at `first` is a gap and not the end of the archive.
     fn require_end(&self, first: u64) -> Result {
         let name = segment::name(first);
         if !self.objects.list("blocks", &name)?.is_empty() && self.objects.get(&name)?.is_none() {

@@ -8,7 +8,7 @@
 //! | `epcis/NODE/EVENT` | one EPCIS event | that node's `keys/store.key` |
 //! | `log/tile/…`, `log/checkpoint` | the public log (C2SP tlog-tiles) | nothing |
 //!
-//! Only `log/checkpoint` is ever written over.
+//! Only `log/checkpoint` is ever overwritten.
 
 mod blocks;
 mod moving;
@@ -32,18 +32,18 @@ use std::sync::{Arc, Mutex};
 
 /// The archive of one chain.
 pub struct Archive {
-    /// Where it is.
+    /// The object storage.
     pub objects: Objects,
     pub(crate) settings: config::Objects,
     pub(crate) lag: Lag,
     folder: Folder,
     chain_id: Digest,
-    /// The events that were fetched last: most readers go through them in order.
+    /// The most recently fetched segment, cached because most readers go through events in order.
     fetched: Mutex<Option<Arc<moving::Fetched>>>,
 }
 
 impl Archive {
-    /// Checks the settings. It calls no server yet.
+    /// Validates the settings without contacting the server.
     pub fn new(settings: &config::Objects, folder: &Folder, chain_id: Digest) -> Result<Self> {
         let (objects, lag) = (Objects::new(settings)?, Lag::new(NAME, settings.pause()));
         Ok(Self {
@@ -56,7 +56,7 @@ impl Archive {
         })
     }
 
-    /// The archive's id, if this node can open it. A writer begins one where there is none.
+    /// Returns the archive's id if this node can open it. A writer creates the archive if there is none.
     pub fn id(&self) -> Result<Vec<u8>> {
         if self.writes() && self.objects.get(ID)?.is_none() {
             keyring::secret_or_new(&self.folder, KEY)?;
@@ -69,16 +69,16 @@ impl Archive {
         Ok(id)
     }
 
-    /// Refuses a place without an archive, such as a mistyped one.
+    /// Fails if there is no archive at the location, for example because it is mistyped.
     pub(crate) fn require_begun(&self) -> Result {
         self.require(ID).map(drop)
     }
 
-    /// Makes sure that what `store` remembers of the archive still holds. Call it first, and after each fault.
+    /// Checks that the archive state recorded in `store` is still valid. Call this first, and again after every error.
     pub fn connect(&self, store: &Store) -> Result {
         let (id, view) = (self.id()?, store.view());
         if view.row(ID_TABLE, ID.as_bytes())?.as_ref() != Some(&id) {
-            // The moved events are in the former archive alone.
+            // Events that were moved out exist only in the previous archive.
             if view.moved_before().0 > 0 {
                 return Err(self.objects.fault(Code::NodeObjectsDiffers, ID));
             }

@@ -1,4 +1,4 @@
-//! Old events about packs leave the node's disk, and come back from the archive when somebody asks for one.
+//! Offloads old pack events from the node's disk, and fetches them from the archive on demand.
 
 use super::{
     Archive, NAME,
@@ -24,7 +24,8 @@ pub(super) struct Fetched {
     blocks: Vec<Vec<Event>>,
 }
 
-/// Whether an event may leave. Members, recalls, trades and opened boxes stay: everyday answers read those of any age.
+/// Returns true if an event may be offloaded. Events about members, recalls, trades and opened packs stay, because
+/// routine queries read them at any age.
 pub(super) fn may_leave(event: &[u8]) -> bool {
     let Some(kind) = Event::from_bytes(event).ok().and_then(|event| kind::find(event.head().kind)) else {
         return false;
@@ -86,7 +87,7 @@ impl RemoteEvents for Archive {
     }
 }
 
-/// New blocks must not wait until years of old ones have left.
+/// Maximum number of segments offloaded per round, so that a backlog does not delay new blocks.
 const SEGMENTS_A_ROUND: usize = 200;
 
 const DAY_MS: u64 = 86_400_000;

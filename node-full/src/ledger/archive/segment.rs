@@ -1,7 +1,7 @@
-//! Blocks that follow each other, as one object; and the ledger's list of those objects.
+//! Segments, which store consecutive blocks as one object, and the ledger's list of them.
 //!
 //! ```text
-//! segment = for each block: header ‖ certificate ‖ body, each behind its length u32
+//! segment = for each block: header ‖ certificate ‖ body, each prefixed with its length u32
 //! row     = first height u64 → last height u64
 //! ```
 
@@ -26,7 +26,7 @@ pub(super) struct Span {
 }
 
 impl Span {
-    /// The last known segment that begins at `height` or before.
+    /// Returns the last known segment that starts at or before `height`.
     pub(super) fn up_to(view: &View, height: u64) -> Result<Option<Self>> {
         let range = RowRange {
             from: Bound::Unbounded,
@@ -46,12 +46,12 @@ impl Span {
     }
 }
 
-/// The last block that the archive is known to have.
+/// Returns the height of the last block known to be archived.
 pub(super) fn stored(view: &View) -> Result<u64> {
     Ok(Span::up_to(view, u64::MAX)?.map_or(0, |span| span.last))
 }
 
-/// The size of the log after a block of `view`.
+/// Returns the size of the log after the block at `height`.
 pub(super) fn log_size(view: &View, height: u64) -> Result<u64> {
     Ok(view.block_entries(Height(height))?.unwrap_or_default().end)
 }
@@ -60,7 +60,7 @@ pub(super) fn name(first: u64) -> String {
     format!("blocks/{first:020}")
 }
 
-/// A segment from the block `first` on, which `view` has.
+/// Encodes a segment that starts at block `first`, which `view` must have.
 pub(super) fn write(view: &View, first: u64) -> Result<(Span, Vec<u8>)> {
     let (mut bytes, mut next) = (Vec::new(), first);
     while bytes.len() < FULL_BYTES
@@ -74,7 +74,7 @@ pub(super) fn write(view: &View, first: u64) -> Result<(Span, Vec<u8>)> {
     Ok((Span { first, last: next - 1 }, bytes))
 }
 
-/// `None` unless `bytes` hold one or more blocks in order, from `first` on.
+/// Decodes a segment. Returns `None` unless `bytes` hold one or more consecutive blocks starting at `first`.
 pub(super) fn read(bytes: &[u8], first: u64) -> Option<Vec<(Block, Certificate)>> {
     let (mut reader, mut blocks) = (Reader::new(bytes), Vec::new());
     while blocks.is_empty() || !reader.rest().is_empty() {
@@ -88,5 +88,5 @@ pub(super) fn read(bytes: &[u8], first: u64) -> Option<Vec<(Block, Certificate)>
 
 pub(super) const TABLE: &str = "archive-blocks";
 
-/// A segment of this size takes no further block. One old event costs a node its whole segment.
+/// The size at which a segment is closed. It is small because fetching one old event downloads its whole segment.
 const FULL_BYTES: usize = 1 << 20;

@@ -1,8 +1,8 @@
-//! The ledger after one block, for a new node that does not want to execute all before it.
+//! Snapshots of the ledger at one block, which spare a new node from executing all earlier blocks.
 //!
-//! The validators' certificates cover its headers, log and state, and the new node checks them from its own genesis on. No
-//! certificate covers the index: for that the new node trusts whoever holds `keys/objects.key`. A node's own rows, such as
-//! patients and accounts, are never in a snapshot.
+//! The validators' certificates cover a snapshot's headers, log and state, and the new node checks them from its own
+//! genesis. No certificate covers the index, so for that the node trusts the holders of `keys/objects.key`. A node's
+//! own rows, such as patients and accounts, are never in a snapshot.
 
 use super::{Archive, ID_TABLE, moving::may_leave, segment};
 use crate::{
@@ -21,19 +21,19 @@ use medproof_core::{header::Height, log::LeafIndex};
 use medproof_store::{Options, STORE_VERSION, Store, StoreError, StoreKey, StoreVersion, named_table};
 use serde::{Deserialize, Serialize};
 
-/// Stored last: without it there is no snapshot.
+/// The list of a snapshot's parts. It is written last, so a snapshot exists only once it is complete.
 #[derive(Deserialize, Serialize)]
 struct Manifest {
     /// The version of the store whose tables the parts hold.
     version: u16,
-    /// Events about packs before this place are in the archive's blocks alone.
+    /// Pack events before this log index are stored only in the archive's blocks.
     moved_before: u64,
     /// The table and the object of each part.
     parts: Vec<(String, String)>,
 }
 
 impl Archive {
-    /// Stores a snapshot of the newest block, unless there is one, and gives its height.
+    /// Stores a snapshot of the newest block, unless one exists, and returns its height.
     pub fn snapshot(&self, store: &Store, progress: &mut dyn FnMut(u64)) -> Result<Height> {
         self.connect(store)?;
         self.catch_up(store)?;
@@ -43,7 +43,7 @@ impl Archive {
         if self.get(&name)?.is_some() {
             return Ok(height);
         }
-        // Two tries at one height differ in their certificates and lists of segments.
+        // Use a random suffix, because two attempts at one height can differ in their certificates and segment lists.
         let place = format!("parts/{:020}-{}", height.0, keyring::readable(10)?);
         let (moved_before, mut parts) = (segment::log_size(&view, segment::stored(&view)?)?, Vec::new());
         let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !may_leave(event);
@@ -61,9 +61,10 @@ impl Archive {
         Ok(height)
     }
 
-    /// Brings a closed ledger without blocks to the newest snapshot, and gives its height. Leaves any other ledger alone.
+    /// Restores the newest snapshot into a closed ledger that has no blocks, and returns its height. Leaves any other
+    /// ledger unchanged.
     pub fn begin_from_snapshot(&self, key: &StoreKey, wants_items: bool) -> Result<Option<Height>> {
-        // Open until the end, so that no node starts on it meanwhile.
+        // Hold the old store open until the end, so that no node can start on it in the meantime.
         let old = Store::open(&self.folder.store(), key, &Options::default())?;
         let genesis = tip(&old.view())?.clone();
         let newest = self.objects.list(FOLDER, "")?.pop();
@@ -91,7 +92,7 @@ impl Archive {
         }
         for (table, part) in &manifest.parts {
             match named_table(table) {
-                // Whoever made it must not give this node accounts of their own.
+                // Reject private tables, so that a snapshot's author cannot inject accounts into this node.
                 Some(named) if !shared_tables().contains(&named) => {
                     return Err(self.objects.fault(Code::NodeObjectsDiffers, name));
                 }

@@ -9,7 +9,8 @@ use medproof_store::View;
 use std::ops::Range;
 
 impl Archive {
-    /// Stores the partial tiles of a log of `size` entries, and then its checkpoint. Waits while full tiles are missing.
+    /// Stores the partial tiles of a log of `size` entries, and then its checkpoint. Returns false if the full tiles
+    /// are not stored yet.
     pub(crate) fn publish(&self, view: &View, size: u64, checkpoint: String) -> Result<bool> {
         if size > super::segment::log_size(view, super::segment::stored(view)?)? {
             return Ok(false);
@@ -39,7 +40,7 @@ impl Archive {
     }
 }
 
-/// How many hashes a level has in a log of `size` entries.
+/// Returns the number of hashes at `level` in a log of `size` entries.
 const fn hashes(size: u64, level: u8) -> u64 {
     size >> (8 * level)
 }

@@ -1,4 +1,4 @@
-//! What consensus asks of the chain.
+//! The ledger's implementation of the consensus engine's `Chain` trait.
 
 use super::{Candidate, Ledger, require_known_rules, signing_set, tip};
 use crate::{
@@ -55,20 +55,21 @@ impl Chain for Ledger {
                 return;
             }
             match tokio::task::block_in_place(|| self.build(Round(0))) {
-                // Only refusals, which were answered: nothing to propose.
+                // All events were refused and their senders notified, so there is nothing to propose.
                 Ok(candidate) if candidate.events.is_empty() => {}
                 Ok(candidate) if candidate.header.height() == height => {
                     self.remember(candidate);
                     return;
                 }
-                // What is wrong shows when the block is asked for.
+                // Any error will surface in `propose`.
                 _ => return,
             }
         }
     }
 
     async fn propose(&self, height: Height, round: Round) -> std::result::Result<Block, ChainError> {
-        // A block that the others would refuse as too old is made anew: where nobody has another, no round could end.
+        // Rebuild a block that the others would reject as too old. Otherwise, if no validator had a newer one, no round
+        // could finish.
         let now = self.clock.now().0;
         let is_fresh = |header: &Header| now.abs_diff(header.time().0) <= CLOCK_BOUND_MS / 2;
         let is_known = |known: &&Candidate| known.header.height() == height && is_fresh(&known.header);
@@ -127,7 +128,7 @@ impl Chain for Ledger {
         let Ok(events) = crate::ledger::block::split(&message) else { return };
         let bundle = Bundle::new(events);
         if !self.pool().holds(&bundle) && tokio::task::block_in_place(|| self.is_from_members(bundle.events())) {
-            // A full pool drops what others spread; its sender spreads it again.
+            // A full pool drops gossiped events; the sender will broadcast them again.
             let _ = self.pool().add(bundle);
         }
     }
@@ -166,8 +167,8 @@ impl Ledger {
         }
     }
 
-    /// Whether the ledger knows the keys that signed these events, and has none of them yet. What nobody signed takes no
-    /// room among what waits.
+    /// Returns true if all events are signed by registered keys and none is on the ledger yet. This keeps forged events
+    /// out of the pool.
     fn is_from_members(&self, events: &[Event]) -> bool {
         let view = self.view();
         let index = Index::new(&view);
@@ -179,7 +180,7 @@ impl Ledger {
         })
     }
 
-    /// How long the newest block may still be the newest, if nothing happens.
+    /// Returns the time until the next heartbeat block is due.
     fn until_heartbeat(&self) -> Duration {
         let newest = self.tip.borrow().time().0;
         let heartbeat =
@@ -192,13 +193,13 @@ fn block_of(candidate: &Candidate) -> Block {
     Block { header: candidate.header.clone(), body: candidate.body.clone().into() }
 }
 
-/// From this block on the node's own file has every event.
+/// Returns the first height from which the local store has every event.
 pub(crate) fn first_whole(view: &View) -> Result<Height> {
     let Some(last) = view.moved_before().0.checked_sub(1) else { return Ok(Height(1)) };
     Ok(Height(view.height_of(LeafIndex(last))?.map_or(1, |height| height.0 + 1)))
 }
 
-/// A block as it was decided.
+/// Loads a decided block with its certificate and validator set.
 pub(crate) fn decided(view: &View, height: Height) -> Result<Option<Decided>> {
     let (Some(header), Some(certificate)) = (view.header(height)?, view.certificate(height)?) else { return Ok(None) };
     let Some(set) = view.set(header.set_hash())? else { return Ok(None) };
@@ -211,12 +212,12 @@ pub(crate) fn decided(view: &View, height: Height) -> Result<Option<Decided>> {
     Ok(Some(Decided { block: Block { header, body: body.into() }, certificate, set }))
 }
 
-/// A block as [`Ledger::keep`] wrote it: header ‖ body.
+/// Decodes a block written by [`Ledger::keep`]: header ‖ body.
 fn read_kept(kept: &Undecided) -> Option<Kept> {
     let mut reader = Reader::new(&kept.bytes);
     let header = Header::from_bytes(reader.bytes16(0..=1_024).ok()?).ok()?;
     Some(Kept { round: Round(kept.round), block: Block { header, body: reader.rest().to_vec().into() } })
 }
 
-/// Where the parameters cannot be read.
+/// The fallback if the parameters cannot be read.
 const DEFAULT_HEARTBEAT_MS: u64 = 60_000;

@@ -27,7 +27,7 @@ use medproof_rules::{
 use medproof_store::{LogTail, Staged, Store, StoreError, View};
 use std::time::{Duration, Instant};
 
-/// A block with everything that committing it needs.
+/// A block with everything needed to commit it.
 #[derive(Debug)]
 pub(crate) struct Candidate {
     pub(crate) header: Header,
@@ -39,10 +39,10 @@ pub(crate) struct Candidate {
     pub(crate) refused: Vec<RefusedBundle>,
 }
 
-/// A bundle's name, the place of the event that the rules refused, and why.
+/// A bundle's name, the index of the event that the rules refused, and the reason.
 pub(crate) type RefusedBundle = (Digest, usize, Fault);
 
-/// What executing events gave.
+/// The result of executing events.
 struct Executed {
     events: Vec<Event>,
     applied: Vec<Applied>,
@@ -51,20 +51,20 @@ struct Executed {
 }
 
 impl Candidate {
-    /// A block on top of `view`'s newest, of the bundles that the rules accept at `time`: as many as others have the time
-    /// to execute as well before they give the round up.
+    /// Builds the next block from the bundles that the rules accept at `time`. It includes only as many as the other
+    /// validators can execute before the round times out.
     pub(crate) fn build(store: &Store, view: &View, bundles: &[Bundle], time: UnixMillis) -> Result<Self> {
         let executed = execute(view, bundles, time, &Limits::of(view)?)?;
         Self::seal(store, view, executed, time)
     }
 
-    /// Whether the rules refuse a bundle on top of `view` at `time`, and what; or whether this node, of several, does not get it
-    /// into a block in time.
+    /// Dry-runs a bundle on `view` at `time` and returns any refusal. With several validators, a bundle that is too
+    /// slow to execute is also refused.
     pub(crate) fn refused(view: &View, bundle: &Bundle, time: UnixMillis) -> Result<Vec<RefusedBundle>> {
         execute(view, std::slice::from_ref(bundle), time, &Limits::of(view)?).map(|executed| executed.refused)
     }
 
-    /// The block of another validator, executed; `None` if it is not what its header says.
+    /// Executes another validator's block. Returns `None` if the result does not match its header.
     pub(crate) fn execute(store: &Store, view: &View, header: &Header, body: &[u8]) -> Result<Option<Self>> {
         let Ok(events) = block::split(body) else { return Ok(None) };
         let executed = execute(view, &[Bundle::new(events)], header.time(), &Limits::NONE)?;
@@ -75,8 +75,8 @@ impl Candidate {
         Ok((candidate.header == *header).then_some(candidate))
     }
 
-    /// The version of the rules that a block sets, if that version alone is why the rules refuse it. They check the
-    /// validators' approval first, so no single node can make this up.
+    /// Returns the rules version that a block sets, if that version is the only reason why the rules refuse it. The
+    /// rules check the validators' approval first, so a single node cannot forge this.
     pub(crate) fn approved_rules(view: &View, header: &Header, body: &[u8]) -> Result<Option<u32>> {
         let bundle = Bundle::new(block::split(body).unwrap_or_default());
         let refused = execute(view, std::slice::from_ref(&bundle), header.time(), &Limits::NONE)?.refused.pop();
@@ -126,19 +126,19 @@ impl Candidate {
     }
 }
 
-/// How much a block of this node's may hold.
+/// Limits on a block that this node builds.
 struct Limits {
-    /// No bundle but the first is begun after that.
+    /// The deadline for starting any bundle but the first.
     begin: Option<Instant>,
-    /// None is gone on with after that. What takes longer by itself would be too old for the other validators each time,
-    /// and nothing behind it would get its turn.
+    /// The deadline for finishing a bundle. A slower one would always be too old for the other validators, and would
+    /// block everything queued after it.
     end: Option<Instant>,
-    /// No bundle but the first is begun after so many leaves.
+    /// The number of leaves after which no bundle but the first is started.
     leaves: usize,
 }
 
 impl Limits {
-    /// Those of a block that others made: how fast this node is decides nothing.
+    /// No limits, for other validators' blocks: their validity must not depend on this node's speed.
     const NONE: Self = Self { begin: None, end: None, leaves: usize::MAX };
 
     fn of(view: &View) -> Result<Self> {
@@ -149,13 +149,13 @@ impl Limits {
         Ok(Self { begin: Some(now + TIME), end: Some(now + MOST_TIME), leaves: LEAVES })
     }
 
-    /// Whether nothing more is begun, where `leaves` were read or written.
+    /// Returns true if no further bundle may start, given that `leaves` have been read or written.
     fn are_reached(&self, leaves: usize) -> bool {
         leaves > self.leaves || is_over(self.begin)
     }
 }
 
-/// Whether one validator decides by itself: then nobody waits for its blocks.
+/// Returns true if there is only one validator, so that no other node waits for its blocks.
 pub(crate) fn is_alone(view: &View) -> Result<bool> {
     Ok(signing_set(view)?.validators().len() == 1)
 }
@@ -164,7 +164,7 @@ fn is_over(deadline: Option<Instant>) -> bool {
     deadline.is_some_and(|deadline| Instant::now() > deadline)
 }
 
-/// Executes bundles one after another; a refused one changes nothing and stops nobody.
+/// Executes bundles in order. A refused bundle changes nothing and does not affect the others.
 fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -> Result<Executed> {
     let state = ViewState(view);
     let mut executor = Executor::new(*chain_id(view), &state, time);
@@ -175,7 +175,7 @@ fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -
         }
         match executor.apply_all_while(bundle.events(), || !is_over(limits.end)) {
             Ok(None) if number == 0 => refused.push((*bundle.name(), 0, Fault::new(Code::NodeCaptureBlock))),
-            // It may be the first of the next block.
+            // It can still be the first bundle of the next block.
             Ok(None) => break,
             Ok(Some(effects)) => {
                 applied.extend(effects);
@@ -188,7 +188,7 @@ fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -
     Ok(Executed { events, applied, refused, changes: executor.finish() })
 }
 
-/// Why the state could not be read: the store's own words, where it was the store.
+/// Converts a state read error, preserving the store's own error if there is one.
 fn unread(cause: &ReadError) -> Fault {
     let store = match cause {
         ReadError::Store(cause) => cause.downcast_ref::<StoreError>(),
@@ -197,7 +197,7 @@ fn unread(cause: &ReadError) -> Fault {
     store.map_or_else(|| Fault::new(Code::NodeStore).with("cause", cause), |cause| cause.clone().into())
 }
 
-/// The log with the entries of a block.
+/// Returns the log with a block's entries appended.
 fn appended(view: &View, applied: &[Applied]) -> Result<LogTail> {
     let entries: Vec<Vec<u8>> = applied.iter().map(|applied| applied.entry.to_wire()).collect();
     Ok(view.log_tail()?.append(entries.iter().map(Vec::as_slice))?)
@@ -207,15 +207,15 @@ fn decoded(value: Option<Vec<u8>>) -> Option<Leaf> {
     Leaf::from_value(&value?).ok()
 }
 
-/// How long events are executed for a block where there is one validator.
+/// The execution time budget for a block with a single validator.
 const TIME_ALONE: Duration = Duration::from_secs(2);
 
-/// How long where there are several. They wait three seconds for a block, its way and its execution included, and hashing
-/// takes several times as long as the rules.
+/// The budget with several validators. They wait three seconds for a block, including transfer and execution, and
+/// hashing takes several times as long as the rules.
 const TIME: Duration = Duration::from_millis(400);
 
-/// How long a single bundle may take there.
+/// Maximum execution time of a single bundle with several validators.
 const MOST_TIME: Duration = Duration::from_secs(2);
 
-/// After so many leaves a block for several validators is full: about a second of hashing.
+/// The number of leaves that fills a block with several validators: about a second of hashing.
 pub(crate) const LEAVES: usize = 30_000;

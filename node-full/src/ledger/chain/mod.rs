@@ -1,4 +1,4 @@
-//! The chain of this node: its store, what waits for a block, and what it answers to consensus.
+//! This node's chain: its store, its pool of pending events and its interface to consensus.
 //!
 //! ```text
 //! author ─► pool ─► ready ─► propose ─► consensus ─► decided ─► store, in one transaction ─► tip
@@ -56,14 +56,14 @@ pub struct Ledger {
     postgres: Option<ServerRole>,
     pool: Pool,
     peers: Mutex<Peers>,
-    /// Executed blocks of the height to decide next, by header hash.
+    /// The executed blocks for the next height, by header hash.
     candidates: Mutex<HashMap<Digest, Candidate>>,
     /// The newest header.
     tip: watch::Sender<Header>,
 }
 
 impl Ledger {
-    /// The chain in `store`. Its role at PostgreSQL says what it keeps beside each block.
+    /// Opens the chain in `store`. The PostgreSQL role determines which rows are stored with each block.
     pub fn new(store: Store, clock: Clock, postgres: Option<ServerRole>) -> Result<Self> {
         let header = tip(&store.view())?.clone();
         let (chain_id, tip) = (*header.chain_id(), watch::Sender::new(header));
@@ -79,37 +79,37 @@ impl Ledger {
         })
     }
 
-    /// What is on disk now.
+    /// Returns a view of the committed state.
     pub fn view(&self) -> View {
         self.store.view()
     }
 
-    /// The store.
+    /// Returns the store.
     pub const fn store(&self) -> &Store {
         &self.store
     }
 
-    /// Events that wait.
+    /// Returns the pool of pending events.
     pub const fn pool(&self) -> &Pool {
         &self.pool
     }
 
-    /// What the other nodes have reported.
+    /// Returns the other nodes' latest reports.
     pub(crate) fn peers(&self) -> MutexGuard<'_, Peers> {
         self.peers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The chain's id.
+    /// Returns the chain id.
     pub const fn chain_id(&self) -> &Digest {
         &self.chain_id
     }
 
-    /// The newest header, now and whenever it changes.
+    /// Subscribes to the newest header.
     pub fn tip(&self) -> watch::Receiver<Header> {
         self.tip.subscribe()
     }
 
-    /// The chain's parameters.
+    /// Returns the chain's parameters.
     pub fn parameters(&self, view: &View) -> Result<Parameters> {
         let value = view.leaf(&Paths::new(&self.chain_id).parameters())?;
         match value.map(|value| Leaf::from_value(&value)) {
@@ -118,7 +118,7 @@ impl Ledger {
         }
     }
 
-    /// The version of the rules for the next block.
+    /// Returns the rules version for the next block.
     pub fn rules_version(&self, view: &View) -> Result<u32> {
         let value = view.leaf(&Paths::new(&self.chain_id).rules())?;
         match value.map(|value| Leaf::from_value(&value)) {
@@ -127,11 +127,10 @@ impl Ledger {
         }
     }
 
-    /// A block of what waits in the pool; answers those whose events the newest state refuses, if the
-    /// block would hold nothing else.
+    /// Builds a block from the pool. If it would be empty, the senders of refused events are notified at once.
     ///
-    /// Where there are several validators, it is half as large in each further `round`, without what is larger by itself, and
-    /// at last empty: when they are too slow for a block, the chain goes on.
+    /// With several validators, the size limit halves in each further `round`. Oversized bundles are skipped and the
+    /// block eventually becomes empty, so the chain advances even if the validators are too slow for a full block.
     fn build(&self, round: Round) -> Result<Candidate> {
         let view = self.view();
         let halves = if is_alone(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
@@ -141,7 +140,7 @@ impl Ledger {
         let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
         let mut candidate = Candidate::build(&self.store, &view, &bundles, time)?;
         if halves > 0 {
-            // What they build on may be among what was left out.
+            // The refused bundles may depend on ones that were skipped.
             candidate.refused.clear();
         }
         if candidate.events.is_empty() {
@@ -152,14 +151,15 @@ impl Ledger {
         Ok(candidate)
     }
 
-    /// Whether there are several validators, and the rules accept what has waited longest. That is reason enough to begin a
-    /// height, and spares all but the proposer the building of a block.
+    /// Returns true if there are several validators and the rules accept the oldest pending bundle. That is enough to
+    /// start a height, so only the proposer has to build a block.
     fn has_work_for_several(&self) -> Result<bool> {
         let Some(oldest) = self.pool.first(MAX_PROPOSED_BYTES, 1).pop() else { return Ok(false) };
         Ok(!is_alone(&self.view())? && self.refusal(&oldest)?.is_none())
     }
 
-    /// What the rules refuse of a bundle on the newest state: the place of its event, and why. A block may change the answer.
+    /// Checks a bundle against the newest state, and returns the index of the refused event and the reason. A later
+    /// block may change the result.
     pub fn refusal(&self, bundle: &Bundle) -> Result<Option<(usize, Fault)>> {
         let view = self.view();
         if let Some(fault) = repeats::refusal(&view, bundle)? {
@@ -170,7 +170,7 @@ impl Ledger {
         Ok(refused.map(|(_, place, refusal)| (place, refusal)))
     }
 
-    /// Tells those who wait for a bundle if the newest state refuses it.
+    /// Rechecks a bundle, and notifies its waiters if the newest state refuses it.
     pub fn reconsider(&self, bundle: &Bundle) -> Result {
         if let Some((place, refusal)) = self.refusal(bundle)? {
             self.pool.refuse(bundle.name(), place, refusal);
@@ -178,7 +178,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Keeps an executed block until one is decided; of many the newest. What is decided and not kept is executed again.
+    /// Caches an executed block until the height is decided, evicting the oldest when full. An evicted block is
+    /// executed again if it is decided.
     fn remember(&self, candidate: Candidate) {
         let mut known = self.lock();
         let oldest = known.iter().min_by_key(|(_, known)| known.header.time()).map(|(hash, _)| *hash);
@@ -188,7 +189,7 @@ impl Ledger {
         known.insert(candidate.header.hash(), candidate);
     }
 
-    /// Writes a decided block with everything that follows from it, and tells those who wait.
+    /// Writes a decided block and its derived rows, and notifies the waiters.
     fn commit(&self, candidate: Candidate, certificate: Certificate) -> Result<ValidatorSet> {
         let view = self.view();
         let first = view.log_size().0;
@@ -231,7 +232,7 @@ impl Ledger {
         signing_set(&view)
     }
 
-    /// Executes and writes the next block, if its header and its certificate hold.
+    /// Executes and writes the next block, if its header and certificate are valid.
     pub fn apply(&self, block: &Block, certificate: Certificate) -> Result<ValidatorSet> {
         let Some(candidate) = self.executed(&block.header, &block.body)? else {
             Candidate::approved_rules(&self.view(), &block.header, &block.body)?.map_or(Ok(()), require_known_rules)?;
@@ -240,7 +241,7 @@ impl Ledger {
         self.commit(candidate, certificate)
     }
 
-    /// The block with this header and body, executed now or before; `None` if it is not what its header says.
+    /// Returns the executed block, from the cache if possible. Returns `None` if the result does not match its header.
     fn executed(&self, header: &Header, body: &[u8]) -> Result<Option<Candidate>> {
         if let Some(known) = self.lock().remove(&header.hash()) {
             return Ok(Some(known));
@@ -253,7 +254,7 @@ impl Ledger {
     }
 }
 
-/// The block of height 0 with the first leaves, and `rows` beside it.
+/// Commits the genesis block with its initial leaves and `rows`.
 pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<Row>) -> Result<View> {
     let leaves = genesis.leaves().into_iter().map(|(path, leaf)| (path, Some(leaf.to_value()))).collect();
     let staged = store.stage(&store.view(), &leaves)?;
@@ -263,7 +264,7 @@ pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<Row>) -> Result<View> {
     Ok(store.commit(&block)?)
 }
 
-/// Refuses rules that this program does not know: by the old ones it would call good blocks invalid.
+/// Fails on a rules version newer than this program's, because the old rules would reject valid blocks.
 pub(crate) fn require_known_rules(version: u32) -> Result {
     if version > RULES_VERSION {
         return Err(Fault::new(Code::NodeRulesNewer).with("found", version).with("known", RULES_VERSION));
@@ -271,13 +272,13 @@ pub(crate) fn require_known_rules(version: u32) -> Result {
     Ok(())
 }
 
-/// The set that signs the next block.
+/// Returns the validator set that signs the next block.
 pub fn signing_set(view: &View) -> Result<ValidatorSet> {
     let set = view.set(tip(view)?.next_set_hash())?;
     set.ok_or_else(|| Fault::new(Code::NodeState).with("leaf", "validators"))
 }
 
-/// How far the chain is, for a validator that is not running.
+/// Returns the chain's progress, for checking a validator that is not running.
 pub fn standing(view: &View) -> Result<Standing> {
     let tip = tip(view)?;
     let next = Next { height: Height(tip.height().0 + 1), set: signing_set(view)? };
@@ -285,5 +286,5 @@ pub fn standing(view: &View) -> Result<Standing> {
     Ok(Standing { chain_id: *tip.chain_id(), next, kept })
 }
 
-/// The most executed blocks of one height that are kept: each may hold hundreds of thousands of leaves.
+/// Maximum number of cached blocks per height. Each may hold hundreds of thousands of leaves.
 const MOST_CANDIDATES: usize = 8;

@@ -1,4 +1,4 @@
-//! The ledger's file keeps the node's own rows too.
+//! Stores the node's own rows in the ledger file.
 
 use super::Ledger;
 use crate::{

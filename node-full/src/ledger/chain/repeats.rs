@@ -1,8 +1,9 @@
-//! Keeps a request from counting twice when it was signed twice.
+//! Prevents a request from taking effect twice when it was signed twice.
 //!
-//! A node that restarts forgets what it has sent, and signs the caller's retry as a new event. The first one can still arrive,
-//! from the consensus log or from another validator. The rules would accept both if the action can be repeated, such as an
-//! order or taking two tablets. So no node proposes the second. A block that has one stays valid: old chains replay.
+//! A node that restarts forgets what it has sent, and signs the caller's retry as a new event. The first one can still
+//! arrive, from the consensus log or from another validator. The rules would accept both if the action can be repeated,
+//! such as an order or dispensing two tablets, so no node proposes the second. A block that contains one remains valid,
+//! so that old chains still replay.
 
 use crate::{
     api::{
@@ -25,7 +26,7 @@ use medproof_rules::body::{Body, number};
 use medproof_store::View;
 use std::collections::HashSet;
 
-/// Returns `bundles` with one event for each request. Repeats of events on the ledger leave `pool`.
+/// Returns `bundles` with at most one event per request. Duplicates of committed events are removed from `pool`.
 pub(super) fn left_out(view: &View, pool: &Pool, bundles: Vec<Bundle>) -> Result<Vec<Bundle>> {
     let (mut requests, mut kept) = (HashSet::new(), Vec::new());
     for bundle in bundles {
@@ -41,7 +42,8 @@ pub(super) fn left_out(view: &View, pool: &Pool, bundles: Vec<Bundle>) -> Result
 /// Refuses an event if the ledger has another that does the same for the same request.
 pub(super) fn refusal(view: &View, bundle: &Bundle) -> Result<Option<Fault>> {
     let (Some((member, request)), [event]) = (request(bundle), bundle.events()) else { return Ok(None) };
-    // Consensus never waits for object storage. An event that is only there is old, and the retry finds it before signing.
+    // Consensus never waits for object storage. An event that exists only there is old, so the retry finds it before
+    // signing.
     let first = Index::new(view).of_call(member, &request)?.map(|index| view.own_event(index)).transpose()?.flatten();
     let first = first.and_then(|bytes| Event::from_bytes(&bytes).ok());
     Ok(first.filter(|first| first != event && is_repeat(first, event)).map(|_| Fault::new(Code::RequestKeyReused)))
@@ -69,7 +71,7 @@ fn shares_item(first: &Event, second: &Event) -> bool {
 fn request(bundle: &Bundle) -> Option<(MemberId, Digest)> {
     let [event] = bundle.events() else { return None };
     let (head, (id, rest)) = (event.head(), event.body().split_first_chunk()?);
-    // Events of EPCIS documents have a lane of their own, where a retry takes the same number.
+    // Events from EPCIS documents have their own lane, in which a retry gets the same counter.
     let is_captured = rest.first() != Some(&0) && !is_trade(head.kind);
     let is_covered = !is_captured && !REGISTRATIONS.contains(&head.kind) && Digest(*id) != Digest::ZERO;
     is_covered.then_some((head.member, Digest(*id)))
@@ -79,5 +81,6 @@ fn is_trade(kind: EventKind) -> bool {
     (number::ORDER.0..=number::DISCREPANCY.0).contains(&kind.0)
 }
 
-/// The rules refuse these the second time, and a list may be imported again after its packs were taken back.
+/// Kinds exempt from deduplication: the rules already refuse a repeat, and a list may be imported again after its packs
+/// were deregistered.
 const REGISTRATIONS: [EventKind; 3] = [number::PRODUCT_REGISTER, number::LOT_RELEASE, number::PACK_REGISTER];

@@ -1,4 +1,4 @@
-//! `config.toml`: what an operator may set. Every field has a default.
+//! `config.toml`: the operator's settings. Every field has a default.
 
 mod servers;
 mod timeouts;
@@ -21,29 +21,29 @@ use std::{net::SocketAddr, path::PathBuf};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// For whom the node signs events.
+    /// The member that the node signs events for.
     pub member: Member,
-    /// The interface for programs and pages.
+    /// The HTTP API and web pages.
     pub api: Api,
-    /// The other validators.
+    /// The consensus network.
     pub consensus: Consensus,
-    /// The file with blocks and state.
+    /// The ledger file.
     pub store: Store,
     /// Patients' records.
     pub records: Records,
     /// The member's own login service.
     #[serde(skip_serializing_if = "Login::is_default")]
     pub login: Login,
-    /// Who cosigns the log's checkpoints.
+    /// The witnesses that cosign the log's checkpoints.
     #[serde(rename = "witness", skip_serializing_if = "Vec::is_empty")]
     pub witnesses: Vec<Witness>,
-    /// The database for reports and questions.
+    /// The database for reports and queries.
     pub postgres: Option<Postgres>,
     /// The object storage for blocks, tiles, snapshots and EPCIS events.
     pub objects: Option<Objects>,
 }
 
-/// A witness that speaks C2SP tlog-witness.
+/// A witness that implements C2SP tlog-witness.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Witness {
@@ -53,7 +53,7 @@ pub struct Witness {
     pub key: String,
 }
 
-/// For whom the node signs events.
+/// The member that the node signs events for.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Member {
@@ -61,37 +61,37 @@ pub struct Member {
     pub number: u32,
     /// The lane of this system, below 16,384; two systems with one key need two lanes.
     pub lane: u16,
-    /// The site written into events: a GLN as a number, or one from 10^13 on of the member's own.
+    /// The site recorded in events: a GLN as a number, or a member-defined number of at least 10^13.
     pub site: u64,
 }
 
-/// The interface for programs and pages.
+/// Settings for the HTTP API and web pages.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Api {
-    /// Where it listens.
+    /// The listen address.
     pub listen: SocketAddr,
     /// The certificate chain, PEM. Needed, with the key, for an address that is not loopback.
     pub tls_certificate: Option<PathBuf>,
     /// The certificate's private key, PEM.
     pub tls_key: Option<PathBuf>,
-    /// Something in front of the node ends TLS, so that the node itself need not.
+    /// Whether a reverse proxy terminates TLS for the node.
     pub behind_proxy: bool,
     /// A folder with pages to serve.
     pub web_dir: Option<PathBuf>,
-    /// An Android app for the start page to offer; left out, the `medproof.apk` in `web_dir`, if there is one.
+    /// An Android app to offer on the start page. Defaults to `medproof.apk` in `web_dir`, if it exists.
     pub android_app: Option<PathBuf>,
-    /// The hosts to which members may have new events sent.
+    /// The hosts that members may use for webhooks.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub webhook_hosts: Vec<String>,
-    /// How many calls a minute one caller may make.
+    /// The rate limits.
     pub limits: Quotas,
-    /// How long each part of a call may take.
+    /// The request timeouts.
     #[serde(skip_serializing_if = "Timeouts::is_default")]
     pub timeouts: Timeouts,
 }
 
-/// How many calls a minute one caller may make.
+/// Rate limits, in requests per minute per caller.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 #[expect(clippy::exhaustive_structs, reason = "a configuration has these fields")]
@@ -100,29 +100,29 @@ pub struct Quotas {
     pub light: u32,
     /// Proofs and queries.
     pub query: u32,
-    /// Changes of the ledger.
+    /// Changes to the ledger.
     pub change: u32,
-    /// Reports without a token; also, each counted separately, refused calls and wrong passwords.
+    /// Reports without a token. Refused requests and wrong passwords each have a separate quota of the same size.
     pub report: u32,
-    /// Exact keys of products whose serials can be guessed, asked for without a token.
+    /// Unauthenticated lookups of exact keys for products with guessable serials.
     pub exact: u32,
 }
 
-/// The other validators.
+/// Settings for the consensus network.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Consensus {
-    /// Where the consensus engine listens.
+    /// The consensus engine's listen address.
     pub listen: SocketAddr,
     /// The other nodes: `name@host:port`.
     pub peers: Vec<String>,
 }
 
-/// The file with blocks and state.
+/// Settings for the ledger file.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Store {
-    /// Memory for pages of the file, in MiB.
+    /// The page cache size, in MiB.
     pub cache_mib: u32,
 }
 
@@ -130,70 +130,71 @@ pub struct Store {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Records {
-    /// The commitment to a record leaves for the ledger at a random moment within so many minutes.
+    /// The window, in minutes, within which a record's commitment is sent to the ledger at a random time.
     pub window_minutes: u32,
-    /// For so many days after a patient's newest record nothing of them is erased.
+    /// The retention period: the number of days after a patient's newest record during which their data cannot be
+    /// erased.
     pub keep_days: u32,
 }
 
-/// The member's own login service, which speaks OpenID Connect.
+/// The member's own OpenID Connect provider.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Login {
-    /// Its address.
+    /// The issuer URL.
     pub openid_issuer: Option<String>,
-    /// The name by which it knows this node.
+    /// This node's client id.
     pub openid_client: String,
-    /// A file with the secret that belongs to that name, if it has one.
+    /// A file with the client secret, if there is one.
     pub openid_secret: Option<PathBuf>,
-    /// What the service says of a person that is the account's name here.
+    /// The claim that holds the account name.
     pub openid_claim: String,
     /// The scopes that the node asks for. It always adds `openid`.
     pub openid_scopes: Vec<String>,
-    /// A PEM file with the CA certificates for the service; left out, the machine's own.
+    /// A PEM file with the CA certificates for the provider. Defaults to the system's.
     pub openid_authorities: Option<PathBuf>,
 }
 
 impl Login {
-    /// Whether nothing was set.
+    /// Returns true if nothing was set.
     fn is_default(&self) -> bool {
         *self == Self::default()
     }
 }
 
 impl Member {
-    /// The member's number as the ledger has it.
+    /// Returns the member's ledger id.
     pub const fn id(&self) -> MemberId {
         MemberId(self.number)
     }
 
-    /// Its GLN, where the site is one.
+    /// Returns the site as a GLN, if it is one.
     pub fn gln(&self) -> Option<String> {
         (self.site < OWN_SITE).then(|| format!("{:013}", self.site))
     }
 }
 
 impl Config {
-    /// What the node does with PostgreSQL, if anything.
+    /// Returns the node's PostgreSQL role, if PostgreSQL is configured.
     pub fn postgres_role(&self) -> Option<ServerRole> {
         self.postgres.as_ref().map(|postgres| postgres.role)
     }
 
-    /// The configuration in the data folder; the defaults if there is none.
+    /// Loads the configuration from the data folder, or the defaults if there is none.
     pub fn load(folder: &Folder) -> Result<Self> {
         let path = folder.config();
         if !path.exists() {
             return Ok(Self::default());
         }
         let config: Self = folder::read_toml(&path)?;
-        // Events of documents, and those that validators approve, would take numbers that this system counts for itself.
+        // In a reserved lane, this system's counters would collide with those of document events and approved events.
         if config.member.lane & (DOCUMENT_LANES | APPROVED_LANES) != 0 {
             return Err(Fault::new(Code::NodeMemberLane).with("found", config.member.lane));
         }
         Ok(config)
     }
 
-    /// Writes it into the data folder.
+    /// Saves the configuration to the data folder.
     pub fn save(&self, folder: &Folder) -> Result {
         let path = folder.config();
         let text = toml::to_string(self).map_err(|cause| Fault::invalid_file(&path, cause))?;
@@ -261,13 +262,13 @@ impl Default for Login {
     }
 }
 
-/// The first number that no GLN has.
+/// The first site number outside the range of GLNs.
 pub(crate) const OWN_SITE: u64 = 10_000_000_000_000;
 
-/// The bit of lanes for documents; the lane that an operator sets is without it.
+/// The lane bit reserved for documents. A configured lane must not have it set.
 pub const DOCUMENT_LANES: u16 = 1 << 15;
 
-/// The bit of lanes for what validators approve; the lane that an operator sets is without it.
+/// The lane bit reserved for approved events. A configured lane must not have it set.
 pub const APPROVED_LANES: u16 = 1 << 14;
 
 #[cfg(test)]

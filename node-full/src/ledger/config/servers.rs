@@ -3,14 +3,14 @@
 use serde::{Deserialize, Serialize};
 use std::{num::NonZeroU32, path::PathBuf, time::Duration};
 
-/// What a node does with a server that several nodes share.
+/// A node's role on a server that several nodes share.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ServerRole {
-    /// It copies the ledger there.
+    /// The node replicates the ledger to the server.
     #[default]
     Write,
-    /// It relies on what another node copies there.
+    /// The node reads what another node replicates.
     Read,
 }
 
@@ -25,7 +25,7 @@ pub struct Postgres {
     pub role: ServerRole,
     /// A file with the password.
     pub password_file: Option<PathBuf>,
-    /// A PEM file with the CA certificates for the server; left out, the machine's own.
+    /// A PEM file with the CA certificates for the server. Defaults to the system's.
     pub authorities: Option<PathBuf>,
 }
 
@@ -38,24 +38,24 @@ pub struct Objects {
     /// A reader stores nothing there but its own EPCIS events.
     #[serde(default)]
     pub role: ServerRole,
-    /// The S3 server; left out, `AWS_ENDPOINT_URL` or Amazon's.
+    /// The S3 endpoint. Defaults to `AWS_ENDPOINT_URL`, then to Amazon's.
     pub endpoint: Option<String>,
-    /// Left out, `AWS_REGION` or `us-east-1`.
+    /// The region. Defaults to `AWS_REGION`, then to `us-east-1`.
     pub region: Option<String>,
-    /// Left out, `AWS_ACCESS_KEY_ID`.
+    /// The access key id. Defaults to `AWS_ACCESS_KEY_ID`.
     pub key_id: Option<String>,
-    /// A file with the secret key; left out, `AWS_SECRET_ACCESS_KEY`.
+    /// A file with the secret key. Defaults to `AWS_SECRET_ACCESS_KEY`.
     pub secret_file: Option<PathBuf>,
-    /// A PEM file with the CA certificates for the server; left out, the machine's own.
+    /// A PEM file with the CA certificates for the server. Defaults to the system's.
     pub authorities: Option<PathBuf>,
-    /// How often the node stores what is new; left out, 10.
+    /// The upload interval in seconds. Defaults to 10.
     pub every_seconds: Option<NonZeroU32>,
-    /// Events about packs leave the node's disk after so many days; left out, never.
+    /// The number of days after which pack events are removed from the node's disk. By default they never are.
     pub keep_days: Option<u32>,
 }
 
 impl Objects {
-    /// The time between two copies.
+    /// Returns the interval between uploads.
     pub fn pause(&self) -> Duration {
         Duration::from_secs(self.every_seconds.map_or(10, |seconds| seconds.get().into()))
     }

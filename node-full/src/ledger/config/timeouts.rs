@@ -1,36 +1,37 @@
-//! `[api.timeouts]`: how long the node waits for a caller, and how long it lets a caller wait.
+//! `[api.timeouts]`: how long the node waits for a client, and how long it makes a client wait.
 
 use serde::{Deserialize, Serialize};
 use std::{num::NonZeroU8, time::Duration};
 
-/// How long each part of a call may take.
+/// The timeouts for each phase of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Timeouts {
-    /// For the TLS handshake, for the header of a call, and between calls.
+    /// The timeout for the TLS handshake, for request headers, and between requests.
     pub header_s: Seconds,
-    /// For the body of a call.
+    /// The timeout for a request body.
     pub body_s: Seconds,
-    /// For the caller to take the next byte of an answer.
+    /// The timeout for the client to read the next byte of a response.
     pub write_s: Seconds,
-    /// For the ledger to record a change. Callers must wait longer than this.
+    /// The timeout for the ledger to record a change. Clients must wait longer than this.
     pub change_s: Seconds,
 }
 
-/// From 1 to 255 seconds: 0 would refuse every call, and a much longer time would let slow callers take all connections.
+/// A timeout of 1 to 255 seconds. Zero would reject every request, and a much longer one would let slow clients hold
+/// all connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(try_from = "i64")]
 pub struct Seconds(NonZeroU8);
 
 impl Timeouts {
-    /// Whether nothing was set. Such a section is not saved, so that an earlier program can still read the file.
+    /// Returns true if nothing was set. The section is then not saved, so that older versions can still read the file.
     pub(super) fn is_default(&self) -> bool {
         *self == Self::default()
     }
 }
 
 impl Seconds {
-    /// The same time.
+    /// Converts to a `Duration`.
     pub const fn duration(self) -> Duration {
         Duration::from_secs(self.0.get() as u64)
     }

@@ -1,7 +1,7 @@
-//! What the node knows besides the ledger's leaves: names, holders, custody steps, stock.
+//! The index of data that is not in the ledger's leaves: names, holders, custody steps and stock.
 //!
-//! Everything here follows from the events in the log and is written in the same transaction as
-//! their block. A node that reads from PostgreSQL finds the tables of items there.
+//! All of it is derived from the events in the log, and is written in the same transaction as their block. A node that
+//! reads from PostgreSQL finds the item tables there.
 
 pub(crate) mod project;
 mod read;
@@ -17,7 +17,7 @@ use crate::api::{
 };
 use medproof_core::encoding::DecodeError;
 
-/// A row's value, or the fault that names the table.
+/// Converts a row's decode error into an index error that names the table.
 pub(crate) fn decoded<T>(table: &'static str, value: std::result::Result<T, DecodeError>) -> Result<T> {
     value.map_err(|cause| {
         Fault::new(Code::NodeIndex).with("table", table).with("cause", cause.code()).with_source(cause)

@@ -1,4 +1,4 @@
-//! What a block changes in the index, from the effects of its events.
+//! Derives a block's index changes from the effects of its events.
 
 use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
 use crate::{
@@ -24,20 +24,20 @@ use medproof_rules::{
 use medproof_store::{Row, View};
 use std::collections::BTreeMap;
 
-/// Rows that a block writes, on top of those before it.
+/// The rows that a block writes, layered over the existing ones.
 pub(crate) struct Projection<'a> {
     view: &'a View,
     paths: Paths<'a>,
     rows: BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>,
-    /// Unit leaves as they stand after the events so far.
+    /// The unit leaves after the events added so far.
     units: BTreeMap<Path, leaf::Unit>,
     has_items: bool,
 }
 
-/// Who holds something, and where that leaves it.
+/// An item's holder and standing.
 type Holding = (MemberId, Standing);
 
-/// The unit that an item is in, and where the item is by its own leaf.
+/// An item's parent unit, and its standing according to its own leaf.
 #[derive(Clone, Copy)]
 struct Seat {
     parent: Option<Parent>,
@@ -45,7 +45,7 @@ struct Seat {
 }
 
 impl Seat {
-    /// The unit in whose contents it counts: what has left the trade where it was counts in none.
+    /// Returns the unit whose contents include this item. An item that has left circulation counts in none.
     fn counted_in(self) -> Option<Parent> {
         self.parent.filter(|_| self.standing != Standing::Out)
     }
@@ -57,12 +57,12 @@ impl<'a> Projection<'a> {
         Self { view, paths, rows: BTreeMap::new(), units: BTreeMap::new(), has_items: true }
     }
 
-    /// One that neither reads nor writes [`tables::OF_ITEMS`].
+    /// Creates a projection that neither reads nor writes [`tables::OF_ITEMS`].
     pub(crate) fn without_items(view: &'a View) -> Self {
         Self { has_items: false, ..Self::new(view) }
     }
 
-    /// Adds what `event`, at `index` of the log, changed.
+    /// Adds the changes of `event`, which is at `index` in the log.
     pub(crate) fn add(&mut self, index: LeafIndex, event: &Event, applied: &Applied) -> Result {
         let head = event.head();
         let place = index.0.to_be_bytes();
@@ -82,13 +82,13 @@ impl<'a> Projection<'a> {
         self.effects(index, head.member, &applied.effects)
     }
 
-    /// The rows to write.
+    /// Returns the rows to write.
     pub(crate) fn into_rows(self) -> Vec<Row> {
         self.rows.into_iter().map(|((table, key), value)| Row { table, key, value }).collect()
     }
 
-    /// First who held what, then the rows of items, then what follows from both: who holds an item may
-    /// follow from a unit that the same event changed.
+    /// Applies an event's effects in three passes: previous holders, item rows, then contents and stock. The order
+    /// matters because an item's holder may depend on a unit that the same event changed.
     fn effects(&mut self, index: LeafIndex, sender: MemberId, effects: &[Effect]) -> Result {
         if !self.has_items {
             let mut others = effects.iter().filter(|effect| !matches!(effect, Effect::Pack(_) | Effect::Unit(_)));
@@ -105,7 +105,7 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    /// Who held an item before the event.
+    /// Returns an item's holding before the event.
     fn before(&mut self, effect: &Effect) -> Result<Option<Holding>> {
         match effect {
             Effect::Pack(PackEffect { path, before: Some(before), .. }) => Ok(Some(self.pack_holding(path, before)?)),
@@ -114,7 +114,7 @@ impl<'a> Projection<'a> {
         }
     }
 
-    /// Keeps contents and stock as an item moves.
+    /// Updates contents and stock for an item that moved.
     fn moved(&mut self, effect: &Effect, before: Option<Holding>) -> Result {
         match effect {
             Effect::Pack(pack) => self.pack_moved(pack, before),
@@ -132,7 +132,7 @@ impl<'a> Projection<'a> {
                 self.put(tables::PRODUCT, &product.to_wire(), info.to_wire());
             }
             Effect::Product { product, info: None, .. } => {
-                // The same row again: its copy in PostgreSQL carries the state.
+                // Rewrite the row unchanged, because its copy in PostgreSQL includes the state.
                 let key = product.to_wire();
                 self.rows.insert((tables::PRODUCT, key.clone()), self.get(tables::PRODUCT, &key)?);
             }
@@ -160,7 +160,8 @@ impl<'a> Projection<'a> {
         let old = self.item(&effect.path, row, has_undo(effect.after.prior))?;
         self.steps(&effect.path, index, effect.after.events, &effect.steps);
         if let (None, Some(ItemRow { lot: Some(lot), held: Some(held), .. })) = (&effect.before, old) {
-            // It was taken back: its first registration counts no more, nor the second step of that chain.
+            // The pack had been deregistered: drop its first registration from the stock, and the second step of its
+            // old custody chain.
             self.change_stock(&effect.pack.product, &lot, (held.member, Standing::Out), 1, false)?;
             self.rows.insert((tables::STEP, tables::step_key(&effect.path, 1)), None);
         }
@@ -192,13 +193,13 @@ impl<'a> Projection<'a> {
         let contents = self.contents(&effect.path)?;
         let seat = |unit: &leaf::Unit| Seat { parent: unit_parent(unit), standing: unit_standing(unit) };
         self.move_inside(&effect.path, effect.before.as_ref().map(seat), seat(&effect.after), &contents)?;
-        // What goes into a new unit counts by itself.
+        // The items put into a new unit are counted by their own effects.
         let Some(before) = before else { return Ok(()) };
         let after = self.unit_holding(&effect.path, &effect.after)?;
         self.restock(Some(before), after, &contents)
     }
 
-    /// Writes an item's row; who held it stays where the event did not change that. Gives the row before.
+    /// Writes an item's row, preserving its holder unless the event changed it. Returns the previous row.
     fn item(&mut self, path: &Path, mut row: ItemRow, has_undo: bool) -> Result<Option<ItemRow>> {
         let old = self.item_row(path)?;
         if let Some(before) = &old {
@@ -216,7 +217,7 @@ impl<'a> Projection<'a> {
         }
     }
 
-    /// Keeps children and contents of units as an item joins or leaves one, or leaves the trade where it is.
+    /// Updates units' children and contents when an item enters or leaves a unit, or leaves circulation in place.
     fn move_inside(&mut self, child: &Path, from: Option<Seat>, to: Seat, what: &[LotCount]) -> Result {
         let (was_in, is_in) = (from.and_then(|seat| seat.parent), to.parent);
         if was_in != is_in {
@@ -237,7 +238,7 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    /// Adds to, or takes from, what is in a unit and in those above it, as far as it counts there.
+    /// Adds to or subtracts from the contents of a unit and of each ancestor in which it counts.
     fn change_contents_upward(&mut self, first: Parent, what: &[LotCount], is_more: bool) -> Result {
         let mut next = Some(first);
         while let Some(parent) = next {
@@ -289,7 +290,8 @@ impl<'a> Projection<'a> {
         self.holding(path, unit_parent(unit), unit_standing(unit))
     }
 
-    /// Who holds an item, by the topmost unit above it, and where that leaves it: as far away as any of them.
+    /// Returns an item's holder, which is that of its outermost unit, and the highest standing of the item and its
+    /// ancestors.
     fn holding(&mut self, path: &Path, parent: Option<Parent>, own: Standing) -> Result<Holding> {
         let (mut path, mut parent, mut standing) = (*path, parent, own);
         while let Some(above) = parent {
@@ -337,7 +339,7 @@ impl<'a> Projection<'a> {
         bytes.map(|bytes| super::decoded(tables::ITEM, ItemRow::from_wire(&bytes))).transpose()
     }
 
-    /// A row as the events so far leave it.
+    /// Returns a row with the changes so far applied.
     pub(crate) fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         match self.rows.get(&(table, key.to_vec())) {
             Some(value) => Ok(value.clone()),
@@ -350,7 +352,7 @@ impl<'a> Projection<'a> {
     }
 }
 
-/// The step of a trade that an event is.
+/// Returns the act's trade step, if it is one.
 pub(crate) const fn trade_step(act: &Act) -> Option<&TradeStep> {
     match act {
         Act::Order(step)
@@ -363,7 +365,7 @@ pub(crate) const fn trade_step(act: &Act) -> Option<&TradeStep> {
     }
 }
 
-/// The step of a trade that an event is, or that it belongs to.
+/// Returns the id of the trade step that an act is or belongs to.
 fn trade_of(act: &Act) -> Option<TradeId> {
     match act {
         Act::Ship(fields) => fields.trade,
@@ -373,17 +375,17 @@ fn trade_of(act: &Act) -> Option<TradeId> {
     }
 }
 
-/// Whether the last change can still be undone.
+/// Returns true if the last change can still be undone.
 const fn has_undo(prior: Option<Prior>) -> bool {
     matches!(prior, Some(Prior::Undo { .. }))
 }
 
-/// Where a pack is, by its own leaf.
+/// Returns a pack's standing according to its own leaf.
 pub(crate) fn pack_standing(pack: &leaf::Pack) -> Standing {
     Standing::of(pack.state, held_under(pack.prior))
 }
 
-/// Where a unit is, by its own leaf.
+/// Returns a unit's standing according to its own leaf.
 pub(crate) fn unit_standing(unit: &leaf::Unit) -> Standing {
     Standing::of(unit.state, held_under(unit.prior))
 }

@@ -1,4 +1,4 @@
-//! Reading the index at one height.
+//! Index queries at one height.
 
 use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
 use crate::{
@@ -31,27 +31,27 @@ pub struct Index<'a> {
     above: Option<&'a dyn Above>,
 }
 
-/// Leaves and rows as events leave them that are in no block yet.
+/// An overlay of leaves and rows from events that are not in a block yet.
 pub(crate) trait Above {
-    /// The leaf at `path`.
+    /// Returns the leaf at `path`.
     fn leaf(&self, path: &Path) -> Result<Option<Leaf>>;
 
-    /// The row at `key` of `table`.
+    /// Returns the row at `key` of `table`.
     fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
 }
 
-/// Where an item is, and what opens the commitment of who holds it.
+/// An item's location and holder, with the salt that opens its holder commitment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Whereabouts {
-    /// Who holds it.
+    /// The holder.
     pub member: MemberId,
     /// The salt of the event that made the member its holder.
     pub salt: EventSalt,
-    /// The live unit that it is in.
+    /// The undissolved unit that contains it.
     pub inside: Option<Parent>,
 }
 
-/// Packs of one lot with one member.
+/// One member's packs of one lot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stock {
     /// The product.
@@ -60,34 +60,34 @@ pub struct Stock {
     pub lot: Lot,
     /// The member.
     pub member: MemberId,
-    /// How they stand with it.
+    /// The packs' status.
     pub standing: Standing,
     /// Number of packs.
     pub packs: u64,
 }
 
 impl<'a> Index<'a> {
-    /// The index as `view` shows it.
+    /// Opens the index at `view`.
     pub fn new(view: &'a View) -> Self {
         Self { view, paths: Paths::new(chain_id(view)), above: None }
     }
 
-    /// The index with what `above` has on top of `view`. Lists, such as of what is in a unit, are those of `view`.
+    /// Opens the index with `above` layered over `view`. Listings, such as a unit's children, come from `view` alone.
     pub(crate) fn over(view: &'a View, above: &'a dyn Above) -> Self {
         Self { above: Some(above), ..Self::new(view) }
     }
 
-    /// The state that the index is about.
+    /// Returns the underlying view.
     pub(crate) const fn view(&self) -> &'a View {
         self.view
     }
 
-    /// The paths of the chain.
+    /// Returns the chain's leaf path builder.
     pub const fn paths(&self) -> Paths<'a> {
         self.paths
     }
 
-    /// The leaf at `path`.
+    /// Returns the leaf at `path`.
     pub fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
         if let Some(above) = self.above {
             return above.leaf(path);
@@ -96,7 +96,7 @@ impl<'a> Index<'a> {
         Leaf::from_value(&value).map(Some).map_err(|_| Fault::new(Code::NodeState).with("leaf", "unread"))
     }
 
-    /// A product's leaf, through an alias if need be, with its canonical code.
+    /// Returns a product's canonical code and leaf, resolving an alias if necessary.
     pub fn product(&self, code: &ProductCode) -> Result<Option<(ProductCode, leaf::Product)>> {
         match self.leaf(&self.paths.product(code))? {
             Some(Leaf::Product(product)) => Ok(Some((code.clone(), product))),
@@ -108,8 +108,8 @@ impl<'a> Index<'a> {
         }
     }
 
-    /// The canonical identity of a pack, if it is registered: by its own leaf, by an alias of it, or
-    /// by the canonical code of an alias of its product.
+    /// Returns the canonical identity of a registered pack. Tries its own leaf, a pack alias, and then the canonical
+    /// code of its product.
     pub fn canonical_pack(&self, pack: &PackId) -> Result<Option<PackId>> {
         match self.leaf(&self.paths.pack(pack))? {
             Some(Leaf::Pack(_) | Leaf::RetiredPack(_)) => return Ok(Some(pack.clone())),
@@ -133,7 +133,7 @@ impl<'a> Index<'a> {
         })
     }
 
-    /// The current generation of an SSCC.
+    /// Returns the current generation of an SSCC.
     pub fn unit(&self, sscc: medproof_core::identity::Sscc) -> Result<Option<Parent>> {
         match self.leaf(&self.paths.unit_head(sscc))? {
             Some(Leaf::UnitHead(generation)) => Ok(Some(Parent { sscc, generation })),
@@ -141,13 +141,13 @@ impl<'a> Index<'a> {
         }
     }
 
-    /// What the node knows of the item at `path`.
+    /// Returns the index row of the item at `path`.
     pub fn item(&self, path: &Path) -> Result<Option<ItemRow>> {
         let bytes = self.row(tables::ITEM, path.as_bytes())?;
         bytes.map(|bytes| super::decoded(tables::ITEM, ItemRow::from_wire(&bytes))).transpose()
     }
 
-    /// Where the pack at `path` is and who holds it.
+    /// Returns the location and holder of the pack at `path`.
     pub fn pack_whereabouts(&self, path: &Path, pack: &leaf::Pack) -> Result<Whereabouts> {
         match pack.place {
             Place::Holder(_) => self.opened(path, None),
@@ -155,7 +155,7 @@ impl<'a> Index<'a> {
         }
     }
 
-    /// Where the unit at `path` is and who holds it.
+    /// Returns the location and holder of the unit at `path`.
     pub fn unit_whereabouts(&self, path: &Path, unit: &leaf::Unit) -> Result<Whereabouts> {
         match unit.place {
             UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => self.opened(path, None),
@@ -163,7 +163,7 @@ impl<'a> Index<'a> {
         }
     }
 
-    /// The path of the unit in which the pack or unit at `path` was packed last, unless it has been taken out.
+    /// Returns the path of the unit that the item at `path` was last packed into, unless it has been taken out.
     pub(crate) fn packed_in(&self, path: &Path) -> Result<Option<Path>> {
         Ok(match self.leaf(path)? {
             Some(
@@ -174,20 +174,20 @@ impl<'a> Index<'a> {
         })
     }
 
-    /// The salt of the event at `index`.
+    /// Returns the salt of the event at `index`.
     pub fn salt(&self, index: LeafIndex) -> Result<EventSalt> {
         let bytes = self.row(tables::SALT, &index.0.to_be_bytes())?;
         let salt = bytes.and_then(|bytes| bytes.try_into().ok()).map(EventSalt);
         salt.ok_or_else(|| Fault::new(Code::NodeIndex).with("table", tables::SALT))
     }
 
-    /// What opens the undo of an item.
+    /// Returns the member and salt that open an item's undo commitment.
     pub fn undo(&self, path: &Path) -> Result<Option<(MemberId, EventSalt)>> {
         let undo = self.item(path)?.and_then(|row| row.undo);
         undo.map(|undo| Ok((undo.member, self.salt(undo.index)?))).transpose()
     }
 
-    /// The items directly in a unit.
+    /// Returns the items directly in a unit.
     pub fn children(&self, unit: Parent) -> Result<Vec<ItemRow>> {
         let prefix = *self.paths.unit(unit).as_bytes();
         let mut children = Vec::new();
@@ -199,7 +199,7 @@ impl<'a> Index<'a> {
         Ok(children)
     }
 
-    /// The packs in a unit, at any depth.
+    /// Returns the packs in a unit, at any depth.
     pub fn packs_in(&self, unit: Parent) -> Result<Vec<PackId>> {
         let (mut packs, mut units) = (Vec::new(), vec![unit]);
         while let Some(unit) = units.pop() {
@@ -213,7 +213,7 @@ impl<'a> Index<'a> {
         Ok(packs)
     }
 
-    /// How many packs of which lots are in a unit, at any depth.
+    /// Returns the number of packs per lot in a unit, at any depth.
     pub fn contents(&self, unit: Parent) -> Result<Vec<(ProductCode, Lot, u32)>> {
         let path = self.paths.unit(unit);
         let bytes = self.row(tables::CONTENTS, path.as_bytes())?.unwrap_or_default();
@@ -225,12 +225,12 @@ impl<'a> Index<'a> {
         Ok(contents)
     }
 
-    /// The custody chain of the item at `path`, which ends at its leaf's count and running hash.
+    /// Returns the custody chain of the item at `path`, which ends at its leaf's count and running hash.
     pub fn chain(&self, path: &Path) -> Result<Chain> {
         self.custody(path).map(|steps| Chain(steps.into_iter().map(|(_, step)| step).collect()))
     }
 
-    /// The custody steps of the item at `path`, each with its event's place in the log.
+    /// Returns the custody steps of the item at `path`, each with its event's log index.
     pub fn custody(&self, path: &Path) -> Result<Vec<(LeafIndex, medproof_core::custody::Step)>> {
         let mut steps = Vec::new();
         for (_, value) in self.rows(tables::STEP, path.as_bytes())? {
@@ -243,13 +243,13 @@ impl<'a> Index<'a> {
         Ok(steps)
     }
 
-    /// A product's information, by its canonical code.
+    /// Returns a product's details by its canonical code.
     pub fn product_info(&self, product: &ProductCode) -> Result<Option<ProductInfo>> {
         let bytes = self.row(tables::PRODUCT, &product.to_wire())?;
         bytes.map(|bytes| super::decoded(tables::PRODUCT, ProductInfo::from_wire(&bytes))).transpose()
     }
 
-    /// All products, by their canonical codes.
+    /// Returns all products with their canonical codes.
     pub fn products(&self) -> Result<Vec<(ProductCode, ProductInfo)>> {
         let mut products = Vec::new();
         for (key, value) in self.rows(tables::PRODUCT, &[])? {
@@ -259,7 +259,7 @@ impl<'a> Index<'a> {
         Ok(products)
     }
 
-    /// Other codes of a product.
+    /// Returns a product's alternative codes.
     pub fn aliases(&self, product: &ProductCode) -> Result<Vec<ProductCode>> {
         let prefix = product.to_wire();
         let rows = self.rows(tables::ALIAS, &prefix)?;
@@ -267,7 +267,7 @@ impl<'a> Index<'a> {
         rows.iter().map(|(key, _)| super::decoded(tables::ALIAS, alias(key))).collect()
     }
 
-    /// The lots of a product, with their leaves.
+    /// Returns the leaves of a product's lots.
     pub fn lots(&self, product: &ProductCode) -> Result<Vec<leaf::Lot>> {
         let prefix = product.to_wire();
         let mut lots = Vec::new();
@@ -280,7 +280,7 @@ impl<'a> Index<'a> {
         Ok(lots)
     }
 
-    /// Who has how many packs: of one lot, of one product, or of all.
+    /// Returns pack counts by member, for one lot, one product or everything.
     pub fn stock(&self, product: Option<&ProductCode>, lot: Option<&Lot>) -> Result<Vec<Stock>> {
         let mut prefix = product.map(Wire::to_wire).unwrap_or_default();
         if let (Some(lot), Some(_)) = (lot, product) {
@@ -290,13 +290,13 @@ impl<'a> Index<'a> {
         rows.iter().map(|(key, value)| stock_row(key, value)).collect()
     }
 
-    /// A member's information.
+    /// Returns a member's details.
     pub fn member(&self, member: MemberId) -> Result<Option<MemberInfo>> {
         let bytes = self.row(tables::MEMBER, &member.0.to_be_bytes())?;
         bytes.map(|bytes| super::decoded(tables::MEMBER, MemberInfo::from_wire(&bytes))).transpose()
     }
 
-    /// All members that the node has information of.
+    /// Returns all members whose details the node has.
     pub fn members(&self) -> Result<Vec<(MemberId, MemberInfo)>> {
         let mut members = Vec::new();
         for (key, value) in self.rows(tables::MEMBER, &[])? {
@@ -306,30 +306,31 @@ impl<'a> Index<'a> {
         Ok(members)
     }
 
-    /// An event, by its place in the log.
+    /// Returns the event at a log index.
     pub fn event(&self, index: LeafIndex) -> Result<Option<Event>> {
         let Some(placed) = self.view.event(index)? else { return Ok(None) };
         super::decoded("events", Event::from_bytes(&placed.event)).map(Some)
     }
 
-    /// Where the event with this id stands.
+    /// Returns the log index of the event with this id.
     pub fn event_index(&self, id: &Digest) -> Result<Option<LeafIndex>> {
         let bytes = self.row(tables::EVENT, &id.0)?;
         Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))
     }
 
-    /// Where the first event of `member` stands whose body carries this of a call; nothing for a call without key.
+    /// Returns the log index of the first event of `member` that carries this request digest. Returns `None` for a
+    /// request without an idempotency key.
     pub fn of_call(&self, member: MemberId, call: &Digest) -> Result<Option<LeafIndex>> {
         let bytes = self.row(tables::IDEMPOTENCY, &tables::call_key(member, call))?;
         Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))
     }
 
-    /// Where the events of one kind stand, oldest first.
+    /// Returns the log indexes of all events of one kind, oldest first.
     pub fn of_kind(&self, kind: EventKind) -> Result<Vec<LeafIndex>> {
         self.places(tables::KIND, &kind.0.to_be_bytes())
     }
 
-    /// The places of the oldest `most` events of these kinds from `first` of the log on, oldest first.
+    /// Returns the log indexes of up to `most` events of these kinds, starting at `first`, oldest first.
     pub(crate) fn of_kinds_since(&self, kinds: &[EventKind], first: LeafIndex, most: usize) -> Result<Vec<LeafIndex>> {
         let mut places = Vec::new();
         for prefix in kinds.iter().map(|kind| kind.0.to_be_bytes()) {
@@ -342,14 +343,14 @@ impl<'a> Index<'a> {
         Ok(places)
     }
 
-    /// Where the newest events of one kind stand, the last one first; `most` of them.
+    /// Returns the log indexes of the newest `most` events of one kind, newest first.
     pub fn newest_of_kind(&self, kind: EventKind, most: usize) -> Result<Vec<LeafIndex>> {
         let prefix = kind.0.to_be_bytes();
         let newest = RowRange { reverse: true, ..RowRange::prefix(&prefix, most) };
         placed(tables::KIND, &prefix, &self.view.rows(tables::KIND, &newest)?)
     }
 
-    /// Where a step of a trade and the movements that name it stand, oldest first.
+    /// Returns the log indexes of a trade step and of the movements that refer to it, oldest first.
     pub fn of_trade(&self, trade: &[u8; 32]) -> Result<Vec<LeafIndex>> {
         self.places(tables::TRADE, trade)
     }
@@ -391,7 +392,7 @@ impl<'a> Index<'a> {
     }
 }
 
-/// The places in the log with which these keys end.
+/// Parses the log indexes at the end of these rows' keys.
 fn placed(table: &'static str, prefix: &[u8], rows: &[KeyValue]) -> Result<Vec<LeafIndex>> {
     let place = |key: &[u8]| Reader::new(key.get(prefix.len()..).unwrap_or_default()).u64();
     rows.iter().map(|(key, _)| super::decoded(table, place(key)).map(LeafIndex)).collect()

@@ -4,18 +4,18 @@
 //! |---|---|---|
 //! | item | path | [`ItemRow`] |
 //! | salt | log index | the event's salt |
-//! | step | path ‖ place in the custody chain u32 | [`StepRow`] |
-//! | inside | unit path ‖ path of a direct child | nothing |
-//! | contents | unit path | what is in it at any depth: list of product ‖ lot ‖ count u32 |
+//! | step | path ‖ position in the custody chain u32 | [`StepRow`] |
+//! | inside | unit path ‖ path of a direct child | empty |
+//! | contents | unit path | contents at any depth: list of product ‖ lot ‖ count u32 |
 //! | stock | product ‖ lot ‖ member u32 ‖ [`Standing`] | count u64 |
 //! | product | product code | product information |
-//! | lot | product code ‖ lot | nothing |
-//! | alias | canonical product code ‖ alias | nothing |
+//! | lot | product code ‖ lot | empty |
+//! | alias | canonical product code ‖ alias | empty |
 //! | member | member u32 | member information |
 //! | event | event id | log index |
 //! | kind | kind u16 ‖ log index | member u32 |
-//! | idempotency | member u32 ‖ what bodies carry of a call | log index of the first that carries it |
-//! | trade | trade id ‖ log index, of the step itself and of the movements that name it | nothing |
+//! | idempotency | member u32 ‖ request digest | log index of the first event with it |
+//! | trade | trade id ‖ log index of the step, or of a movement that refers to it | empty |
 
 use medproof_core::{
     custody::{Custody, Step},
@@ -47,60 +47,60 @@ pub(crate) const TRADE: &str = "trade";
 /// The tables that grow with the packs. Consensus and proofs need none of them.
 pub(crate) const OF_ITEMS: [&str; 5] = [ITEM, STEP, INSIDE, CONTENTS, STOCK];
 
-/// The tables that every node keeps itself.
+/// The tables that every node stores locally.
 pub(crate) const OF_EVENTS: [&str; 9] = [SALT, PRODUCT, LOT, ALIAS, MEMBER, EVENT, KIND, IDEMPOTENCY, TRADE];
 
-/// Has a row while the file lacks [`OF_ITEMS`].
+/// A marker table, which has a row while the store lacks [`OF_ITEMS`].
 pub(crate) const WITHOUT_ITEMS: &str = "without-items";
 
-/// What the node knows of a pack or unit besides its leaf.
+/// The indexed data of a pack or unit that is not in its leaf.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ItemRow {
-    /// Which item.
+    /// The item's identifier.
     pub name: ItemName,
     /// A pack's lot.
     pub lot: Option<Lot>,
-    /// Who holds it, by the commitment in its own leaf.
+    /// The opening of the holder commitment in its own leaf.
     pub held: Option<Opening>,
-    /// Who made the last change that can be undone.
+    /// The opening for the last change that can be undone.
     pub undo: Option<Opening>,
 }
 
-/// Who is behind a commitment, and the event whose salt opens it.
+/// The opening of a commitment: its member, and the event whose salt opens it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Opening {
     /// The member.
     pub member: MemberId,
-    /// The event's place in the log.
+    /// The event's log index.
     pub index: LeafIndex,
 }
 
 /// One step of a custody chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct StepRow {
-    /// The entry's place in the log.
+    /// The entry's log index.
     pub(crate) index: LeafIndex,
     /// The unit through which the event reached the item, with its values.
     pub(crate) unit: Option<(Path, Custody)>,
 }
 
-/// Where packs are, seen from a member.
+/// The status of packs relative to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 #[non_exhaustive]
 pub enum Standing {
-    /// With the member.
+    /// Held by the member.
     Held = 0,
-    /// On the way to the member.
+    /// In transit to the member.
     InTransit = 1,
     /// Dispensed by the member.
     Dispensed = 2,
-    /// Taken out: sample, exported, stolen, destroyed.
+    /// Out of circulation: sampled, exported, stolen or destroyed.
     Out = 3,
 }
 
 impl Standing {
-    /// What a state stands for; `under` is the state below a hold.
+    /// Maps a state to its standing. For an item on hold, `under` is its state before the hold.
     pub(crate) fn of(state: StateCode, under: Option<StateCode>) -> Self {
         let code = under.unwrap_or(state).0;
         match code {
@@ -111,7 +111,7 @@ impl Standing {
         }
     }
 
-    /// The standing with this number.
+    /// Returns the standing with this number.
     pub(crate) const fn from_number(number: u8) -> Option<Self> {
         Some(match number {
             0 => Self::Held,
@@ -122,7 +122,7 @@ impl Standing {
         })
     }
 
-    /// Its name in answers.
+    /// Returns the name used in API responses.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Held => "held",
@@ -144,7 +144,7 @@ impl StepRow {
         Self { index, unit }
     }
 
-    /// The step, given the entry that stands in the log.
+    /// Rebuilds the step from its log entry.
     pub(crate) const fn step(&self, entry: LogEntry) -> Step {
         match self.unit {
             None => Step::Own(entry),
@@ -229,14 +229,14 @@ impl Wire for LotCount {
     }
 }
 
-/// The key of a lot's row, and the beginning of its stock rows.
+/// Builds the key of a lot's row, which is also the prefix of its stock rows.
 pub(crate) fn lot_key(product: &ProductCode, lot: &Lot) -> Vec<u8> {
     let mut key = product.to_wire();
     lot.put(&mut key);
     key
 }
 
-/// The key of a stock row.
+/// Builds the key of a stock row.
 pub(crate) fn stock_key(product: &ProductCode, lot: &Lot, member: MemberId, standing: Standing) -> Vec<u8> {
     let mut key = lot_key(product, lot);
     key.extend_from_slice(&member.0.to_be_bytes());
@@ -244,17 +244,17 @@ pub(crate) fn stock_key(product: &ProductCode, lot: &Lot, member: MemberId, stan
     key
 }
 
-/// The key of a custody step.
+/// Builds the key of a custody step.
 pub(crate) fn step_key(path: &Path, place: u32) -> Vec<u8> {
     [&path.as_bytes()[..], &place.to_be_bytes()].concat()
 }
 
-/// The key of what a body carries of a call.
+/// Builds the idempotency table's key for a request digest.
 pub(crate) fn call_key(member: MemberId, call: &Digest) -> Vec<u8> {
     pair_key(&member.0.to_be_bytes(), &call.0)
 }
 
-/// Two keys in a row.
+/// Concatenates two keys.
 pub(crate) fn pair_key(first: &[u8], second: &[u8]) -> Vec<u8> {
     [first, second].concat()
 }

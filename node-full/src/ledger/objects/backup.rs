@@ -1,4 +1,4 @@
-//! A backup's folder as objects. Its file is sealed already.
+//! Backups in object storage. The backup file is already encrypted.
 //!
 //! ```text
 //! SHA-256 of the file/00000000 …   the file, in parts of 8 MiB
@@ -20,12 +20,12 @@ use std::{
     path::Path,
 };
 
-/// Refuses a place that holds a backup, or cannot be reached.
+/// Fails if the location already holds a backup or is unreachable.
 pub fn require_free(objects: &Objects) -> Result {
     objects.get(MANIFEST)?.map_or(Ok(()), |_| Err(objects.fault(Code::NodeObjectsTaken, MANIFEST)))
 }
 
-/// Stores the backup in the folder `from`.
+/// Uploads the backup in the folder `from`.
 pub fn send(objects: &Objects, from: &Path) -> Result {
     let path = from.join(FILE);
     let lost = |cause| Fault::file(&path, &cause);
@@ -36,13 +36,13 @@ pub fn send(objects: &Objects, from: &Path) -> Result {
         objects.create(&name, part)?;
     }
     let manifest = folder::read(&from.join(MANIFEST))?;
-    // A repeated call finds what its first try has stored.
+    // A retried request finds the manifest that its first attempt stored.
     let is_stored =
         objects.create(MANIFEST, manifest.clone())? || objects.get(MANIFEST)?.is_some_and(|found| found == manifest);
     if is_stored { Ok(()) } else { Err(objects.fault(Code::NodeObjectsTaken, MANIFEST)) }
 }
 
-/// Fetches a backup into the new folder `to`. Restoring checks it.
+/// Downloads a backup into the new folder `to`. It is verified when it is restored.
 pub fn fetch(objects: &Objects, to: &Path) -> Result {
     let get = |name: &str| objects.get(name)?.ok_or_else(|| objects.fault(Code::NodeObjectsAbsent, name));
     let lost = |cause| Fault::file(to, &cause);

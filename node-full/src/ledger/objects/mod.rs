@@ -21,7 +21,7 @@ use std::{
     thread,
 };
 
-/// Objects by their names.
+/// A client for named objects in a bucket or folder.
 pub struct Objects {
     store: Box<dyn ObjectStore>,
     url: String,
@@ -29,7 +29,7 @@ pub struct Objects {
 }
 
 impl Objects {
-    /// Checks the settings. It calls no server yet.
+    /// Validates the settings without contacting the server.
     pub fn new(settings: &config::Objects) -> Result<Self> {
         let url = &settings.url;
         let folder = url.strip_prefix("file://").unwrap_or(url);
@@ -43,7 +43,7 @@ impl Objects {
         Ok(Self { store, url: url.trim_end_matches('/').to_owned(), fetched_bytes: AtomicU64::new(0) })
     }
 
-    /// An object's bytes, if there is one of this name.
+    /// Returns an object's bytes, or `None` if it does not exist.
     pub fn get(&self, name: &str) -> Result<Option<Bytes>> {
         let found = self.call(async {
             match self.store.get(&name.into()).await {
@@ -56,7 +56,7 @@ impl Objects {
         Ok(found)
     }
 
-    /// Stores an object unless the name is taken; says whether it did.
+    /// Stores an object unless it exists. Returns true if it was stored.
     pub(crate) fn create(&self, name: &str, bytes: Vec<u8>) -> Result<bool> {
         let is_new = self.call(async {
             match self.store.put_opts(&name.into(), bytes.into(), PutMode::Create.into()).await {
@@ -64,14 +64,14 @@ impl Objects {
                 stored => stored.map(|_| true),
             }
         })?;
-        // S3 gives the same refusal while somebody else writes, who may yet fail.
+        // S3 returns the same error while another writer's upload is in progress, and that upload may still fail.
         if !is_new {
             self.call(self.store.head(&name.into()))?;
         }
         Ok(is_new)
     }
 
-    /// [`Self::create`] of many, several at a time.
+    /// Runs [`Self::create`] for many objects in parallel.
     pub(crate) fn create_all(&self, objects: &[(String, Vec<u8>)]) -> Result {
         let each = |some: &[(String, Vec<u8>)]| {
             some.iter().try_for_each(|(name, bytes)| self.create(name, bytes.clone()).map(drop))
@@ -83,12 +83,12 @@ impl Objects {
         })
     }
 
-    /// Stores an object in the place of the one before.
+    /// Stores an object, overwriting any existing one.
     pub(crate) fn replace(&self, name: &str, bytes: Vec<u8>) -> Result {
         self.call(self.store.put(&name.into(), bytes.into())).map(drop)
     }
 
-    /// The names of the objects in a folder that sort behind `after`, ascending.
+    /// Lists the names in a folder that sort after `after`, in ascending order.
     pub fn list(&self, folder: &str, after: &str) -> Result<Vec<String>> {
         let names = self.store.list_with_offset(Some(&Path::from(folder)), &after.max(folder).into());
         let names = names.map_ok(|object| object.location.to_string());
@@ -97,12 +97,12 @@ impl Objects {
         Ok(names)
     }
 
-    /// How many bytes [`Self::get`] has brought.
+    /// Returns the total number of bytes that [`Self::get`] has downloaded.
     pub fn fetched_bytes(&self) -> u64 {
         self.fetched_bytes.load(Ordering::Relaxed)
     }
 
-    /// A fault about the object `name`.
+    /// Builds an error about the object `name`.
     pub(crate) fn fault(&self, code: Code, name: &str) -> Fault {
         Fault::new(code).with("address", format!("{}/{name}", self.url))
     }
@@ -116,10 +116,10 @@ fn failed(url: &str, cause: impl Into<Box<dyn std::error::Error + Send + Sync>>)
     Fault::new(Code::NodeObjects).with("address", url).caused_by(cause)
 }
 
-/// How the address of a bucket begins.
+/// The URL prefix of a bucket.
 const S3: &str = "s3://";
 
-/// The node stores no larger object, and reads none.
+/// Maximum size of an object that the node stores or reads.
 const MOST_BYTES: u64 = 256 << 20;
 
 const AT_ONCE: usize = 8;

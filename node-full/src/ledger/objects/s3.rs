@@ -1,4 +1,4 @@
-//! A bucket of an S3 server, called by the node's own HTTP client.
+//! S3 access through the node's own HTTP client.
 
 use super::{MOST_BYTES, failed};
 use crate::{
@@ -23,14 +23,14 @@ use ureq::{
     http::{Method, Request},
 };
 
-/// `place` is `bucket/prefix`.
+/// Opens the store at `place`, which is `bucket/prefix`.
 pub(super) fn open(place: &str, settings: &config::Objects) -> Result<Box<dyn ObjectStore>> {
     let (bucket, prefix) = place.split_once('/').unwrap_or((place, ""));
     let wrong = |address: &str| Fault::new(Code::NodeObjectsUrl).with("address", address);
     let prefix = Path::parse(prefix).ok().filter(|_| is_name(bucket)).ok_or_else(|| wrong(&settings.url))?;
     let or_env = |setting: &Option<String>, name: &str| setting.clone().or_else(|| env::var(name).ok());
     let secret = settings.secret_file.as_deref().map(outgoing::secret).transpose()?;
-    // Without both, the library would ask a cloud's metadata service.
+    // Require both, or the library would query the cloud metadata service for credentials.
     let id = or_env(&settings.key_id, "AWS_ACCESS_KEY_ID").filter(|id| id.bytes().all(|byte| byte.is_ascii_graphic()));
     let (id, secret) =
         id.zip(or_env(&secret, "AWS_SECRET_ACCESS_KEY")).ok_or_else(|| Fault::new(Code::NodeObjectsCredentials))?;
@@ -59,7 +59,7 @@ fn is_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte))
 }
 
-/// It blocks: [`Objects`](super::Objects) runs each call on the caller's own thread.
+/// A blocking HTTP client; [`Objects`](super::Objects) runs each request on the caller's thread.
 #[derive(Clone, Debug)]
 struct Client(Agent);
 
@@ -86,7 +86,7 @@ impl HttpService for Client {
             Method::GET | Method::HEAD => self.send(Request::from_parts(head, ())),
             _ => self.send(Request::from_parts(head, &body[..])),
         };
-        // The library repeats calls after this kind of error. Each of the node's calls may be repeated.
+        // The library retries on this error kind, and all of the node's requests are safe to retry.
         answer.map_err(|cause| HttpError::new(HttpErrorKind::Request, cause))
     }
 }

@@ -1,4 +1,4 @@
-//! Objects that only the holders of a key can read or make.
+//! Authenticated encryption of objects, which only the key's holders can read or create.
 //!
 //! ```text
 //! object = version u8 (1) ‖ nonce 24 ‖ XChaCha20-Poly1305(bytes), bound to the object's name
@@ -18,7 +18,7 @@ use chacha20poly1305::{
 use medproof_core::hash::Digest;
 use ring::hmac;
 
-/// Seals and opens the objects of one chain.
+/// The cipher for one chain's objects.
 pub(crate) struct Seal {
     cipher: XChaCha20Poly1305,
     names: hmac::Key,
@@ -38,7 +38,7 @@ impl Seal {
         }
     }
 
-    /// A name for `bytes` that tells nothing about them.
+    /// Derives a name for `bytes` that reveals nothing about them.
     pub(crate) fn name(&self, bytes: &[u8]) -> String {
         keyring::to_hex(hmac::sign(&self.names, bytes).as_ref())
     }
@@ -49,7 +49,7 @@ impl Seal {
         Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?].concat())
     }
 
-    /// `None` unless it was sealed with this key, for this chain and under this name.
+    /// Decrypts an object. Returns `None` unless it was sealed with this key, for this chain and under this name.
     pub(crate) fn open(&self, name: &str, object: &[u8]) -> Option<Vec<u8>> {
         let (nonce, sealed) = object.strip_prefix(&[VERSION])?.split_first_chunk::<24>()?;
         self.cipher.decrypt(nonce.into(), Payload { msg: sealed, aad: name.as_bytes() }).ok()

@@ -1,4 +1,4 @@
-//! A row of the index as the columns of `schema.sql`: its bytes for nodes, then what they mean for people.
+//! Maps index rows to the columns of `schema.sql`: the raw bytes for nodes, followed by decoded columns for people.
 
 use crate::{
     api::{
@@ -27,7 +27,7 @@ use medproof_rules::{ItemName, body::Body};
 use medproof_store::View;
 use tokio_postgres::types::{ToSql, Type};
 
-/// The tables of the index that are copied. No other row of the ledger's file is: so no patient's.
+/// The index tables that are replicated. No other rows are, so patient data never reaches PostgreSQL.
 pub(super) const TABLES: [&str; 10] = [
     tables::ITEM,
     tables::STEP,
@@ -41,7 +41,8 @@ pub(super) const TABLES: [&str; 10] = [
     tables::TRADE,
 ];
 
-/// One value. Days and times are numbers: a member may sign a day that PostgreSQL's `date` would refuse, for ever.
+/// One column value. Days and times are numbers, because a member can sign a day that PostgreSQL's `date` would reject,
+/// which would block replication forever.
 pub(super) enum Cell {
     Number(Option<i64>),
     Text(Option<String>),
@@ -58,13 +59,14 @@ impl Cell {
     }
 }
 
-/// The last byte of the path with which the key begins, so that all rows of a pack lie together. 0 in other tables.
+/// Returns the last byte of the item path that starts the key, so that a pack's rows share a shard. Returns 0 for other
+/// tables.
 pub(super) fn shard(table: &str, key: &[u8]) -> i64 {
     let is_by_item = matches!(table, tables::ITEM | tables::STEP | tables::INSIDE | tables::CONTENTS);
     key.get(31).filter(|_| is_by_item).map_or(0, |byte| i64::from(*byte))
 }
 
-/// The leaf whose state the row's columns show.
+/// Returns the path of the leaf whose state the row's columns show.
 pub(super) fn leaf_path(view: &View, table: &'static str, key: &[u8]) -> Result<Option<Path>> {
     let (paths, mut key) = (Index::new(view).paths(), Reader::new(key));
     let mut path = || {
@@ -78,7 +80,7 @@ pub(super) fn leaf_path(view: &View, table: &'static str, key: &[u8]) -> Result<
     decoded(table, path())
 }
 
-/// All columns of a row that holds from the block `since` on.
+/// Returns all columns of a row that is valid from block `since` onwards.
 pub(super) fn cells(
     view: &View,
     table: &'static str,
@@ -111,7 +113,7 @@ pub(super) fn cells(
     Ok(cells)
 }
 
-/// PostgreSQL's text cannot hold a zero byte.
+/// Replaces zero bytes, which PostgreSQL's `text` cannot hold.
 pub(super) fn storable(text: &str) -> String {
     text.replace('\0', "\u{fffd}")
 }
@@ -183,7 +185,7 @@ fn event(view: &View, key: &[u8], value: &[u8]) -> Result<Vec<Cell>> {
 fn trade(view: &View, key: &[u8]) -> Result<Vec<Cell>> {
     let mut key = Reader::new(key);
     let (trade, place) = (decoded(tables::TRADE, key.take(32))?, decoded(tables::TRADE, key.u64())?);
-    // A movement may have left the file; it has neither of the last two columns.
+    // A movement may have been offloaded, but it has neither of the last two columns anyway.
     let event = view.own_event(LeafIndex(place))?.and_then(|bytes| Event::from_bytes(&bytes).ok());
     let body = event.and_then(|event| Body::decode(event.head().kind, event.body()).ok());
     let step = body.as_ref().and_then(|body| project::trade_step(&body.act));

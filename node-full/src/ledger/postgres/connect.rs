@@ -14,7 +14,7 @@ use tokio_postgres::{
 };
 use tokio_postgres_rustls::MakeRustlsConnect;
 
-/// At most `size` connections. The server ends a statement after `limit`, unless that is zero.
+/// Builds a pool of at most `size` connections. `limit` is the statement timeout, or zero for none.
 pub(super) fn pool(settings: &Postgres, size: usize, limit: Duration) -> Result<Pool> {
     let mut config = parsed(&settings.url)?;
     if let Some(path) = &settings.password_file {
@@ -34,7 +34,7 @@ pub(super) fn pool(settings: &Postgres, size: usize, limit: Duration) -> Result<
 }
 
 fn parsed(url: &str) -> Result<Config> {
-    // The client does not know these two, and always verifies in full.
+    // The client does not recognise these two modes, but always verifies fully.
     let url = url.replace("sslmode=verify-full", "sslmode=require").replace("sslmode=verify-ca", "sslmode=require");
     let mut config: Config = url.parse()?;
     let is_here = |host: &Host| match host {
@@ -48,7 +48,7 @@ fn parsed(url: &str) -> Result<Config> {
     Ok(config)
 }
 
-/// After this long the system asks whether the server is still there.
+/// The idle time before TCP keep-alive probes start.
 const SILENCE: Duration = Duration::from_secs(15);
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! EPCIS events in the database. They are in no block: each node adds its own, and readers find those of all.
+//! EPCIS events in the database. They are not in blocks: each node adds its own, and readers see those of all nodes.
 
 use super::{Database, columns::storable, failed, read::last_under};
 use crate::{
@@ -8,10 +8,10 @@ use crate::{
 use medproof_consensus::NodeName;
 use medproof_core::identity::MemberId;
 
-/// An event by its number at one node, and its key.
+/// An event's arrival number at one node, and its key.
 pub(crate) type Sent = (u64, Vec<u8>);
 
-/// An event with the rows by which nodes find it.
+/// An event with the index rows that nodes use to find it.
 pub(crate) struct SharedEvent {
     pub(crate) place: Sent,
     pub(crate) id: String,
@@ -22,7 +22,7 @@ pub(crate) struct SharedEvent {
 }
 
 impl Database {
-    /// The last event of `member` that `node` has added.
+    /// Returns the last event of `member` that `node` has added.
     pub(crate) async fn last_sent(&self, node: NodeName, member: MemberId) -> Result<Option<Sent>> {
         let client = self.writing.get().await.map_err(failed)?;
         let sql = "SELECT arrival, key FROM medproof_rows.epcis_sent WHERE node = $1 AND member = $2";
@@ -30,7 +30,7 @@ impl Database {
         row.map(|row| Ok((i64::cast_unsigned(row.try_get(0)?), row.try_get(1)?))).transpose()
     }
 
-    /// Adds the events that the database lacks, and notes the last.
+    /// Adds the events that the database lacks, and records the last one.
     pub(crate) async fn send(&self, node: NodeName, member: MemberId, events: &[SharedEvent]) -> Result {
         let Some(SharedEvent { place: (arrival, key), .. }) = events.last() else { return Ok(()) };
         let (mut client, member) = (self.writing.get().await.map_err(failed)?, i64::from(member.0));
@@ -51,7 +51,7 @@ impl Database {
         Ok(work.commit().await?)
     }
 
-    /// The first rows under `prefix` from the key `from` on.
+    /// Returns up to `most` rows under `prefix`, starting at the key `from`.
     pub(crate) fn shared_rows(&self, table: &str, prefix: &[u8], from: &[u8], most: usize) -> Result<Vec<Pair>> {
         let found = self.ask(async |client| {
             let (statement, most) = (client.prepare_cached(FIND).await?, i64::try_from(most).ok());
@@ -71,6 +71,6 @@ const ADD_ROWS: &str =
 const NOTE: &str = "INSERT INTO medproof_rows.epcis_sent VALUES ($1, $2, $3, $4)
     ON CONFLICT (node, member) DO UPDATE SET arrival = $3, key = $4";
 
-/// On another chain the same number is another member.
+/// Checks the chain id, because the same member number means a different member on another chain.
 const FIND: &str = "SELECT key, value FROM medproof_rows.epcis
     WHERE name = $1 AND key BETWEEN $2 AND $3 AND (SELECT chain FROM medproof_rows.head) = $5 ORDER BY key LIMIT $4";

@@ -1,8 +1,8 @@
-//! What a block changed in the index. It is written with the block, and kept until PostgreSQL has it.
+//! The feed of a block's index changes. It is written with the block and retained until PostgreSQL has it.
 //!
 //! ```text
 //! key   = height u64
-//! value = for each row: table ‖ key ‖ value ‖ leaf, each behind its length ‖ has a value u8 ‖ replaces a row u8
+//! value = for each row: table ‖ key ‖ value ‖ leaf, each length-prefixed ‖ has a value u8 ‖ replaces a row u8
 //! ```
 
 use super::columns::{TABLES, leaf_path};
@@ -18,12 +18,12 @@ pub(super) struct Change<'a> {
     pub(super) table: &'a [u8],
     pub(super) key: &'a [u8],
     pub(super) value: Option<&'a [u8]>,
-    /// The leaf that the row is about, after the block; or empty.
+    /// The row's leaf after the block, or empty if it has none.
     pub(super) leaf: &'a [u8],
     pub(super) replaces: bool,
 }
 
-/// The feed of the block that brings `staged` and `rows` on top of `view`.
+/// Builds the feed row for the block that applies `staged` and `rows` to `view`.
 pub(crate) fn row(view: &View, height: Height, staged: &Staged, rows: &[Row]) -> Result<Row> {
     let mut feed = Vec::new();
     for Row { table, key, value } in rows.iter().filter(|row| TABLES.contains(&row.table)) {
@@ -43,7 +43,7 @@ pub(crate) fn row(view: &View, height: Height, staged: &Staged, rows: &[Row]) ->
     Ok(Row { table: TABLE, key: height.0.to_be_bytes().to_vec(), value: Some(feed) })
 }
 
-/// A block's feed; `None` if the node kept none, or has forgotten it.
+/// Returns a block's feed, or `None` if the node never stored it or has pruned it.
 pub(super) fn of(view: &View, height: Height) -> Result<Option<Vec<u8>>> {
     if view.block_entries(height)?.is_some_and(|entries| entries.is_empty()) {
         return Ok(Some(Vec::new()));

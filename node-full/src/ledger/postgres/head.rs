@@ -1,4 +1,4 @@
-//! The one row that says whose database it is, and how far.
+//! The head row, which records the database's chain ID and newest block.
 
 use crate::api::{
     code::Code,
@@ -11,14 +11,14 @@ use tokio_postgres::Row;
 /// The newest block in the database.
 pub(super) struct Head {
     pub(super) height: Height,
-    /// The database can answer for this height and later ones.
+    /// The oldest height that the database can serve.
     pub(super) oldest: Height,
     pub(super) events: u64,
     hash: Vec<u8>,
 }
 
 impl Head {
-    /// `None` while the tables are being made anew.
+    /// Parses the head row. Returns `None` while the tables are being rebuilt.
     pub(super) fn of(row: &Row, chain_id: &Digest) -> Result<Option<Self>> {
         if row.try_get::<_, &[u8]>("chain")? != chain_id.0 || row.try_get::<_, i32>("version")? != VERSION {
             return Err(Fault::new(Code::NodePostgresOther));
@@ -33,7 +33,8 @@ impl Head {
         }))
     }
 
-    /// Refuses a database whose newest block is not the ledger's, as after a lone validator's restore.
+    /// Fails if the database's newest block differs from the ledger's, for example after a single validator was
+    /// restored from a backup.
     pub(super) fn require_same(&self, view: &View) -> Result {
         if view.header(self.height)?.is_some_and(|header| self.hash != header.hash().0) {
             return Err(Fault::new(Code::NodePostgresDiffers).with("height", self.height.0));

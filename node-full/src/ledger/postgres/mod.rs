@@ -1,4 +1,4 @@
-//! The index in PostgreSQL: for reports, and for nodes that keep no index of packs themselves.
+//! The PostgreSQL index, used for reporting and by nodes that have no local pack index.
 //!
 //! ```text
 //! block ─► feed, in the ledger's file ─► writer ─► medproof_rows.* ─┬─► readers, each at its own height
@@ -33,17 +33,17 @@ use tokio::sync::Semaphore;
 /// The database of one chain.
 pub struct Database {
     chain_id: Digest,
-    /// For questions, on the runtime of [`aside`].
+    /// Pool for queries. Runs on the [`aside`] runtime.
     asking: Pool,
-    /// For work that may take long, on the caller's runtime.
+    /// Pool for long-running work. Runs on the caller's runtime.
     writing: Pool,
-    /// The few questions that may still try a database in trouble.
+    /// Limits concurrent queries while the database is unhealthy.
     trying: Semaphore,
     pub(crate) lag: Lag,
 }
 
 impl Database {
-    /// Checks the settings. It connects when it is first used.
+    /// Validates the settings. The connection is opened on first use.
     pub fn new(settings: &config::Postgres, chain_id: Digest) -> Result<Self> {
         let (asking, writing) = (connect::pool(settings, 16, PATIENCE)?, connect::pool(settings, 2, Duration::ZERO)?);
         Ok(Self { chain_id, asking, writing, trying: Semaphore::new(4), lag: Lag::new(NAME, Duration::ZERO) })
@@ -61,7 +61,7 @@ impl From<tokio_postgres::Error> for Fault {
     }
 }
 
-/// Names the two innermost causes: what failed, and why.
+/// Converts an error, keeping its two innermost causes: what failed, and why.
 fn failed(error: impl Error + Send + Sync + 'static) -> Fault {
     let causes = std::iter::successors(Some(&error as &dyn Error), |error| (*error).source());
     let causes: Vec<String> = causes.map(ToString::to_string).collect();
@@ -72,5 +72,5 @@ fn failed(error: impl Error + Send + Sync + 'static) -> Fault {
 
 const NAME: &str = "postgres";
 
-/// How long a question may take.
+/// Timeout for one query.
 const PATIENCE: Duration = Duration::from_secs(5);

@@ -1,4 +1,4 @@
-//! Rows as they were at the reader's own height, so that they fit the leaves in its own file.
+//! Reads rows as of the reader's own height, so that they match the leaves in its local store.
 
 use super::{
     Database, NAME,
@@ -17,12 +17,12 @@ use medproof_store::{KeyValue, RemoteRows, StoreError, View};
 use std::time::{Duration, Instant};
 
 impl Database {
-    /// The newest block in the database; `None` until a writer has filled it.
+    /// Returns the height of the newest block in the database, or `None` until a writer has filled it.
     pub fn height(&self) -> Result<Option<Height>> {
         Ok(self.head()?.map(|head| head.height))
     }
 
-    /// The same, once the database can answer for `view`.
+    /// Waits until the database can serve `view`, then returns its height.
     pub fn height_for(&self, view: &View) -> Result<Height> {
         patiently(|| Ok(fitting(self.head()?, view)?.map(|head| head.height)))
     }
@@ -34,9 +34,10 @@ impl Database {
         })
     }
 
-    /// `None` if the database cannot answer for `view`.
+    /// Returns the rows under `prefix`, or `None` if the database cannot serve `view`.
     fn rows(&self, view: &View, table: &str, prefix: &[u8]) -> Result<Option<Vec<KeyValue>>> {
-        // One statement, so that head and rows are of one moment. The sums keep the planner to the index of keys.
+        // A single statement reads the head and the rows from the same snapshot. The `+ 0` forces the planner to use
+        // the key index.
         let sql = format!(
             "{} LEFT JOIN (SELECT key, value FROM medproof_rows.{table} WHERE shard = $1 AND key BETWEEN $2 AND $3
              AND since + 0 <= $4 AND (until IS NULL OR until + 0 > $4)) found ON true ORDER BY key",
@@ -58,7 +59,7 @@ impl Database {
         Ok(Some(found))
     }
 
-    /// Logs the cause, which may name hosts and users, and gives what a caller may know.
+    /// Logs the cause, which may contain host and user names, and returns an error that is safe to show to callers.
     pub(super) fn away(&self, fault: Fault) -> StoreError {
         self.lag.note(&Err(fault));
         StoreError::Away(NAME)
@@ -71,7 +72,7 @@ impl RemoteRows for Database {
     }
 
     fn under(&self, view: &View, table: &str, prefix: &[u8]) -> std::result::Result<Vec<KeyValue>, StoreError> {
-        // Calls that wait for a database in trouble must not take the places of those that ask for proofs.
+        // Limit requests that wait for an unhealthy database, so that they cannot starve proof requests.
         let _waiting = if self.lag.is_late() {
             Some(self.trying.try_acquire().map_err(|_| StoreError::Away(NAME))?)
         } else {
@@ -81,19 +82,19 @@ impl RemoteRows for Database {
     }
 }
 
-/// Sorts behind every key that begins with `prefix`: none goes on with as many bytes of 0xff.
+/// Returns an upper bound for keys that start with `prefix`. No key continues with this many 0xff bytes.
 pub(super) fn last_under(prefix: &[u8]) -> Vec<u8> {
     [prefix, &[u8::MAX; 64]].concat()
 }
 
-/// Blocks without events change no row, so the database may lack those.
+/// Returns the head if the database can serve `view`. Empty blocks change no rows, so the database may lack them.
 fn fitting(head: Option<Head>, view: &View) -> Result<Option<Head>> {
     let Some(head) = head else { return Ok(None) };
     head.require_same(view)?;
     Ok((head.events >= view.log_size().0 && head.oldest <= tip(view)?.height()).then_some(head))
 }
 
-/// Gives the writer time for the block that this node has just got.
+/// Retries briefly, to give the writer time to copy a block that this node has just received.
 fn patiently<T>(ask: impl Fn() -> Result<Option<T>>) -> Result<T> {
     let start = Instant::now();
     while start.elapsed() < WRITER_TIME {

@@ -1,4 +1,4 @@
-//! Copies blocks into the database. Their rows and their height go in one transaction, under a lock on the head.
+//! Copies blocks into the database. The rows and the new height are written in one transaction that locks the head row.
 
 use super::{
     Database,
@@ -26,18 +26,18 @@ use std::{
 use tokio::task::block_in_place;
 use tokio_postgres::binary_copy::BinaryCopyInWriter;
 
-/// A connection that writes. After a fault, take a new one.
+/// A write connection. Create a new one after an error.
 pub struct Writer {
     client: Object,
     chain_id: Digest,
-    /// When old versions of rows were last removed, and the height then.
+    /// Time and height of the last pruning of old row versions.
     pruned: (Instant, Height),
-    /// When the feed was last removed.
+    /// Time at which the feed was last trimmed.
     forgotten: Instant,
 }
 
 impl Database {
-    /// Connects, makes the tables if there are none, and removes what a crash has left on other servers.
+    /// Connects, creates the tables if needed, and removes rows that a crash left on other servers.
     pub async fn writer(&self) -> Result<Writer> {
         let mut client = self.writing.get().await.map_err(failed)?;
         let work = client.transaction().await?;
@@ -48,7 +48,7 @@ impl Database {
                 .await?;
         }
         if let Some(head) = locked(&work, &self.chain_id).await? {
-            // An `until` above the head may stay: the same block will set the same one.
+            // An `until` above the head can stay, because the same block will set the same value.
             remove(&work, "since >", head.height).await?;
         }
         work.commit().await?;
@@ -57,7 +57,7 @@ impl Database {
 }
 
 impl Writer {
-    /// Brings the database to the store's newest block, and gives its height.
+    /// Updates the database to the store's newest block and returns its height.
     pub async fn catch_up(&mut self, store: &Store) -> Result<Height> {
         let newest = tip(&store.view())?.height();
         let row = self.client.query_one(&self.client.prepare_cached(head::SELECT).await?, &[]).await?;
@@ -80,12 +80,12 @@ impl Writer {
         Ok(reached.unwrap_or(newest))
     }
 
-    /// Has the next [`Self::catch_up`] of any node make all rows anew. Tables, rights and partitions stay.
+    /// Makes the next [`Self::catch_up`] on any node rebuild all rows. Tables, privileges and partitions are preserved.
     pub async fn reset(&mut self) -> Result {
         Ok(self.client.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?)
     }
 
-    /// Refuses readers below `oldest` from now on. Removes the versions that only those refused before could have asked for.
+    /// Rejects readers below `oldest` from now on. Deletes only the row versions that lie below the previous limit.
     pub async fn prune(&mut self, oldest: Height) -> Result {
         let work = self.client.transaction().await?;
         let Some(head) = locked(&work, &self.chain_id).await? else { return Ok(()) };
@@ -95,11 +95,11 @@ impl Writer {
         Ok(work.commit().await?)
     }
 
-    /// One transaction.
+    /// Advances the database by one transaction.
     async fn step(&mut self, view: &View) -> Result<Option<Height>> {
         let work = self.client.transaction().await?;
         let reached = match locked(&work, &self.chain_id).await? {
-            // Another writer was quicker.
+            // Another writer got there first.
             Some(head) if head.height >= tip(view)?.height() => return Ok(Some(head.height)),
             Some(head) => follow(&work, view, &head).await?,
             None => Some(load(&work, view).await?),
@@ -132,7 +132,7 @@ async fn set_head(work: &Transaction<'_>, view: &View, height: Height) -> Result
     Ok(())
 }
 
-/// Writes some of the blocks after `head`; `None` if the node no longer knows what one of them changed.
+/// Writes a batch of blocks after `head`. Returns `None` if the feed no longer has the changes of one of them.
 async fn follow(work: &Transaction<'_>, view: &View, head: &Head) -> Result<Option<Height>> {
     head.require_same(view)?;
     let (mut height, start) = (head.height, Instant::now());
@@ -151,7 +151,7 @@ async fn follow(work: &Transaction<'_>, view: &View, head: &Head) -> Result<Opti
     Ok(Some(height))
 }
 
-/// One statement for each partition, which then looks for its own keys alone.
+/// Closes replaced row versions. Uses one statement per partition, so that each searches only for its own keys.
 async fn end_versions(work: &Transaction<'_>, table: &str, height: Height, changes: &[&Change<'_>]) -> Result {
     let mut parts = BTreeMap::<i64, Vec<&[u8]>>::new();
     for change in changes.iter().filter(|change| change.replaces) {
@@ -167,7 +167,7 @@ async fn end_versions(work: &Transaction<'_>, table: &str, height: Height, chang
     Ok(())
 }
 
-/// Replaces all rows by those of `view`.
+/// Replaces all rows with those of `view`.
 async fn load(work: &Transaction<'_>, view: &View) -> Result<Height> {
     let height = tip(view)?.height();
     tracing::info!(height = height.0, "the node copies its whole index to PostgreSQL");
@@ -207,16 +207,16 @@ async fn copy(work: &Transaction<'_>, table: &str, rows: &[Vec<Cell>]) -> Result
 const RESET: &str =
     "UPDATE medproof_rows.head SET hash = NULL, height = NULL, oldest = NULL, events = NULL, time_ms = NULL";
 
-/// As in `schema.sql`.
+/// Must match `schema.sql`.
 const PARTITION_SHARDS: i64 = 32;
 
 const LOADED_AT_ONCE: usize = 20_000;
 
-/// No further block joins a transaction after this long.
+/// Time after which no more blocks are added to a transaction.
 const TRANSACTION_TIME: Duration = Duration::from_millis(500);
 
-/// Removing the feed is a commit of its own, so it does not follow each block.
+/// Interval between feed trims. Trimming needs its own commit, so it is not done after every block.
 const FEED_TIME: Duration = Duration::from_secs(5);
 
-/// A reader may be at least this far behind the writer.
+/// Interval between prunings. A reader can lag the writer by at least this long.
 const VERSIONS_TIME: Duration = Duration::from_secs(60);

@@ -14,25 +14,25 @@ pub use page::{render, role_name as page_role};
 use crate::{api::code::Code, ledger::genesis_file::Role};
 use permission::Permission;
 
-/// A method of HTTP that the node knows.
+/// An HTTP method that the node supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Verb {
-    /// Reads.
+    /// GET: reads a resource.
     Get,
-    /// Changes, or asks with a body.
+    /// POST: makes a change, or sends a query in the body.
     Post,
-    /// Writes anew.
+    /// PUT: replaces a resource.
     Put,
-    /// Removes.
+    /// DELETE: removes a resource.
     Delete,
 }
 
-/// Who may call an endpoint.
+/// The callers allowed to use an endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Access {
-    /// Everybody, from any origin.
+    /// Anyone, from any origin.
     Open,
     /// Programs on the same machine.
     Loopback,
@@ -40,17 +40,17 @@ pub enum Access {
     Staff(&'static [Staff]),
 }
 
-/// How often one caller may call.
+/// The rate limit class of an endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Rate {
-    /// Answers that are small and the same for all: pages, headers, health.
+    /// Small responses that are the same for all callers: pages, headers and health checks.
     Light,
     /// Proofs and queries.
     Query,
-    /// Changes of the ledger.
+    /// Changes to the ledger.
     Change,
-    /// Reports by people without a token.
+    /// Reports from unauthenticated users.
     Report,
 }
 
@@ -58,26 +58,26 @@ pub enum Rate {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Endpoint {
-    /// Its method.
+    /// The HTTP method.
     pub verb: Verb,
-    /// Its path, with parameters in braces.
+    /// The path, with parameters in braces.
     pub path: &'static str,
-    /// Who may call it.
+    /// The allowed callers.
     pub access: Access,
-    /// With which purposes; empty for any and none.
+    /// The allowed purposes. If empty, no purpose is required.
     pub purposes: &'static [Purpose],
-    /// For which members; empty for every admitted one.
+    /// The allowed member roles. If empty, every admitted member is allowed.
     pub members: &'static [Role],
-    /// The longest body, in bytes; 0 where it takes none.
+    /// Maximum body size in bytes, or 0 if the endpoint takes no body.
     pub body_limit_bytes: usize,
-    /// How often.
+    /// The rate limit class.
     pub rate: Rate,
-    /// What it does, in a few words.
+    /// A short description.
     pub about: &'static str,
 }
 
 impl Verb {
-    /// Its name.
+    /// Returns the method name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Get => "GET",
@@ -87,7 +87,7 @@ impl Verb {
         }
     }
 
-    /// The method that asks for this, HEAD being a GET without its body.
+    /// Converts an HTTP method, treating HEAD as GET.
     pub fn of(method: &axum::http::Method) -> Option<Self> {
         match method.as_str() {
             "GET" | "HEAD" => Some(Self::Get),
@@ -100,19 +100,19 @@ impl Verb {
 }
 
 impl Endpoint {
-    /// Whether `caller`, of a member with `roles`, may call it; else the code of the refusal.
+    /// Checks that `caller`, whose member has `roles`, may use this endpoint. Returns the error code if not.
     pub fn check(&self, caller: &Caller, roles: &[Role]) -> Result<(), Code> {
         let Access::Staff(staff) = self.access else { return Ok(()) };
         Permission { staff, members: self.members, purposes: self.purposes }.check(caller, roles)
     }
 
-    /// Whether a call changes something, so that it takes an idempotency key.
+    /// Returns true if the endpoint changes state and therefore takes an idempotency key.
     pub fn is_change(&self) -> bool {
         self.rate == Rate::Change
     }
 }
 
-/// Names under which a token is sometimes put into a query, where logs and histories keep it.
+/// Query parameters that clients sometimes use for tokens, which leaks them into logs and browser history.
 pub const CARRIES_TOKEN_IN_QUERY: [&str; 2] = ["access_token", "token"];
 
 #[cfg(test)]

@@ -137,7 +137,7 @@ fn parse_name(name: &str) -> Result<String> {
     if is_valid { Ok(name.to_owned()) } else { Err(Fault::new(Code::AccountKeyName).with("most", MAX_NAME)) }
 }
 
-/// Refuses `admin`: with such a key, its creator could reopen their own closed account.
+/// Parses staff roles. Rejects `admin`, because such a key would let its creator reopen their own closed account.
 fn parse_staff(names: &[String]) -> Result<Vec<Staff>> {
     let allowed = || Staff::ALL.into_iter().filter(|role| !matches!(role, Staff::Admin | Staff::Patient));
     let staff: Option<Vec<Staff>> = names.iter().map(|name| allowed().find(|role| role.name() == name)).collect();
@@ -157,7 +157,7 @@ fn damaged() -> Fault {
     Fault::new(Code::NodeStore).with("cause", "an API key is damaged")
 }
 
-/// The start of every secret. It tells a key from a token, and lets secret scanners find it.
+/// Prefix of every secret. It distinguishes API keys from tokens and lets secret scanners find them.
 pub(super) const PREFIX: &str = "mpk_";
 
 const TABLE: &str = "api-key";

@@ -1,4 +1,5 @@
-//! The quota of wrong passwords for each address. Correct passwords cost nothing, so a whole hospital can share an address.
+//! Per-address rate limit for wrong passwords. Correct passwords are not counted, so a whole hospital can share one
+//! address.
 
 use crate::api::{
     code::Code,
@@ -10,17 +11,17 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// A leaky bucket for each address. Unlike the gate's limiter, it can be checked without being charged.
+/// A leaky bucket per address. Unlike the middleware's limiter, it can be checked without consuming quota.
 pub(super) struct Failures {
     /// The time after which one failure is forgotten.
     interval: Duration,
     burst: u32,
-    /// The time at which each address has its whole quota again.
+    /// The time at which each address regains its full quota.
     empty_at: Mutex<HashMap<u64, Instant>>,
 }
 
 impl Failures {
-    /// Allows `per_minute` failures a minute, and half of them at once.
+    /// Allows `per_minute` failures per minute, with a burst of half that number.
     pub(super) fn new(per_minute: u32) -> Self {
         let interval = Duration::from_secs(60) / per_minute.max(1);
         Self { interval, burst: (per_minute / 2).max(1), empty_at: Mutex::default() }

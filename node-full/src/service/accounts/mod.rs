@@ -1,8 +1,8 @@
-//! People who log in: their accounts, and the sessions of those who are here.
+//! Staff accounts and login sessions.
 //!
-//! An account has a password as Argon2id keeps it, and the hash of a badge's code. A session lasts as long as somebody works:
-//! its token is short, and the page renews it meanwhile. Sessions are held in memory; after a restart people log in again.
-//! Every request is checked against its session, and every change to an account ends the account's sessions.
+//! An account stores an Argon2id password hash and the hash of its badge code. Session tokens are short-lived, and the
+//! page renews them while the user is active. Sessions are held in memory, so users must log in again after a restart.
+//! Every request is checked against its session, and any change to an account ends its sessions.
 
 mod api_keys;
 mod failures;
@@ -49,7 +49,7 @@ use tries::Tries;
 /// The accounts of one node.
 pub struct Accounts {
     rows: Arc<dyn Rows>,
-    /// Held while one is changed.
+    /// Held while an account is modified.
     changing: Mutex<()>,
     once: Once<MadeAccount>,
     created_keys: Once<CreatedApiKey>,
@@ -58,11 +58,11 @@ pub struct Accounts {
     sessions: Sessions,
     /// Account names by badge hash, so that a wrong badge costs no table scan. Rebuilt after each change.
     badges: Mutex<Option<HashMap<String, String>>>,
-    /// Each password takes much memory for a moment.
+    /// Limits concurrent password hashing, which needs a lot of memory.
     hashing: Arc<Semaphore>,
 }
 
-/// Somebody who was let in.
+/// The result of a successful login.
 #[derive(Debug)]
 pub(crate) struct Entered {
     pub(crate) caller: Caller,
@@ -79,25 +79,25 @@ pub(crate) struct Administrator<'a> {
     pub(crate) reauthenticate: Box<dyn Fn() -> Result + Send + Sync + 'a>,
 }
 
-/// An account as it is kept.
+/// The stored form of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 struct Kept {
     name: String,
     member: u32,
     staff: Vec<Staff>,
     password: Hash,
-    /// Whether its owner did not choose the password.
+    /// Whether the password was generated rather than chosen by the user.
     is_initial: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     badge: Option<String>,
     is_closed: bool,
-    /// The person at the OpenID provider, from their first login there.
+    /// The user's identity at the OpenID provider, set on their first login there.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     openid: Option<openid::Subject>,
 }
 
 impl Accounts {
-    /// The accounts in `rows`.
+    /// Opens the accounts stored in `rows`.
     pub fn new(rows: Arc<dyn Rows>) -> Self {
         Self {
             rows,
@@ -112,7 +112,7 @@ impl Accounts {
         }
     }
 
-    /// Sets how many wrong passwords one address may send a minute.
+    /// Sets how many wrong passwords one address may send per minute.
     #[must_use]
     pub(crate) fn with_failure_quota(self, per_minute: u32) -> Self {
         Self { failures: Arc::new(Failures::new(per_minute)), ..self }
@@ -128,7 +128,7 @@ impl Accounts {
         if is_live { Ok(caller) } else { Err(Fault::new(Code::TokenRevoked)) }
     }
 
-    /// The accounts of `member`, by name.
+    /// Lists the accounts of `member`, sorted by name.
     pub(crate) fn of_member(&self, member: MemberId) -> Result<Vec<Account>> {
         let mut accounts: Vec<Account> =
             self.all()?.into_iter().filter(|kept| kept.member == member.0).map(|kept| kept.view()).collect();
@@ -141,7 +141,8 @@ impl Accounts {
         self.kept(name).ok().flatten().map(|kept| MemberId(kept.member))
     }
 
-    /// Makes an account, with a password that its owner should change. `call` is the call's idempotency value.
+    /// Creates an account with an initial password that the user should change. `call` is the request's idempotency
+    /// value.
     pub(crate) async fn add(&self, admin: &Administrator<'_>, call: &Digest, new: NewAccount) -> Result<MadeAccount> {
         self.once.make(call, self.made(admin, new)).await
     }
@@ -211,7 +212,8 @@ impl Accounts {
         Ok(kept.view())
     }
 
-    /// Lets somebody in. `from` is where they call from: whoever guesses there waits longer each time, and nobody else does.
+    /// Checks a user's credentials. `from` is the client address: wrong passwords increase the delay for that address
+    /// only.
     pub(crate) async fn enter(&self, login: &Login, from: u64) -> Result<Entered> {
         let kept = match login {
             Login::Password { name, password } => self.by_password(name, password, from).await?,
@@ -219,13 +221,13 @@ impl Accounts {
             Login::Badge { badge } => self.by_badge(badge)?,
         };
         let kept = kept.filter(|kept| !kept.is_closed).ok_or_else(|| Fault::new(Code::AccessLogin))?;
-        // Whoever has a badge needs no password.
+        // Badge logins do not require a password change.
         let is_initial = kept.is_initial && matches!(login, Login::Password { .. });
         Ok(Entered { caller: kept.caller(), is_initial, account: kept })
     }
 
-    /// Logs in the person whom the OpenID provider identified. The first login finds the account by name and links it to the
-    /// subject; later ones go by the subject alone, because a provider may give a name to somebody else.
+    /// Logs in a user identified by the OpenID provider. The first login finds the account by name and links it to the
+    /// subject. Later logins use only the subject, because a provider may reassign a name.
     pub(crate) fn enter_as(&self, Identity { subject, name }: Identity) -> Result<Entered> {
         let _held = self.hold();
         let linked = self.all()?.into_iter().find(|kept| kept.openid.as_ref() == Some(&subject));
@@ -255,13 +257,13 @@ impl Accounts {
         self.save_and_end_sessions(&Kept { password: hash, is_initial: false, ..kept })
     }
 
-    /// Begins a session, and returns the secret that renews it.
+    /// Starts a session and returns its renewal secret.
     pub(crate) fn begin(&self, entered: &Entered, now_ms: u64) -> Result<String> {
         let _held = self.hold_unchanged(&entered.account)?;
         self.sessions.begin(key(&entered.account.name), now_ms)
     }
 
-    /// Whose session is renewed, as the account stands now.
+    /// Renews a session and returns its caller, with the account's current roles.
     pub(crate) fn renew(&self, renewal: &str, now_ms: u64) -> Result<Caller> {
         let kept = self.read(&self.sessions.renew(renewal, now_ms)?)?.filter(|kept| !kept.is_closed);
         Ok(kept.ok_or_else(|| Fault::new(Code::TokenExpired))?.caller())
@@ -275,7 +277,7 @@ impl Accounts {
     async fn by_password(&self, name: &str, password: &str, from: u64) -> Result<Option<Kept>> {
         let name = key(name);
         let kept = self.read(&name)?;
-        // It takes as long where there is no such name.
+        // Use a dummy hash for unknown names, so that timing does not reveal which accounts exist.
         let hash = kept.as_ref().map_or_else(Hash::of_nobody, |kept| kept.password.clone());
         let (password, tries, failures) = (normal(password), Arc::clone(&self.tries), Arc::clone(&self.failures));
         // Check and count under the permit: parallel guesses must not all pass before the first one is counted.
@@ -379,14 +381,14 @@ impl Kept {
     }
 
     fn caller(&self) -> Caller {
-        // Whoever gives medicines treats patients; an emergency is stated by a token of its own.
+        // Nurses and pharmacists get the treatment purpose. Emergency access needs a separate token.
         let treats = self.staff.iter().any(|role| matches!(role, Staff::Nurse | Staff::Pharmacist));
         let purpose = Some(if treats { Purpose::Treat } else { Purpose::Hoperat });
         Caller { subject: self.name.clone(), member: MemberId(self.member), staff: self.staff.clone(), purpose }
     }
 }
 
-/// The roles with these names. Patients have codes of their own, and programs API keys.
+/// Parses staff roles. Rejects `patient` and `machine`: patients use invitation codes and programs use API keys.
 fn staff(names: &[String]) -> Result<Vec<Staff>> {
     let find = |name: &String| Staff::ALL.into_iter().find(|role| role.name() == name);
     let staff: Option<Vec<Staff>> = names.iter().map(find).collect();
@@ -404,22 +406,22 @@ fn damaged() -> Fault {
     Fault::new(Code::NodeStore).with("cause", "an account is damaged")
 }
 
-/// A name as it is looked up: letter case does not matter, nor how an accent is written.
+/// Normalizes a name for lookup, ignoring letter case and Unicode composition.
 fn key(name: &str) -> String {
     ComposingNormalizerBorrowed::new_nfkc().normalize(name.trim()).to_lowercase()
 }
 
-/// A password as every keyboard writes it.
+/// Normalizes a password to NFC, so that it matches on any keyboard.
 fn normal(password: &str) -> String {
     ComposingNormalizerBorrowed::new_nfc().normalize(password).into_owned()
 }
 
 const TABLE: &str = "account";
 
-/// The longest name, in characters.
+/// Maximum name length, in characters.
 const MAX_NAME: usize = 64;
 
-/// Passwords that are looked at side by side: 19 MiB each.
+/// Maximum number of concurrent password hashes. Each needs 19 MiB.
 const MOST_HASHING: usize = 2;
 
 #[cfg(test)]

@@ -1,4 +1,5 @@
-//! What was made for somebody and is told once: the same call gets it again for a while, and nothing is made twice.
+//! A short-lived cache for responses that contain secrets. A retried request gets the same response, and nothing is
+//! created twice.
 
 use crate::api::fault::Result;
 use medproof_core::hash::Digest;
@@ -8,7 +9,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// By the calls' idempotency values, in memory alone.
+/// Responses by idempotency value, held in memory only.
 pub(super) struct Once<T>(Mutex<HashMap<[u8; 32], (Instant, T)>>);
 
 impl<T: Clone> Once<T> {
@@ -16,7 +17,7 @@ impl<T: Clone> Once<T> {
         Self(Mutex::default())
     }
 
-    /// What the call made before, or else what `made` answers. A call without a key is a new one each time.
+    /// Returns the cached response for `call`, or awaits `made`. Requests without an idempotency key are never cached.
     pub(super) async fn make(&self, call: &Digest, made: impl Future<Output = Result<T>>) -> Result<T> {
         let before = self.recent().get(&call.0).map(|(_, made)| made.clone());
         if let Some(made) = before {

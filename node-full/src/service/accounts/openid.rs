@@ -1,8 +1,8 @@
-//! Logging in at the house's own login service, by OpenID Connect.
+//! Login through the member's own OpenID Connect provider.
 //!
-//! The page leads people to the service, which sends them back with a code. The node exchanges the code at the service itself.
-//! It verifies the ID token with the keys that the service publishes. It fetches them for each login, so a new key works at
-//! once and a withdrawn one stops working at once.
+//! The page redirects the user to the provider, which sends them back with a code. The node exchanges the code directly
+//! with the provider and verifies the ID token against the provider's published keys. The keys are fetched on every
+//! login, so additions and revocations take effect immediately.
 
 mod id_token;
 mod ring_provider;
@@ -33,13 +33,13 @@ use std::{
 use tokio::sync::Semaphore;
 use ureq::{Agent, Body, http::Response};
 
-/// The login service, and whoever is on the way there.
+/// The OpenID Connect client and its pending logins.
 #[derive(Debug)]
 pub struct OpenId {
     settings: Login,
     /// Logins by their `state`. A failed one keeps its place until the timeout, which limits failures for each address.
     pending: Mutex<HashMap<String, Pending>>,
-    /// Limits the threads that wait for a slow service.
+    /// Limits the number of threads waiting for a slow provider.
     requests: Semaphore,
 }
 
@@ -62,11 +62,11 @@ pub(crate) struct Identity {
 struct Pending {
     address: u64,
     since: Instant,
-    /// Taken when the code comes back, so that a login is completed once.
+    /// Taken when the code comes back, so that a login can be completed only once.
     begun: Option<Begun>,
 }
 
-/// Somebody who was led to the service.
+/// The state of a login that was redirected to the provider.
 #[derive(Debug)]
 struct Begun {
     service: Service,
@@ -75,7 +75,7 @@ struct Begun {
     back: String,
 }
 
-/// What the service says of itself.
+/// The provider's discovery metadata.
 #[derive(Clone, Debug, Deserialize)]
 struct Service {
     issuer: String,
@@ -99,17 +99,18 @@ struct ProviderError {
 }
 
 impl OpenId {
-    /// The service that the configuration names, if it names one.
+    /// Creates a client for the configured provider, if any.
     pub fn new(settings: Login) -> Self {
         Self { settings, pending: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
     }
 
-    /// Whether there is a service.
+    /// Returns true if a provider is configured.
     pub(crate) const fn is_configured(&self) -> bool {
         self.settings.openid_issuer.is_some()
     }
 
-    /// Where the page at `back` leads somebody, and the word by which it knows them when they return. Asks the service.
+    /// Starts a login for the page at `back`. Contacts the provider, then returns the authorization URL and the `state`
+    /// value.
     pub(crate) fn begin(&self, back: String, from: u64) -> Result<OpenIdBegun> {
         let issuer = self.settings.openid_issuer.as_deref().ok_or_else(|| Fault::new(Code::RequestNotFound))?;
         let word = || random().map(|bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes));
@@ -138,7 +139,7 @@ impl OpenId {
         Ok(OpenIdBegun { address, state })
     }
 
-    /// Exchanges `code` at the service, and returns the person whom its ID token identifies.
+    /// Exchanges `code` with the provider and returns the identity in its ID token.
     pub(crate) fn identify(&self, code: &str, state: &str) -> Result<Identity> {
         let _permit = self.requests.try_acquire().map_err(|_| Fault::new(Code::NodeBusy))?;
         let begun =
@@ -169,7 +170,7 @@ impl OpenId {
         Ok(())
     }
 
-    /// Fetches the service's metadata. The issuer and every endpoint must use TLS or loopback.
+    /// Fetches the provider's metadata. The issuer and every endpoint must use TLS or loopback.
     fn discover(&self, issuer: &str) -> Result<Service> {
         if !is_safe(issuer) {
             return Err(failed("`login.openid_issuer` must be an https address"));
@@ -219,7 +220,7 @@ impl OpenId {
         }
         let userinfo: Map<String, Value>;
         let mut source = &claims.others;
-        // Most services say it only when asked for it.
+        // Most providers return this claim only from the userinfo endpoint.
         if let Some(endpoint) =
             service.userinfo_endpoint.as_ref().filter(|_| !source.get(claim).is_some_and(Value::is_string))
         {
@@ -273,7 +274,7 @@ fn read<T: DeserializeOwned>(response: std::result::Result<Response<Body>, ureq:
     }
 }
 
-/// Name and secret as OAuth 2.0 sends them (RFC 6749, section 2.3.1).
+/// Encodes client credentials for HTTP Basic authentication (RFC 6749, section 2.3.1).
 fn basic(client: &str, secret: &str) -> String {
     let word = |word: &str| form_urlencoded::byte_serialize(word.as_bytes()).collect::<String>();
     format!("Basic {}", BASE64_STANDARD.encode(format!("{}:{}", word(client), word(secret))))
@@ -283,7 +284,7 @@ fn failed(cause: impl ToString) -> Fault {
     Fault::new(Code::AccessLoginService).with("cause", printable(&cause.to_string()))
 }
 
-/// Shortens text from the provider, and replaces characters that control a screen.
+/// Truncates text from the provider and replaces control characters.
 pub(super) fn printable(text: &str) -> String {
     let is_plain = |c: char| c.is_ascii_graphic() || c.is_alphanumeric() || "，。：；！？、（）".contains(c);
     text.chars().take(MAX_SHOWN_CHARS).map(|c| if is_plain(c) { c } else { ' ' }).collect()

@@ -1,4 +1,4 @@
-//! Passwords as Argon2id keeps them, and the codes of badges.
+//! Argon2id password hashes and badge codes.
 
 use crate::{
     api::{
@@ -11,7 +11,7 @@ use argon2::{Argon2, PasswordHasher, PasswordVerifier};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// A password in the PHC string format: it can be compared, and not read.
+/// A password hash in the PHC string format.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(transparent)]
 pub(super) struct Hash(String);
@@ -22,7 +22,7 @@ impl Hash {
         hash.map(|hash| Self(hash.to_string())).map_err(|_| Fault::new(Code::NodeRandom))
     }
 
-    /// Of no password.
+    /// Returns a dummy hash that matches no password.
     pub(super) fn of_nobody() -> Self {
         Self(NOBODY.into())
     }
@@ -32,7 +32,7 @@ impl Hash {
     }
 }
 
-/// Refuses what is guessed first.
+/// Rejects a password that has an invalid length, equals the old one or contains the account name.
 pub(super) fn check(new: &str, name: &str, old: &str) -> Result {
     let count = new.chars().count();
     let is_guessed = new == old || new.to_lowercase().contains(&name.to_lowercase());
@@ -42,29 +42,29 @@ pub(super) fn check(new: &str, name: &str, old: &str) -> Result {
     Ok(())
 }
 
-/// A first password that is read out and typed in: 60 bits in three groups.
+/// Generates an initial password that is easy to read aloud and type: 60 bits in three groups.
 pub(super) fn new() -> Result<String> {
     let groups = (0..3).map(|_| keyring::readable(4)).collect::<Result<Vec<String>>>()?;
     Ok(groups.join("-"))
 }
 
-/// The code on a badge: 125 bits, in capitals, so that it is small as a QR code.
+/// Generates a badge code: 125 bits, in upper case so that its QR code is small.
 pub(super) fn new_badge() -> Result<String> {
     Ok(format!("{BADGE}{}", keyring::readable(25)?).to_uppercase())
 }
 
-/// What is kept of a badge. Whoever reads it has no badge.
+/// Hashes a badge code for storage. The hash cannot be used to log in.
 pub(super) fn hash_of_badge(code: &str) -> String {
     to_hex(&Sha256::digest(code.trim().to_uppercase()))
 }
 
-/// How the code on a badge begins: a scanner's other codes do not.
+/// Prefix that distinguishes badge codes from other scanned codes.
 const BADGE: &str = "MPB";
 
 const SHORTEST: usize = 10;
 const LONGEST: usize = 256;
 
-/// Argon2's own defaults, and a hash that nothing has.
+/// A hash with Argon2's default parameters that matches no password.
 const NOBODY: &str =
     "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 

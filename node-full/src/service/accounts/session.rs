@@ -1,4 +1,4 @@
-//! Sessions: who is here, by the hash of what renews them. That hash is the session's id in its tokens.
+//! Login sessions, keyed by the hash of their renewal secret. Tokens carry that hash as the session ID.
 
 use crate::{
     api::{
@@ -38,7 +38,7 @@ impl Sessions {
         Ok(renewal)
     }
 
-    /// Whose session it is. It then lasts as long again.
+    /// Resets the session's idle timeout and returns its account key.
     pub(super) fn renew(&self, renewal: &str, now_ms: u64) -> Result<String> {
         let mut open = self.open(now_ms);
         let session = open.get_mut(&id(renewal)).ok_or_else(|| Fault::new(Code::TokenExpired))?;
@@ -60,7 +60,7 @@ impl Sessions {
         self.lock().retain(|_, session| session.name != name);
     }
 
-    /// Those that may go on at `now`.
+    /// Locks the sessions and removes those that have expired.
     fn open(&self, now_ms: u64) -> MutexGuard<'_, HashMap<String, Session>> {
         let mut open = self.lock();
         open.retain(|_, session| session.is_live(now_ms));
@@ -83,13 +83,13 @@ pub(crate) fn id(renewal: &str) -> String {
     to_hex(&Sha256::digest(renewal))
 }
 
-/// Maximum sessions of one account. A further login ends the one that was renewed longest ago.
+/// Maximum sessions per account. Another login ends the least recently renewed one.
 const MAX_PER_ACCOUNT: usize = 256;
 
-/// A shift.
+/// Maximum session duration: one shift.
 const LONGEST_MS: u64 = 12 * 3_600_000;
 
-/// A session that nobody renewed for so long is over: its token, too.
+/// A session and its token expire after this long without renewal.
 const IDLE_MS: u64 = 3_600_000;
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! Wrong passwords: whoever goes on guessing waits twice as long each time. It counts for a name from one address, so that
-//! nobody can keep others out.
+//! Exponential backoff after wrong passwords. Failures are counted per name and address, so an attacker cannot lock
+//! other users out.
 
 use crate::api::{
     code::Code,
@@ -20,7 +20,7 @@ struct Wrong {
 }
 
 impl Tries {
-    /// Refuses whoever has to wait.
+    /// Fails if this name and address must still wait.
     pub(super) fn check(&self, name: &str, from: u64) -> Result {
         let wait = self.lock().get(&(name.to_owned(), from)).map_or(Duration::ZERO, Wrong::left);
         if wait.is_zero() {
@@ -36,7 +36,7 @@ impl Tries {
             return;
         }
         tries.retain(|_, wrong| wrong.last.elapsed() < KEPT);
-        // Whoever fills it up tries names, not passwords: the quota of the address slows them down.
+        // Filling the table means trying many names rather than many passwords. The per-address quota limits that.
         if tries.len() < MOST || tries.contains_key(&key) {
             let wrong = tries.entry(key).or_insert_with(|| Wrong { count: 0, last: Instant::now() });
             (wrong.count, wrong.last) = (wrong.count.saturating_add(1), Instant::now());
@@ -49,7 +49,7 @@ impl Tries {
 }
 
 impl Wrong {
-    /// How long they wait yet.
+    /// Returns the remaining delay.
     fn left(&self) -> Duration {
         let Some(beyond) = self.count.checked_sub(FREE) else { return Duration::ZERO };
         let wait = Duration::from_secs(2) * 2_u32.saturating_pow(beyond.min(8));
@@ -57,7 +57,7 @@ impl Wrong {
     }
 }
 
-/// So many may be wrong: people mistype.
+/// Number of failures allowed before the backoff starts, to tolerate typos.
 const FREE: u32 = 5;
 const LONGEST: Duration = Duration::from_secs(300);
 const KEPT: Duration = Duration::from_secs(900);

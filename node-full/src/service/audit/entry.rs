@@ -1,39 +1,39 @@
-//! One entry.
+//! Audit log entries.
 
 use serde::{Deserialize, Serialize};
 
-/// What somebody did, or tried.
+/// An action that was performed or attempted.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 #[expect(clippy::exhaustive_structs, reason = "an entry has these fields")]
 pub struct Entry {
-    /// When, in ms since 1970.
+    /// The time, in Unix ms.
     pub time_ms: u64,
-    /// Who: `subject@member`, empty for somebody without a token.
+    /// The caller as `subject@member`, or empty if unauthenticated.
     pub actor: String,
-    /// What: method and path of the interface, or a command.
+    /// The HTTP method and path, or a command.
     pub action: String,
-    /// What the node said.
+    /// The outcome.
     pub decision: Decision,
-    /// The code of a refusal; empty otherwise.
+    /// The error code if refused, otherwise empty.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub code: String,
-    /// How many times alike.
+    /// Number of identical occurrences.
     pub count: u32,
-    /// The call's id, as logs and answers have it.
+    /// The request ID, as it appears in logs and responses.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub request: String,
 }
 
-/// What the node said.
+/// The outcome of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Decision {
-    /// It was done.
+    /// The action succeeded.
     Done,
-    /// It was not allowed, or the rules refused it.
+    /// The action was not permitted, or the rules rejected it.
     Refused,
-    /// The node could not.
+    /// The node failed to perform the action.
     Failed,
 }

@@ -1,4 +1,4 @@
-//! An audit log as a file, and its verification by anybody who has the file.
+//! The export format of the audit log, and its offline verification.
 //!
 //! ```text
 //! medproof-audit-0 <number of the first entry> <hash before it>
@@ -15,7 +15,7 @@ use medproof_core::hash::Digest;
 use sha2::{Digest as _, Sha256};
 use std::fmt;
 
-/// What a verified file holds.
+/// The contents of a verified export.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Verified {
@@ -23,7 +23,7 @@ pub struct Verified {
     pub first: u64,
     /// Number of entries.
     pub count: u64,
-    /// The hash of the last entry: what an anchor on the ledger names.
+    /// The hash of the last entry, which is the value anchored on the ledger.
     pub head: Digest,
     /// The entries.
     pub entries: Vec<Entry>,
@@ -31,20 +31,20 @@ pub struct Verified {
     pub withheld: u64,
 }
 
-/// Why a file is not a whole audit log.
+/// The reason why an export failed verification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum VerifyError {
-    /// It does not begin as an audit log.
+    /// The file does not start with a valid audit log header.
     Format,
-    /// A line is not one hash and one entry.
+    /// A line does not consist of a hash and an entry.
     Line {
-        /// Which, from 1.
+        /// The line number, starting at 1.
         line: usize,
     },
-    /// A line's hash is not that of the entry after the one before.
+    /// A line's hash does not continue the hash chain.
     Hash {
-        /// Which, from 1.
+        /// The line number, starting at 1.
         line: usize,
     },
 }
@@ -76,7 +76,7 @@ pub fn verify(text: &str) -> Result<Verified, VerifyError> {
     Ok(Verified { first, count: entries.len() as u64 + withheld, head, entries, withheld })
 }
 
-/// The hash of an entry that follows the one with the hash `before`.
+/// Computes the hash of an entry whose predecessor has the hash `before`.
 pub(super) fn chained(before: &Digest, json: &str) -> Digest {
     let hash = Sha256::new().chain_update(b"medproof audit entry").chain_update(before.0).chain_update(json.as_bytes());
     Digest(hash.finalize().into())
@@ -100,7 +100,7 @@ pub(super) const PARTIAL_FORMAT: &str = "medproof-audit-1";
 pub(super) const WITHHELD: &str = "-";
 
 impl VerifyError {
-    /// Its code.
+    /// Returns the error code.
     pub const fn code(&self) -> Code {
         match self {
             Self::Format => Code::AuditFormat,

@@ -1,11 +1,11 @@
-//! The audit log: who did what, when, and what the node said, each entry chained to the one before.
+//! The hash-chained audit log of who did what, when, and with which outcome.
 //!
 //! ```text
 //! hash of entry n = SHA-256("medproof audit entry" ‖ hash of entry n - 1 ‖ the entry's JSON), 32 zero bytes before the first
 //! ```
 //!
-//! Entries name no patient, no serial and no token; what was changed stands on the ledger. An event of kind
-//! 1302 anchors the newest hash there, so that the past cannot be written anew by whoever holds the node.
+//! Entries contain no patients, serials or tokens; the changes themselves are on the ledger. An event of kind 1302
+//! anchors the newest hash there, so that the node's operator cannot rewrite history.
 
 mod entry;
 mod export;
@@ -37,24 +37,24 @@ pub struct Audit {
     state: Mutex<State>,
 }
 
-/// How far the log goes.
+/// The length and newest hash of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "a head is these things")]
+#[expect(clippy::exhaustive_structs, reason = "a head has exactly these fields")]
 pub struct Head {
     /// Number of entries.
     pub count: u64,
-    /// The hash of the last one.
+    /// The hash of the last entry.
     pub hash: Digest,
 }
 
 struct State {
     head: Head,
-    /// Refusals that differ in nothing but their time become one entry: whoever floods the node fills no disk.
+    /// Counts of identical refusals. Each is written as one entry, so that flooding cannot fill the disk.
     refused: BTreeMap<(String, String, String), u32>,
 }
 
 impl Audit {
-    /// The log in `rows`.
+    /// Opens the log stored in `rows`.
     pub fn open(rows: Arc<dyn Rows>) -> Result<Self> {
         let head = match rows.last(TABLE, None, 1)?.pop() {
             Some((key, value)) => Head { count: number(&key)? + 1, hash: Digest(stored(&value)?.0) },
@@ -63,17 +63,17 @@ impl Audit {
         Ok(Self { rows, state: Mutex::new(State { head, refused: BTreeMap::new() }) })
     }
 
-    /// Writes an entry, and `with` it in one transaction whatever belongs to it.
+    /// Writes an entry and the related rows in `with` in one transaction.
     pub fn record(&self, entry: Entry, with: Vec<Change>) -> Result {
         let mut state = self.lock();
         self.write(&mut state, vec![entry], with)
     }
 
-    /// Counts a refused call; it is written with the next [`Self::flush`].
+    /// Counts a rejected request. The next [`Self::flush`] writes it.
     pub fn refused(&self, actor: &str, action: &str, code: &str) {
         let mut state = self.lock();
         let key = (actor.to_owned(), action.to_owned(), code.to_owned());
-        // Beyond so many different ones the rest is counted as one.
+        // Past the limit, group further refusals by code only.
         let key = if state.refused.len() < MAX_REFUSED { key } else { (String::new(), "many".into(), code.into()) };
         let count = state.refused.entry(key).or_default();
         *count = count.saturating_add(1);
@@ -98,12 +98,12 @@ impl Audit {
         self.write(&mut state, refused.into_iter().map(entry).collect(), Vec::new())
     }
 
-    /// How far the log goes.
+    /// Returns the length and newest hash of the log.
     pub fn head(&self) -> Head {
         self.lock().head
     }
 
-    /// The log from entry `from` on, at most [`MAX_EXPORT`] entries, as [`verify`] reads it.
+    /// Exports up to [`MAX_EXPORT`] entries starting at `from`, in the format that [`verify`] reads.
     pub fn export(&self, from: u64) -> Result<String> {
         self.export_visible(from, &|_| true)
     }
@@ -127,7 +127,7 @@ impl Audit {
         Ok(format!("{format} {from} {}\n{text}", to_hex(&before)))
     }
 
-    /// Returns the number of the entry with which the last `count` visible ones begin, at most one export from the end.
+    /// Returns the index at which the last `count` visible entries start, looking back at most one export's length.
     pub(crate) fn start_of_last(&self, count: u64, is_visible: &dyn Fn(&Entry) -> bool) -> Result<u64> {
         let (mut start, mut missing) = (self.head().count, count);
         let earliest = start.saturating_sub(MAX_EXPORT as u64);
@@ -173,10 +173,10 @@ fn stored(value: &[u8]) -> Result<([u8; 32], &str)> {
 
 const TABLE: &str = "audit";
 
-/// The most entries in one export.
+/// Maximum number of entries in one export.
 pub const MAX_EXPORT: usize = 100_000;
 
-/// The most different refusals between two flushes.
+/// Maximum number of distinct refusals between two flushes.
 const MAX_REFUSED: usize = 1_000;
 
 /// Formats a caller as `subject@member`, the form that audit entries use.
@@ -268,7 +268,7 @@ mod tests {
     }
 
     impl Refused for std::result::Result<Verified, VerifyError> {
-        /// Refused, or a different head, which an anchor on the ledger then shows.
+        /// Returns true if verification failed or gave a different head, which the ledger anchor would expose.
         fn is_none_or_head(&self, head: &Digest) -> bool {
             self.as_ref().map_or(true, |verified| verified.head != *head || verified.first != 0)
         }

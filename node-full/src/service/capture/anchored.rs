@@ -1,4 +1,4 @@
-//! That an EPCIS event is anchored, shown to somebody who has the chain's anchor and nothing else.
+//! Proof that an EPCIS event is anchored on the ledger. Verifying it needs only the chain's trust anchor.
 //!
 //! ```text
 //! the event's bytes ‖ salt ─► commitment ─► body of the ledger's event ─► log entry ─► inclusion ─► header ─► quorum
@@ -27,40 +27,41 @@ use medproof_rules::body::{Act, Body};
 use medproof_store::View;
 use serde::{Deserialize, Serialize};
 
-/// What shows it. The member hands it to whom it wants: it holds the event itself.
+/// An anchoring proof. It contains the event itself, so the member decides who receives it.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Anchored {
     /// The event, byte for byte as it was received.
     pub event: String,
-    /// The salt of its commitment, in hexadecimal digits.
+    /// The salt of its commitment, in hex.
     pub salt: String,
-    /// The place in the log of the ledger's event that carries the commitment.
+    /// The log index of the ledger event that carries the commitment.
     pub index: u64,
-    /// That event with its body and signature (FORMAT.md section 8), base64.
+    /// The ledger event with its body and signature (FORMAT.md section 8), base64.
     pub ledger_event: String,
     /// The inclusion proof of its entry (section 7), base64.
     pub inclusion: String,
-    /// The header that it leads to, with hand-overs and certificate (section 4), base64.
+    /// The header that the proof leads to, with hand-overs and certificate (section 4), base64.
     pub update: String,
 }
 
-/// What it shows.
+/// The facts established by a verified anchoring proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Shown {
-    /// Who signed the ledger's event.
+    /// The member that signed the ledger event.
     pub member: MemberId,
-    /// The day that it names.
+    /// The day stated in the ledger event.
     pub day: Day,
-    /// The height of a header whose log has it.
+    /// The height of a header whose log includes the event.
     pub height: Height,
-    /// When that header was agreed on.
+    /// The time of that header.
     pub time: UnixMillis,
 }
 
 impl Anchored {
-    /// What shows it of `kept`, led from `anchor` to the newest header; none while it is not anchored.
+    /// Builds the proof for `kept`, from `anchor` to the newest header. Returns `None` if the event is not anchored
+    /// yet.
     pub fn draw(view: &View, anchor: &Anchor, kept: &Kept) -> Result<Option<Self>> {
         let Some(index) = kept.done.anchored else { return Ok(None) };
         let Some(event) = Index::new(view).event(LeafIndex(index))? else { return Ok(None) };
@@ -77,7 +78,7 @@ impl Anchored {
         }))
     }
 
-    /// Checks every step from the event's bytes to the anchor; nothing else is believed.
+    /// Verifies every step from the event's bytes to `anchor`, trusting nothing else.
     pub fn verify(&self, anchor: Anchor, now: UnixMillis) -> Result<Shown> {
         let salt = keyring::from_hex::<32>(&self.salt).ok_or_else(|| malformed("salt"))?;
         let event = Event::from_bytes(&bytes(&self.ledger_event)?).map_err(undecoded)?;
@@ -95,7 +96,7 @@ impl Anchored {
     }
 }
 
-/// Whether `event` carries the commitment, among its documents or as one that it stores.
+/// Returns true if `event` carries the commitment, either as an attached document or as a stored one.
 fn commits(event: &Event, commitment: &Digest) -> bool {
     let Ok(body) = Body::decode(event.head().kind, event.body()) else { return false };
     match &body.act {

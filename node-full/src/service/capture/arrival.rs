@@ -1,11 +1,11 @@
-//! In which order a member's events came, so that whoever follows them can go on where they were.
+//! Numbers a member's events in order of arrival, so that subscribers can resume where they left off.
 //!
 //! | table | key | value |
 //! |---|---|---|
 //! | epcis-arrival | member u32 ‖ number u64 | event key 32 |
 //!
-//! The clock may be set back, but numbers only grow. Those below [`FIRST`] are for events that an earlier version of this program
-//! kept, which did not count them. Number 0 has no event: it says that they were counted.
+//! Unlike the clock, these numbers never go backwards. Numbers below [`FIRST`] are for events stored by older versions,
+//! which did not number them. Row 0 has no event and marks that those events have been numbered.
 
 use super::storage::{kept, places};
 use crate::{
@@ -14,25 +14,25 @@ use crate::{
 };
 use medproof_core::identity::MemberId;
 
-/// The row of the event `event` that came as the one with this number.
+/// Builds the row that assigns `number` to `event`.
 pub(crate) fn row(member: MemberId, number: u64, event: &[u8]) -> Change {
     Change { table: ARRIVAL, key: key(member, number), value: Some(event.to_vec()) }
 }
 
-/// The number of the member's next event.
+/// Returns the number for the member's next event.
 pub(crate) fn next_arrival(rows: &dyn Rows, member: MemberId) -> Result<u64> {
     let last = rows.last(ARRIVAL, Some(&key(member, u64::MAX)), 1)?.pop();
     let number = last.and_then(|(key, _)| number_in(member, &key));
     Ok(number.map_or(FIRST, |number| FIRST.max(number + 1)))
 }
 
-/// The member's events from a number on: at most `most`, each as its number and its key.
+/// Returns the number and key of up to `most` of the member's events, starting at `from`.
 pub(crate) fn arrived(rows: &dyn Rows, member: MemberId, from: u64, most: usize) -> Result<Vec<(u64, Vec<u8>)>> {
     let found = rows.from(ARRIVAL, &key(member, from.max(1)), most)?.into_iter();
     Ok(found.map_while(|(key, event)| Some((number_in(member, &key)?, event))).collect())
 }
 
-/// Counts the events that an earlier version of this program kept, by when it recorded them.
+/// Numbers the events stored by older versions, in order of record time.
 pub(crate) fn count_earlier(rows: &dyn Rows, member: MemberId) -> Result {
     if rows.get(ARRIVAL, &key(member, 0))?.is_some() {
         return Ok(());
@@ -44,7 +44,7 @@ pub(crate) fn count_earlier(rows: &dyn Rows, member: MemberId) -> Result {
         }
     }
     earlier.sort();
-    // Cut off half-way, the same events get the same numbers the next time.
+    // If this is interrupted, the next run assigns the same numbers.
     for (part, first) in earlier.chunks(AT_ONCE).zip((1..).step_by(AT_ONCE)) {
         rows.put(part.iter().zip(first..).map(|((_, event), number)| row(member, number, event)).collect())?;
     }
@@ -62,10 +62,10 @@ fn number_in(member: MemberId, key: &[u8]) -> Option<u64> {
 
 const ARRIVAL: &str = "epcis-arrival";
 
-/// The number of the first event that is counted as it comes.
+/// The first number assigned on arrival.
 const FIRST: u64 = 1 << 32;
 
-/// Rows that are written together.
+/// Number of rows written per transaction.
 const AT_ONCE: usize = 1_000;
 
 #[cfg(test)]

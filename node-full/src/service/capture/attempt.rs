@@ -1,7 +1,7 @@
-//! Counts how often the node died while it ran a job, so that one document cannot keep it down.
+//! Counts crashes during a job, so that one document cannot cause a crash loop.
 //!
-//! The count is raised on disk before the work begins, and lowered when the work ends or is cancelled. Only a crash,
-//! a kill or a panic leaves it raised.
+//! The count is incremented on disk before the work starts, and decremented when the work ends or is cancelled. Only a
+//! crash, a kill or a panic leaves it incremented.
 
 use super::{request::CaptureRequest, storage};
 use crate::{
@@ -40,5 +40,5 @@ impl Drop for Attempt<'_> {
     }
 }
 
-/// Number of crashes after which a job is set aside.
+/// Number of crashes after which a job is abandoned.
 pub(super) const MAX_CRASHES: u8 = 2;

@@ -1,4 +1,4 @@
-//! A wish of an EPCIS event as a deed that the rules know.
+//! Converts the intent of an EPCIS event to a ledger action.
 
 use crate::{
     api::fault::{Fault, Result},
@@ -25,7 +25,7 @@ use medproof_rules::{
 };
 use std::num::NonZeroU16;
 
-/// The deed that `wish` asks for, with the salts that show who holds its items.
+/// Builds the action for `wish`, including the salts that prove custody of its items.
 pub(super) fn act(index: &Index<'_>, wish: &Wish, site: Option<u64>) -> Result<Act> {
     let site = Site(site.unwrap_or(OWN_PLACE));
     match &wish.detail {
@@ -42,7 +42,7 @@ pub(super) fn act(index: &Index<'_>, wish: &Wish, site: Option<u64>) -> Result<A
             product: product.clone(),
             lot: lot.clone(),
             severity: Severity::NotStated,
-            // The event sets no bound.
+            // The event does not specify a recall depth, so use the widest.
             depth: Depth::Patients,
         })),
         Detail::Lot { product, lot } => {
@@ -96,7 +96,7 @@ fn opened(index: &Index<'_>, sscc: Sscc) -> Result<(Parent, medproof_rules::body
     Ok((item.unit, item.salt.ok_or_else(|| Fault::new(Rule::UnitAbsent))?))
 }
 
-/// What an EPCIS event says of a deed to packs and units.
+/// The parameters of a pack action, taken from an EPCIS event.
 struct Read<'a> {
     detail: &'a Detail,
     site: Site,
@@ -151,7 +151,7 @@ fn reading(readings: &[mapping::Reading], items: Items) -> Act {
     Act::Reading(Reading { items, temperatures: temperatures.collect() })
 }
 
-/// The wish's items; one that the ledger does not have refuses them all.
+/// Resolves the intent's items. Fails if any of them is not on the ledger.
 fn named(index: &Index<'_>, wish: &Wish) -> Result<Items> {
     let capacity = if wish.kind == Kind::ShipCancel { Capacity::Shipper } else { Capacity::Holder };
     let units = wish.items.units.iter().map(|unit| Subject::Unit(*unit));
@@ -174,5 +174,5 @@ fn unknown() -> Fault {
     Fault::new(Reason::NoKind)
 }
 
-/// The sender's own place without a name, where the event says none.
+/// The sender's unnamed default site, used when the event gives none.
 const OWN_PLACE: u64 = 10_000_000_000_000;

@@ -1,7 +1,7 @@
-//! An identifier names one event: another one under an identifier that the member has used is refused.
+//! Enforces unique event IDs: a different event with an ID that the member has already used is rejected.
 //!
-//! That does not hold for identifiers that are hashes (`ni:`), which programs compute differently, and for an event that
-//! declares an earlier one wrong: it keeps the identifier of the one that it is about.
+//! There are two exceptions: hash IDs (`ni:`), which implementations compute differently, and error declarations, which
+//! reuse the ID of the event they correct.
 
 use super::storage::{places, possible_keys};
 use crate::{api::fault::Result, ledger::rows::Rows};
@@ -13,7 +13,7 @@ use medproof_epcis::{
 };
 use std::collections::HashMap;
 
-/// The events of `document` whose identifier is another event's, in it or among those that are kept.
+/// Returns the events of `document` whose ID belongs to a different event, either in the document or in the store.
 pub(super) fn taken<'d>(
     rows: &dyn Rows,
     member: MemberId,
@@ -42,5 +42,5 @@ fn unique_id<'e>(event: &'e Event<'_>) -> Option<&'e str> {
     event.event_id.as_deref().filter(|id| event.error.is_none() && !id.starts_with("ni:"))
 }
 
-/// Events under one identifier: those of versions that did not refuse them are all told.
+/// Maximum number of stored events checked per ID. Older versions allowed duplicates.
 const MOST_KEPT: usize = 100;

@@ -1,4 +1,4 @@
-//! Whether an event that is kept answers a question.
+//! Matches stored events against queries.
 
 use super::{
     limits,
@@ -21,12 +21,12 @@ use medproof_epcis::{
 use std::sync::Arc;
 
 impl Kept {
-    /// The context that held for it.
+    /// Returns the event's JSON-LD context.
     pub(crate) fn context(&self) -> Result<Arc<Context>> {
         Context::from_json(&self.context).map(Arc::new).map_err(|_| broken())
     }
 
-    /// Whether it is among the events that `query` asks for.
+    /// Returns true if the event matches `query`.
     pub(crate) fn fits(&self, context: &Arc<Context>, query: &Query) -> Result<bool> {
         let event = Document::read_event(&self.bytes, context, &limits()).map_err(|_| broken())?;
         let micros = i64::try_from(self.record_ms).unwrap_or(i64::MAX).saturating_mul(1_000);
@@ -34,20 +34,20 @@ impl Kept {
         Ok(query.matches(&Recorded { event: &event, event_id: &self.id, record_time }))
     }
 
-    /// The rows that keep it under `key`, and by which it is found.
+    /// Returns the rows that store the event under `key` and index it.
     pub(crate) fn rows(&self, member: MemberId, key: &[u8]) -> Result<Vec<Change>> {
         let context = self.context()?;
         let event = Document::read_event(&self.bytes, &context, &limits()).map_err(|_| broken())?;
         storage::rows(member, key.try_into().map_err(|_| broken())?, &event, &self.id, self)
     }
 
-    /// When the node recorded it, as answers have it.
+    /// Returns the record time, formatted for responses.
     pub(crate) fn recorded(&self) -> String {
         clock::written(UnixMillis(self.record_ms))
     }
 }
 
-/// An event that was read before it was kept cannot be read any more.
+/// Returns the error for a stored event that can no longer be parsed.
 pub(crate) fn broken() -> Fault {
     Fault::new(Code::NodeIndex).with("table", "epcis-event")
 }

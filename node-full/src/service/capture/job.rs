@@ -1,50 +1,50 @@
-//! What a capture job says: of each event, what became of it.
+//! Capture jobs and the outcome of each event.
 
 use crate::api::fault::Fault;
 use medproof_epcis::mapping::{Kind, StoredOnly};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// What became of an event.
+/// The outcome of capturing one event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Done {
-    /// The kinds of event that the ledger accepted for it, each with its place in the log.
+    /// The kind and log index of each ledger event accepted for it.
     pub kinds: Vec<(u16, u64)>,
-    /// The place in the log of the event that carries its commitment.
+    /// The log index of the ledger event that carries its commitment.
     pub anchored: Option<u64>,
-    /// Why it changed no state, or less than it says: a code of the message catalogue.
+    /// A message catalogue code that explains why the event was not applied, or only partly.
     pub reason: Option<String>,
-    /// The identifier that the reason is about.
+    /// The identifier that the reason refers to.
     pub identifier: Option<String>,
-    /// The kind with which what it declares wrong may be taken back.
+    /// For an error declaration, the kind of event that can undo the original.
     pub take_back: Option<u16>,
 }
 
 /// A capture job.
 #[derive(Clone, Debug, Default)]
 pub struct Job {
-    /// Its name.
+    /// The job ID.
     pub id: String,
-    /// Whether it runs, and how it went.
+    /// Whether the job is still running.
     pub is_running: bool,
-    /// When it began.
+    /// The start time.
     pub created: String,
-    /// When it ended.
+    /// The end time.
     pub finished: Option<String>,
-    /// How faults are dealt with: `rollback` or `proceed`.
+    /// The error behaviour: `rollback` or `proceed`.
     pub behaviour: &'static str,
-    /// What the document says besides its events: senders, receivers, master data.
+    /// The document's header: senders, receivers and master data.
     pub header: Option<Value>,
-    /// What became of each event, with its pointer and identifier.
+    /// The outcome of each event, with its JSON pointer and ID.
     pub events: Vec<Value>,
-    /// Faults of the document's events.
+    /// Errors in the document's events.
     pub errors: Vec<Value>,
-    /// Why nothing of the document was kept, or nothing more.
+    /// The error that rejected the document or stopped its processing.
     pub refused: Option<Fault>,
 }
 
 impl Job {
-    /// The job as the standard writes it, with two members of our own: `events`, and `header` where there is one.
+    /// Serializes the job in the standard's format, with two extensions: `events` and, if present, `header`.
     pub fn to_json(&self) -> Value {
         let mut job = json!({
             "captureID": self.id,
@@ -62,14 +62,14 @@ impl Job {
         job
     }
 
-    /// Takes note that the event at `pointer`, or the document, cannot be kept, and so nothing of it is.
+    /// Rejects the whole document because of an error at `pointer`.
     pub(super) fn refuse(&mut self, pointer: &str, fault: Fault) {
         self.events.clear();
         self.header = None;
         self.fail(pointer, fault);
     }
 
-    /// Takes note of what went wrong.
+    /// Records an error.
     pub(super) fn fail(&mut self, pointer: &str, fault: Fault) {
         let mut error = json!({ "pointer": pointer, "code": fault.code().as_str() });
         if let Value::Object(members) = &mut error {
@@ -81,7 +81,7 @@ impl Job {
 }
 
 impl Done {
-    /// The event's part of the job.
+    /// Serializes the outcome as an entry of the job.
     pub fn to_json(&self, pointer: &str, id: &str) -> Value {
         let kinds = self.kinds.iter().map(|(kind, index)| json!({ "kind": kind, "index": index }));
         json!({
@@ -95,7 +95,7 @@ impl Done {
         })
     }
 
-    /// Takes note that the ledger has an event of `kind` for it, at `index`.
+    /// Records that the ledger accepted an event of `kind` at `index`.
     pub(super) fn accept(&mut self, kind: u16, index: u64) {
         self.kinds.push((kind, index));
         self.anchored.get_or_insert(index);

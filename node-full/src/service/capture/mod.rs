@@ -1,17 +1,17 @@
-//! EPCIS events of a member: kept as received, anchored on the ledger, and turned into what the ledger knows.
+//! EPCIS capture: stores a member's events as received, anchors them, and converts them to ledger events.
 //!
 //! ```text
-//! document ─► order, on disk ─► plan: events signed one on another ─► one block ─► events and job, on disk
+//! document ─► request on disk ─► plan: a chain of signed events ─► one block ─► events and job on disk
 //!                 ▲                          │        ▲                   │
-//!        after a restart, again              │        └─ something else came between
-//!                                            └─ refused, with rollback: nothing is kept
+//!        resumed after a restart             │        └─ retried after a conflict
+//!                                            └─ rejected with rollback: nothing is stored
 //! ```
 //!
-//! All that a document asks for is worked out on the newest state before anything is sent, and goes into a block
-//! together or not at all. So `rollback` covers what the rules refuse. A document that fits into no block is taken in
-//! parts with `proceed`, and not at all with `rollback`. What was asked for is on disk before it is answered, and the
-//! signed events are before they are sent: a job that was cut off is taken up with the same bytes.
-//! A job during which the node went down twice is set aside.
+//! The whole document is planned against the newest state before anything is sent, and it goes into a block atomically.
+//! `rollback` therefore also covers rejections by the rules. A document too large for one block is split with `proceed`
+//! and rejected with `rollback`. The request is saved before the node responds, and the signed events are saved before
+//! they are sent, so an interrupted job resumes with the same bytes. A job is abandoned if the node crashes twice while
+//! running it.
 
 mod anchored;
 mod arrival;
@@ -65,7 +65,7 @@ use std::{
 };
 use tokio::{sync::Mutex as Turn, task::block_in_place};
 
-/// Captures documents; those of one member one after another.
+/// The capture service. It processes each member's documents one at a time.
 pub struct Captures {
     node: Arc<Node>,
     rows: Arc<dyn Rows>,
@@ -75,12 +75,12 @@ pub struct Captures {
 }
 
 impl Captures {
-    /// On `node`, kept in `rows`.
+    /// Creates the service for `node`, with storage in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
         Self { node, rows, turns: Mutex::default(), retry_turn: Turn::new(()) }
     }
 
-    /// Reads a document; with `proceed`, faults of single events do not refuse the others.
+    /// Parses a document. With `proceed`, errors in individual events do not reject the others.
     pub fn check(bytes: &[u8], proceed: bool) -> std::result::Result<Document<'_>, Vec<EventFault>> {
         let document = Document::read(bytes, &limits())?;
         let faults = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
@@ -88,12 +88,12 @@ impl Captures {
         if faults.is_empty() || proceed { Ok(document) } else { Err(faults) }
     }
 
-    /// The events of a document whose identifier the member gave to another event.
+    /// Returns the events of a document whose ID the member has already used for a different event.
     pub fn taken<'d>(&self, member: MemberId, document: &'d Document<'d>) -> Result<Vec<&'d Received<'d>>> {
         event_id::taken(&*self.rows, member, document)
     }
 
-    /// Takes what `caller` asks for; from here on it is done, whatever happens to the node.
+    /// Accepts and saves a capture request. From here on the job survives a restart or crash.
     pub fn begin(&self, caller: &Caller, proceed: bool, bytes: &[u8]) -> Result<CaptureRequest> {
         let request = CaptureRequest::new(caller, proceed, self.now_text())?;
         self.rows.put(vec![
@@ -121,7 +121,7 @@ impl Captures {
         Ok(job)
     }
 
-    /// Takes up the jobs that were cut off when the node was stopped.
+    /// Resumes the jobs that were interrupted when the node stopped.
     pub fn resume(self: &Arc<Self>) -> Result {
         for request in storage::orders(&*self.rows)? {
             tracing::info!(job = request.job, "a capture job is taken up again");
@@ -131,8 +131,8 @@ impl Captures {
         Ok(())
     }
 
-    /// [`Self::run`] for nobody who waits. The document lies on disk until it is its turn: however many wait, they take
-    /// no memory.
+    /// Runs a job like [`Self::run`], in the background. The document stays on disk until the job starts, so queued
+    /// documents use no memory.
     pub async fn run_to_end(&self, request: CaptureRequest) {
         let turn = self.turn(request.member());
         let turn = turn.lock().await;
@@ -146,7 +146,7 @@ impl Captures {
         }
     }
 
-    /// Does all that the document asks for, and keeps the job.
+    /// Processes the document and saves the job.
     pub async fn run(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
         let turn = self.turn(request.member());
         let _turn = turn.lock().await;
@@ -210,7 +210,7 @@ impl Captures {
         rows
     }
 
-    /// What is to be planned: nothing of a document with an identifier that is taken, or with `proceed` the rest of it.
+    /// Returns the events to plan. If an event ID conflicts, returns no events, or with `proceed` all the others.
     fn prepare<'d>(
         &self,
         document: &'d Document<'d>,
@@ -226,11 +226,11 @@ impl Captures {
         Ok(prepared)
     }
 
-    /// Plans, sends and keeps the document part by part: mostly it is one.
+    /// Plans, submits and stores the document in block-sized parts. Usually there is only one.
     async fn parts(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], job: &mut Job) -> Result {
         let mut from = 0;
         if let Some((plan, bundle)) = storage::plan(&*self.rows, request)? {
-            // The same bytes: other validators may have them already.
+            // Resend the same bytes, because other validators may already have them.
             if let Some(receipts) = self.send(bundle, true).await? {
                 block_in_place(|| self.keep(request, prepared, plan, &receipts, &mut request.begun()))?;
             }
@@ -256,7 +256,7 @@ impl Captures {
         Ok(())
     }
 
-    /// A plan for the events from `from` on, which is on disk, with its signed events, before it is answered.
+    /// Plans the events starting at `from`. Saves the plan and its signed events before returning.
     fn plan(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], from: usize) -> Result<(Plan, Bundle)> {
         let (plan, bundle) = plan::draw(&self.node, &*self.rows, request, prepared, from)?;
         if !bundle.events().is_empty() && plan.refused.is_none() {
@@ -265,8 +265,8 @@ impl Captures {
         Ok((plan, bundle))
     }
 
-    /// Sends signed events; answers where they stand, or nothing where something else came between, or where this node
-    /// was too slow for them and `may_be_slow`: other validators may take them all the same.
+    /// Submits signed events and returns their log indexes. Returns `None` after a conflict, or if this node was too
+    /// slow and `may_be_slow` is set. In that case other validators may still accept them.
     async fn send(&self, bundle: Bundle, may_be_slow: bool) -> Result<Option<Vec<LeafIndex>>> {
         if let Some(receipts) = self.sent_before(&bundle)? {
             return Ok(Some(receipts));
@@ -286,14 +286,14 @@ impl Captures {
         }
     }
 
-    /// Where the events stand, if all of them are on the ledger.
+    /// Returns the log indexes of the events if all of them are on the ledger.
     fn sent_before(&self, bundle: &Bundle) -> Result<Option<Vec<LeafIndex>>> {
         let view = self.node.view();
         let index = Index::new(&view);
         bundle.events().iter().map(|event| index.event_index(&event.head().id())).collect()
     }
 
-    /// Keeps the events of a part, with what became of them.
+    /// Stores the events of one part with their outcomes.
     fn keep(
         &self,
         request: &CaptureRequest,
@@ -320,7 +320,7 @@ impl Captures {
         self.rows.put(changes)
     }
 
-    /// The turn of a member: its documents are worked out one after another.
+    /// Returns the lock that serializes a member's documents.
     fn turn(&self, member: MemberId) -> Arc<Turn<()>> {
         let mut turns = self.turns.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(turns.entry(member).or_default())
@@ -331,18 +331,18 @@ impl Captures {
     }
 }
 
-/// What a document says besides its events, where it says more than its version and date.
+/// Returns the document's header if it has more than a version and a date.
 fn header(document: &Document<'_>) -> Option<Value> {
     let header: Value = serde_json::from_str(&document.header.to_string()).ok()?;
     header.as_object()?.keys().any(|key| !matches!(key.as_str(), "schemaVersion" | "creationDate")).then_some(header)
 }
 
-/// What a reader takes at most.
+/// Returns the parser limits.
 pub fn limits() -> Limits {
     Limits::default()
 }
 
-/// A fault of a document, as problems and jobs show it.
+/// Formats a document error for problem responses and jobs.
 pub fn fault_view(fault: &EventFault) -> Value {
     json!({
         "pointer": fault.pointer,
@@ -352,21 +352,21 @@ pub fn fault_view(fault: &EventFault) -> Value {
     })
 }
 
-/// The commitment to an event's bytes.
+/// Computes the commitment to an event's bytes.
 fn commitment(salt: &[u8; 32], bytes: &str) -> Digest {
     medproof_rules::body::document(salt, bytes.as_bytes())
 }
 
-/// A new job's name, or a secret: 32 bytes that nobody can guess, in hexadecimal digits.
+/// Returns 32 random bytes in hex, for job IDs and secrets.
 fn secret() -> Result<String> {
     Ok(keyring::to_hex(&keyring::random()?))
 }
 
-/// How often a document is worked out anew because something else came between.
+/// Maximum number of times a document is replanned after a conflict.
 const MOST_TRIES: u32 = 20;
 
-/// How often it is worked out anew because this node was too slow for it.
+/// Maximum number of times a document is replanned because this node was too slow.
 const SLOW_TRIES: u32 = 3;
 
-/// How long a full pool is given to empty.
+/// Retry delay when the pool is full.
 const BUSY_TIME: Duration = Duration::from_millis(100);

@@ -1,4 +1,4 @@
-//! What a document asks for, worked out on the newest state before anything is sent.
+//! Plans a document's ledger events against the newest state before anything is sent.
 
 use super::{
     commitment, deed,
@@ -39,7 +39,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// An event of a document that can be read, each once.
+/// A valid, deduplicated event of a document.
 pub(super) struct Prepared<'d> {
     pub(super) pointer: &'d str,
     pub(super) event: &'d Event<'d>,
@@ -49,34 +49,34 @@ pub(super) struct Prepared<'d> {
     salt: [u8; 32],
 }
 
-/// What becomes of some events of a document when the bundle beside this is accepted.
+/// The outcomes that part of a document will have once its bundle is accepted.
 #[derive(Debug, Default, Deserialize, Serialize)]
 pub(super) struct Plan {
     /// The events.
     pub(super) events: Vec<Planned>,
-    /// The place in the document from which on the rest goes.
+    /// The index at which the next part of the document starts.
     pub(super) end: usize,
-    /// Where the event stands that refuses the whole document, and why.
+    /// The pointer to the event that rejects the whole document, and the error.
     #[serde(skip)]
     pub(super) refused: Option<(String, Fault)>,
 }
 
-/// What becomes of one event.
+/// The planned outcome of one event.
 #[derive(Debug, Deserialize, Serialize)]
 pub(super) struct Planned {
-    /// Its place among the prepared ones.
+    /// The index among the prepared events.
     pub(super) place: usize,
-    /// The identifier under which it was kept before, if it was.
+    /// The ID under which the event is already stored, if any.
     pub(super) known_as: Option<String>,
-    /// What is known already.
+    /// The outcome so far.
     done: Done,
-    /// Its deeds: the kind, and the place in the bundle.
+    /// The kind and bundle index of each action.
     deeds: Vec<(u16, usize)>,
-    /// The place in the bundle of the event that carries its commitment, where none of its deeds does.
+    /// The bundle index of the event that carries the commitment, if none of the actions does.
     carrier: Option<usize>,
 }
 
-/// Drawing a plan.
+/// The state used while building a plan.
 struct Drawing<'a> {
     node: &'a Node,
     view: &'a View,
@@ -85,20 +85,20 @@ struct Drawing<'a> {
     caller: Caller,
     roles: Vec<Role>,
     plan: Plan,
-    /// Commitments that no deed carries, each with the place of its event in the plan.
+    /// Commitments that no action carries, each with its event's index in the plan.
     loose: Vec<(Digest, usize)>,
 }
 
-/// Why an event is not taken as it is.
+/// The reason why an event could not be planned.
 enum PlanError {
-    /// The node could not.
+    /// The node failed.
     Fault(Fault),
-    /// The rules or the access table say no.
+    /// The rules or the permission table rejected the event.
     Refused(Fault),
 }
 
 impl<'d> Prepared<'d> {
-    /// The events of a document that can be read; of events that are the same, the first.
+    /// Returns the valid events of a document, keeping the first of any duplicates.
     pub(super) fn all(document: &'d Document<'d>, request: &CaptureRequest) -> Vec<Self> {
         let mut seen = HashSet::with_capacity(document.events.len());
         let mut prepared = Vec::with_capacity(document.events.len());
@@ -113,7 +113,7 @@ impl<'d> Prepared<'d> {
         prepared
     }
 
-    /// The event as it is kept.
+    /// Converts the event to its stored form.
     pub(super) fn kept(&self, now: UnixMillis, done: Done, arrival: u64) -> Kept {
         Kept {
             id: self.id.clone(),
@@ -133,7 +133,7 @@ impl<'d> Prepared<'d> {
 }
 
 impl Planned {
-    /// What became of the event, given where the bundle's events stand.
+    /// Returns the event's outcome, given the log indexes of the bundle's events.
     pub(super) fn done(self, receipts: &[LeafIndex]) -> Done {
         let mut done = self.done;
         let placed = |place: usize| receipts.get(place).map(|index| index.0);
@@ -147,7 +147,7 @@ impl Planned {
     }
 }
 
-/// Plans the events from `from` on, as many as go into one block.
+/// Plans as many events as fit into one block, starting at `from`.
 pub(super) fn draw(
     node: &Node,
     rows: &dyn Rows,
@@ -183,7 +183,7 @@ pub(super) fn draw(
     Ok((drawing.plan, drawing.draft.into_bundle()))
 }
 
-/// The event as it was kept before.
+/// Looks up the event in the store.
 fn known(rows: &dyn Rows, member: MemberId, event: &Prepared<'_>) -> Result<Option<Kept>> {
     match (storage::kept(rows, member, &event.key)?, storage::earlier_key(event.event)) {
         (None, Some(earlier)) => storage::kept(rows, member, &earlier),
@@ -192,20 +192,20 @@ fn known(rows: &dyn Rows, member: MemberId, event: &Prepared<'_>) -> Result<Opti
 }
 
 impl Drawing<'_> {
-    /// Takes note of an event that was kept before.
+    /// Adds an event that is already stored.
     fn know(&mut self, place: usize, kept: Kept) {
         let known_as = Some(kept.id);
         self.plan.events.push(Planned { place, known_as, done: kept.done, deeds: Vec::new(), carrier: None });
     }
 
-    /// Whether an event fits into the block beside those before it; alone it always does.
+    /// Returns true if the event still fits into the block. The first new event always fits.
     fn has_room(&self, event: &Prepared<'_>) -> bool {
         let len_bytes = 2 * event.bytes.len() + DEED_BYTES + (self.loose.len() + 1) * size_of::<Digest>();
         self.plan.is_all_known() || self.draft.has_room(MOST_DEEDS, len_bytes)
     }
 
-    /// Whether other validators would wait too long for a block with more than was planned since `begun`: planning executes
-    /// what the block will, and its leaves are hashed besides.
+    /// Returns true if a larger block would take other validators too long. Planning does the same work as executing
+    /// the block, which must also hash its leaves.
     fn is_too_long(&self, begun: Instant) -> Result<bool> {
         Ok((self.draft.touched() > LEAVES || begun.elapsed() > PLAN_TIME) && !is_alone(self.view)?)
     }
@@ -231,7 +231,7 @@ impl Drawing<'_> {
         Ok(())
     }
 
-    /// Signs what the event asks for, deed by deed; those before one that is refused stand.
+    /// Signs the event's actions in order. If one is rejected, the earlier ones remain.
     fn deeds(&mut self, event: &Prepared<'_>, planned: &mut Planned) -> std::result::Result<(), PlanError> {
         let sent = self.sent_before(event).map_err(PlanError::Fault)?;
         if !sent.kinds.is_empty() {
@@ -250,13 +250,13 @@ impl Drawing<'_> {
         Ok(())
     }
 
-    /// What the body of an event's deed carries, by its number among them.
+    /// Derives the request ID for the event's action with this number.
     fn call(&self, event: &Prepared<'_>, number: u16) -> Digest {
         body::idempotency(self.request.member(), &event.key, &number.to_be_bytes())
     }
 
-    /// What the ledger has of the event already: another node of the member sent it, or this one before it forgot. On
-    /// the state that followed, the same event may ask for something else.
+    /// Returns the actions that the ledger already has for this event, sent by another of the member's nodes or by this
+    /// one before it lost its data. Mapping the event again on the newer state could give different actions.
     fn sent_before(&self, event: &Prepared<'_>) -> Result<Done> {
         let (index, mut done) = (Index::new(self.view), Done::default());
         for number in 0.. {
@@ -264,7 +264,7 @@ impl Drawing<'_> {
             let found = index.event(place)?.ok_or_else(|| Fault::new(Code::NodeIndex).with("table", "events"))?;
             let body = Body::decode(found.head().kind, found.body());
             done.kinds.push((found.head().kind.0, place.0));
-            // The commitment of another node can be opened there alone.
+            // Only the node that made a commitment can open it.
             if body.is_ok_and(|body| body.documents.contains(&event.commitment())) {
                 done.anchored.get_or_insert(place.0);
             }
@@ -287,7 +287,7 @@ impl Drawing<'_> {
         Ok(self.draft.add(role, &body)?)
     }
 
-    /// Signs an event that carries the commitments that no deed does.
+    /// Signs one event that carries all commitments not carried by an action.
     fn carry(&mut self) -> Result {
         if self.loose.is_empty() || self.plan.refused.is_some() {
             return Ok(());
@@ -307,13 +307,14 @@ impl Drawing<'_> {
 }
 
 impl Plan {
-    /// Whether nothing new is in it yet.
+    /// Returns true if the plan has no new events yet.
     fn is_all_known(&self) -> bool {
         self.events.iter().all(|planned| planned.known_as.is_some())
     }
 }
 
-/// Faults of reading and signing are the node's; what the rules, the mapping and the access table say is about the event.
+/// Read and signing errors are the node's own. Errors from the rules, the mapping and the permission table reject the
+/// event.
 impl From<Fault> for PlanError {
     fn from(fault: Fault) -> Self {
         let is_about_event =
@@ -322,11 +323,11 @@ impl From<Fault> for PlanError {
     }
 }
 
-/// Deeds of one event, more or less: a lot, its packs by the ten thousand, readings.
+/// Estimated maximum actions per event: a lot, its packs in batches of 10,000, and readings.
 const MOST_DEEDS: usize = 16;
 
-/// For so long a block for several validators is planned.
+/// Time limit for planning a block on a chain with several validators.
 const PLAN_TIME: Duration = Duration::from_secs(1);
 
-/// What a deed takes besides what the event names.
+/// Size of an action, excluding the items that the event lists.
 const DEED_BYTES: usize = 4_096;

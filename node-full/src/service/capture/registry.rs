@@ -1,4 +1,4 @@
-//! The ledger as the sender of an EPCIS event sees it.
+//! The ledger from the point of view of an EPCIS event's sender.
 
 use crate::{
     api::fault::{Fault, Result},
@@ -16,7 +16,7 @@ use medproof_core::{
 };
 use medproof_epcis::mapping::{LotStanding, PackStanding, Place, ProductStanding, Registry, UnitStanding};
 
-/// What the mapping asks, answered from the index at one height.
+/// A [`Registry`] backed by the index at one height.
 pub(super) struct Ledger<'a> {
     pub(super) index: Index<'a>,
     pub(super) sender: MemberId,
@@ -37,7 +37,7 @@ impl Ledger<'_> {
         }
     }
 
-    /// The sender has it; what is still on its way to the sender is to be received.
+    /// Returns true if the sender holds the item. Items in transit must be received first.
     fn holds(&self, whereabouts: &Whereabouts, standing: Standing) -> bool {
         whereabouts.member == self.sender && standing != Standing::InTransit
     }
@@ -95,7 +95,7 @@ impl Registry for Ledger<'_> {
         Ok(found.map(|(product, leaf)| ProductStanding { product, is_issuer: leaf.issuer == self.sender }))
     }
 
-    /// By the GLN that the member has on the ledger.
+    /// Finds a member by its GLN on the ledger.
     fn member(&self, party: &Place) -> Result<Option<MemberId>> {
         let Some(gln) = party.gln else { return Ok(None) };
         let gln = format!("{gln:013}");

@@ -1,4 +1,4 @@
-//! What somebody asked for with a document: enough to go on with it after a restart.
+//! A capture request, with enough data to resume it after a restart.
 
 use super::{job::Job, secret};
 use crate::{
@@ -9,16 +9,16 @@ use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// A document that was taken, without its bytes.
+/// An accepted capture request, without the document's bytes.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct CaptureRequest {
-    /// The job's name.
+    /// The job ID.
     pub job: String,
-    /// When it was taken.
+    /// The time at which the request was accepted.
     created: String,
-    /// Whether what can be kept is kept where something cannot.
+    /// Whether to store the valid events when others fail.
     pub(super) proceed: bool,
-    /// From which the salts of the events' commitments follow.
+    /// The seed from which the commitment salts are derived.
     seed: String,
     subject: String,
     member: u32,
@@ -40,12 +40,12 @@ impl CaptureRequest {
         })
     }
 
-    /// The member whose document it is.
+    /// Returns the member that sent the document.
     pub const fn member(&self) -> MemberId {
         MemberId(self.member)
     }
 
-    /// Who asked.
+    /// Returns the caller that made the request.
     pub(super) fn caller(&self) -> Caller {
         Caller {
             subject: self.subject.clone(),
@@ -55,13 +55,14 @@ impl CaptureRequest {
         }
     }
 
-    /// The job at its beginning.
+    /// Returns the job in its initial state.
     pub(super) fn begun(&self) -> Job {
         let behaviour = if self.proceed { "proceed" } else { "rollback" };
         Job { id: self.job.clone(), is_running: true, created: self.created.clone(), behaviour, ..Job::default() }
     }
 
-    /// The salt of an event's commitment: the same after a restart, and saying nothing about another event's.
+    /// Derives the salt of an event's commitment. It is stable across restarts and reveals nothing about other events'
+    /// salts.
     pub(super) fn salt(&self, event: &[u8; 32]) -> [u8; 32] {
         Sha256::new().chain_update(&self.seed).chain_update(event).finalize().into()
     }

@@ -1,4 +1,4 @@
-//! Where EPCIS events are kept as received, each with the salt of its commitment.
+//! Storage for EPCIS events as received, each with the salt of its commitment.
 //!
 //! | table | key | value |
 //! |---|---|---|
@@ -6,10 +6,10 @@
 //! | epcis-time | member u32 ‖ event time, ms, u64 ‖ event key | nothing |
 //! | epcis-key | member u32 ‖ hash of field and key 32 ‖ event time ‖ event key | nothing |
 //! | epcis-job | member u32 ‖ job | the job as JSON |
-//! | epcis-order | member u32 ‖ job | what was asked for, as JSON, a line feed, the document; until the job has ended |
-//! | epcis-plan | member u32 ‖ job | what becomes of the events, so, and the signed events; until they are kept |
-//! | epcis-crashes | member u32 ‖ job | the number of runs that began and never ended, u8; until the job has ended |
-//! | epcis-set-aside | member u32 ‖ job | the order of a job that will not be run again |
+//! | epcis-order | member u32 ‖ job | request JSON, line feed, document; until the job has ended |
+//! | epcis-plan | member u32 ‖ job | plan JSON, line feed, signed events; until the events are stored |
+//! | epcis-crashes | member u32 ‖ job | number of unfinished runs, u8; until the job has ended |
+//! | epcis-set-aside | member u32 ‖ job | the request and document of an abandoned job |
 
 use super::{job::Done, plan::Plan, request::CaptureRequest};
 use crate::{
@@ -32,46 +32,46 @@ use medproof_epcis::{
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// An event as it is kept.
+/// A stored EPCIS event.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct Kept {
-    /// Its identifier.
+    /// The event ID.
     pub id: String,
-    /// When the node recorded it, ms since 1970-01-01 UTC.
+    /// Record time, Unix ms.
     pub record_ms: u64,
-    /// When it happened, so.
+    /// Event time, Unix ms.
     pub event_ms: u64,
-    /// The context that held for it, as JSON.
+    /// The event's JSON-LD context, as JSON.
     pub context: String,
-    /// Its bytes, as received.
+    /// The bytes as received.
     pub bytes: String,
-    /// The salt of its commitment, in hexadecimal digits.
+    /// The salt of the commitment, in hex.
     pub salt: String,
-    /// What became of it.
+    /// The capture outcome.
     pub done: Done,
-    /// Its number among the member's events, as they came; none where an earlier version of this program kept it.
+    /// The arrival number among the member's events. `None` if an older version stored the event.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub arrival: Option<u64>,
 }
 
-/// What names an event: its event hash, and whether it declares an earlier one wrong.
+/// Derives an event's key from its event hash and whether it is an error declaration.
 pub fn event_key(event: &Event<'_>) -> [u8; 32] {
     key_of(event, &event_hash(event))
 }
 
-/// An event's key and its identifier.
+/// Returns an event's key and ID.
 pub(super) fn names(event: &Event<'_>) -> ([u8; 32], String) {
     let hash = event_hash(event);
     let key = key_of(event, &hash);
     (key, event.event_id.as_ref().map_or(hash, |id| id.as_ref().into()))
 }
 
-/// The key under which an earlier version of this program kept the event, where it is another.
+/// Returns the key that older versions used for the event, if it differs.
 pub(super) fn earlier_key(event: &Event<'_>) -> Option<[u8; 32]> {
     earlier_event_hash(event).map(|hash| key_of(event, &hash))
 }
 
-/// The keys of an event with this content, whether or not it declares an earlier one wrong.
+/// Returns all keys for this content, both as an event and as an error declaration.
 pub(super) fn possible_keys(event: &Event<'_>) -> Vec<[u8; 32]> {
     let hashes = [Some(event_hash(event)), earlier_event_hash(event)].into_iter().flatten();
     hashes.flat_map(|text| MARKS.map(|mark| hash(&[mark, text.as_bytes()]))).collect()
@@ -82,7 +82,7 @@ fn key_of(event: &Event<'_>, event_hash: &str) -> [u8; 32] {
     hash(&[if event.error.is_some() { of_error } else { of_event }, event_hash.as_bytes()])
 }
 
-/// The rows that keep `event`.
+/// Builds the rows that store and index `event`.
 pub(super) fn rows(member: MemberId, key: &[u8; 32], event: &Event<'_>, id: &str, kept: &Kept) -> Result<Vec<Change>> {
     let time = kept.event_ms.to_be_bytes();
     let owner = member.0.to_be_bytes();
@@ -96,7 +96,7 @@ pub(super) fn rows(member: MemberId, key: &[u8; 32], event: &Event<'_>, id: &str
     Ok(rows)
 }
 
-/// The event of `key`.
+/// Loads the event with this key.
 pub fn kept(rows: &dyn Rows, member: MemberId, key: &[u8]) -> Result<Option<Kept>> {
     let value = rows.get(EVENT, &[&member.0.to_be_bytes()[..], key].concat())?;
     let read =
@@ -104,8 +104,8 @@ pub fn kept(rows: &dyn Rows, member: MemberId, key: &[u8]) -> Result<Option<Kept
     value.map(read).transpose()
 }
 
-/// Time and key of the member's events under a key of the index, or of all, ascending; from the time `from_ms` on, at
-/// most `most`.
+/// Returns the time and key of up to `most` of the member's events, in ascending order from `from_ms`. If `under` is
+/// given, returns only events with that index key.
 pub fn places(
     rows: &dyn Rows,
     member: MemberId,
@@ -126,7 +126,7 @@ pub fn places(
     Ok(found.into_iter().map_while(place).collect())
 }
 
-/// The members that have events here.
+/// Returns the members that have stored events.
 pub(crate) fn owners(rows: &dyn Rows) -> Result<Vec<MemberId>> {
     let (mut owners, mut next) = (Vec::new(), Some(0_u32));
     while let Some(from) = next
@@ -139,45 +139,45 @@ pub(crate) fn owners(rows: &dyn Rows) -> Result<Vec<MemberId>> {
     Ok(owners)
 }
 
-/// A job as it was kept last.
+/// Loads the last saved state of a job.
 pub fn job(rows: &dyn Rows, member: MemberId, job: &str) -> Result<Option<Vec<u8>>> {
     rows.get(JOB, &job_key(member, job))
 }
 
-/// The row of a job.
+/// Builds the row for a job.
 pub(super) fn job_row(member: MemberId, job: &str, value: Vec<u8>) -> Change {
     Change { table: JOB, key: job_key(member, job), value: Some(value) }
 }
 
-/// The row that holds what was asked for until it is done.
+/// Builds the row that holds a request and its document until the job ends.
 pub(super) fn order_row(request: &CaptureRequest, bytes: &[u8]) -> Result<Change> {
     Ok(Change { table: ORDER, key: job_key(request.member(), &request.job), value: Some(headed(request, bytes)?) })
 }
 
-/// What was asked for and is not done; read one by one, since each has its document beside it.
+/// Returns the unfinished requests. Reads one row at a time, because each row includes its document.
 pub(super) fn orders(rows: &dyn Rows) -> Result<Vec<CaptureRequest>> {
     let (mut orders, mut start) = (Vec::new(), Vec::new());
     while let Some((key, value)) = rows.from(ORDER, &start, 1)?.pop() {
         orders.push(parted(ORDER, &value)?.0);
-        // The key that comes next.
+        // Continue after this key.
         start = [key.as_slice(), &[0]].concat();
     }
     Ok(orders)
 }
 
-/// The document that an order is about.
+/// Loads the document of a request.
 pub(super) fn document(rows: &dyn Rows, request: &CaptureRequest) -> Result<Vec<u8>> {
     let value = rows.get(ORDER, &job_key(request.member(), &request.job))?.ok_or_else(|| broken(ORDER))?;
     parted::<CaptureRequest>(ORDER, &value).map(|(_, bytes)| bytes)
 }
 
-/// The row that holds a plan with its signed events.
+/// Builds the row that holds a plan and its signed events.
 pub(super) fn plan_row(request: &CaptureRequest, plan: &Plan, bundle: &Bundle) -> Result<Change> {
     let value = headed(plan, &block::join(bundle.events()))?;
     Ok(Change { table: PLAN, key: job_key(request.member(), &request.job), value: Some(value) })
 }
 
-/// The plan that was on its way when the node was stopped.
+/// Loads the plan that was in flight when the node stopped.
 pub(super) fn plan(rows: &dyn Rows, request: &CaptureRequest) -> Result<Option<(Plan, Bundle)>> {
     let Some(value) = rows.get(PLAN, &job_key(request.member(), &request.job))? else { return Ok(None) };
     let (plan, events) = parted(PLAN, &value)?;
@@ -185,24 +185,24 @@ pub(super) fn plan(rows: &dyn Rows, request: &CaptureRequest) -> Result<Option<(
     Ok(Some((plan, Bundle::new(events))))
 }
 
-/// The row that forgets a plan.
+/// Builds the change that deletes a plan.
 pub(super) fn without_plan(request: &CaptureRequest) -> Change {
     Change { table: PLAN, key: job_key(request.member(), &request.job), value: None }
 }
 
-/// The rows that forget what was asked for.
+/// Builds the changes that delete a request, its plan and its crash count.
 pub(super) fn without_order(request: &CaptureRequest) -> Vec<Change> {
     let gone = Change { table: ORDER, key: job_key(request.member(), &request.job), value: None };
     vec![gone, without_plan(request), crashes_row(request, 0)]
 }
 
-/// Returns how often the node went down while it ran the job.
+/// Returns how often the node crashed while running the job.
 pub(super) fn crashes(rows: &dyn Rows, request: &CaptureRequest) -> Result<u8> {
     let value = rows.get(CRASHES, &job_key(request.member(), &request.job))?;
     Ok(value.and_then(|value| value.first().copied()).unwrap_or(0))
 }
 
-/// Builds the row that holds that count.
+/// Builds the row that holds the crash count.
 pub(super) fn crashes_row(request: &CaptureRequest, count: u8) -> Change {
     Change { table: CRASHES, key: job_key(request.member(), &request.job), value: (count > 0).then(|| vec![count]) }
 }
@@ -216,7 +216,7 @@ fn job_key(member: MemberId, job: &str) -> Vec<u8> {
     [&member.0.to_be_bytes()[..], job.as_bytes()].concat()
 }
 
-/// JSON, a line feed, bytes.
+/// Encodes `head` as JSON, followed by a line feed and `bytes`.
 fn headed(head: &impl Serialize, bytes: &[u8]) -> Result<Vec<u8>> {
     let mut value = serde_json::to_vec(head).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
     value.push(b'\n');
@@ -243,7 +243,7 @@ fn hash(parts: &[&[u8]]) -> [u8; 32] {
     parts.iter().fold(Sha256::new(), |hash, part| hash.chain_update(part)).finalize().into()
 }
 
-/// What stands before the hash in the key of an event, and of one that declares it wrong.
+/// Key prefixes for an event and for its error declaration.
 const MARKS: [&[u8]; 2] = [b"event", b"error"];
 
 const EVENT: &str = "epcis-event";

@@ -5,7 +5,7 @@
 //!                                            └─ after a crash: [`sync`] finds the event in the log and writes the record
 //! ```
 //!
-//! The ledger decides: a link whose event never reaches it or the outbox has no effect.
+//! The ledger is authoritative: a link has no effect unless its event reaches the ledger or the outbox.
 
 pub mod sync;
 mod undo;
@@ -40,7 +40,7 @@ use medproof_rules::body::number;
 use std::num::NonZeroU16;
 use tokio::task::block_in_place;
 
-/// Dispenses from a pack and writes the patient's record. Repeating the request with its idempotency key does both once.
+/// Dispenses from a pack and writes the patient's record. A retry with the same idempotency key repeats neither.
 pub(crate) async fn dispense<S: Said<Error = Problem> + Copy>(
     services: &Services,
     call: Call<'_>,
@@ -83,8 +83,8 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
     Ok(Dispensings { left: history.leaf.quantity_left, dispensings })
 }
 
-/// Sends the event. The last units of a pack need another kind of event than the others, so this tries again if somebody else
-/// changed the quantity in between.
+/// Sends the event. Dispensing a pack's last units needs a different kind of event, so this retries if another request
+/// changed the quantity in the meantime.
 async fn send<S: Said<Error = Problem> + Copy>(
     services: &Services,
     call: Call<'_>,
@@ -124,7 +124,8 @@ fn completed(services: &Services, pack: &PackId, id: &Digest) -> Result<Dispensi
     response(services, dispensing, record)
 }
 
-/// Writes the record of a dispensing that waits in the outbox: the patient has the medicine, whatever the ledger says later.
+/// Writes the record of a dispensing that is queued in the outbox. The patient has the medicine, whatever the ledger
+/// decides later.
 fn pending(
     services: &Services,
     pack: &PackId,
@@ -157,7 +158,7 @@ fn response(services: &Services, dispensing: &history::Dispensing, record: Optio
     })
 }
 
-/// Returns the pack that a scan names, by its canonical identity if it is registered.
+/// Returns the scanned pack, using its canonical identity if it is registered.
 fn scanned_pack(index: &Index<'_>, code: &str) -> Result<PackId, Problem> {
     match scanned::subject(index, code)? {
         Subject::Pack(pack) => Ok(index.canonical_pack(&pack)?.unwrap_or(pack)),

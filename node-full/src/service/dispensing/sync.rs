@@ -1,4 +1,4 @@
-//! Keeps patients' records in step with the dispensings and returns on the ledger.
+//! Synchronizes patient records with the dispensings and returns on the ledger.
 //!
 //! A request updates its own record before it responds. A background task also reads the log from a stored cursor. It covers
 //! events that arrive after a crash or a timeout, and undos that were sent through another node. Updates are idempotent, so
@@ -146,7 +146,7 @@ fn save_cursor(services: &Services, next: u64) -> Result {
 
 const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];
 
-/// Table with one row: the index of the first event that the task has not read.
+/// Single-row table that holds the index of the first unread event.
 const CURSOR: &str = "dispensing-cursor";
 
 /// Events between two writes of the cursor.

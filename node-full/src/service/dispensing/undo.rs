@@ -1,8 +1,8 @@
 //! Reversing one dispensing, or a part of it, on the ledger and in the patient's record.
 //!
-//! All of a pack's newest dispensing is reversed by an undo (kind 1006), which every version of the rules has. Anything else
-//! needs a return (kind 1008) and rules version 3. On an older chain it is refused, because an undo would change the count
-//! by the wrong amount.
+//! An undo (kind 1006) reverses a pack's newest dispensing in full, and exists in every rules version. Anything else
+//! needs a return (kind 1008) and rules version 3. Older chains reject such a request, because an undo would change the
+//! count by the wrong amount.
 
 use super::{completed, scanned_pack, sync};
 use crate::{
@@ -64,9 +64,9 @@ pub(crate) async fn undo(
     Ok(Dispensing { record: None, ..block_in_place(|| completed(services, &reversal.pack, &dispensing))? })
 }
 
-/// Undoes the last change of packs and units. Of a pack's dispensings it reverses the caller's newest.
+/// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's newest.
 ///
-/// Also returns the kind of event that did it.
+/// Also returns the kind of event that was used.
 pub(crate) async fn undo_items<S: Said<Error = Problem> + Copy>(
     services: &Services,
     asks: Asks<'_, S>,
@@ -92,7 +92,7 @@ pub(crate) async fn undo_items<S: Said<Error = Problem> + Copy>(
     Ok((placed(services, receipt.index)?.0.head().kind, done))
 }
 
-/// Returns the kind that an undo means if it names none: for one pack, that of the dispensing which it would reverse.
+/// Returns the default kind to undo. For a single pack, this is the kind of the dispensing that would be reversed.
 pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Item]) -> EventKind {
     let [item] = items else { return number::DISPENSE };
     let view = services.node.view();

@@ -1,4 +1,4 @@
-//! When medicines have to be ordered again.
+//! Reorder levels for medicines.
 
 use super::{House, damaged, key_of, member_in, number_in};
 use crate::{
@@ -12,7 +12,7 @@ use medproof_core::{
 };
 
 impl House {
-    /// The levels of `member`, each beside what it has of the medicine that can be given out `today`.
+    /// Returns the reorder levels of `member`, each with the stock that can be dispensed `today`.
     pub(crate) fn levels(&self, member: MemberId, today: Day, stock: &[StockRow]) -> Result<Vec<ReorderLevel>> {
         let (mut levels, today) = (Vec::new(), written_day(today));
         for (key, level) in self.rows.from(LEVELS, &key_of(member, &[]), usize::MAX)? {
@@ -27,7 +27,7 @@ impl House {
         Ok(levels)
     }
 
-    /// Sets the level of a product, or takes it away.
+    /// Sets or removes the reorder level of a product.
     pub(crate) fn set_level(&self, member: MemberId, product: &ProductCode, level: Option<u64>) -> Result {
         let value = level.map(|level| level.to_be_bytes().to_vec());
         self.rows.put(vec![Change { table: LEVELS, key: key_of(member, &product.to_wire()), value }])
@@ -40,5 +40,5 @@ fn is_fit(row: &StockRow, today: &str) -> bool {
         && row.expiry.as_deref().is_some_and(|expiry| expiry >= today)
 }
 
-/// Member ‖ product: packs.
+/// Maps member ‖ product to the reorder level in packs.
 const LEVELS: &str = "house-level";

@@ -1,7 +1,7 @@
-//! What a member's house looks like from inside: its wards with the packs in them, reorder levels, what came in and went out.
+//! A member's internal inventory: wards and their packs, reorder levels, and monthly totals.
 //!
-//! The ledger says which member has a pack, and its events to which place in the house it was issued. The node reads those
-//! events once, as they come, and keeps what follows from them in rows of its own. So a question costs no more after years.
+//! The ledger records which member holds a pack, and its events record the ward it was issued to. The node reads each
+//! event once and stores the results in its own rows, so queries do not slow down as the log grows.
 
 mod levels;
 mod wards;
@@ -31,13 +31,13 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-/// The houses of the members that this node works for.
+/// The inventories of the members that this node serves.
 pub struct House {
     rows: Arc<dyn Rows>,
     known: Mutex<Option<Known>>,
 }
 
-/// What follows from all events before `next`; the same as in the rows.
+/// The state derived from all events before `next`. It matches the stored rows.
 #[derive(Debug, Default)]
 struct Known {
     next: u64,
@@ -46,7 +46,7 @@ struct Known {
     months: BTreeMap<(MemberId, String), Flow>,
 }
 
-/// What came in and went out.
+/// Packs received and dispensed in one month.
 #[derive(Clone, Copy, Debug, Default)]
 struct Flow {
     received: u64,
@@ -54,12 +54,12 @@ struct Flow {
 }
 
 impl House {
-    /// What `rows` have of it.
+    /// Opens the inventory stored in `rows`.
     pub fn new(rows: Arc<dyn Rows>) -> Self {
         Self { rows, known: Mutex::new(None) }
     }
 
-    /// What `member` received and gave out, month by month.
+    /// Returns the number of packs that `member` received and dispensed each month.
     pub(crate) fn months(&self, index: &Index<'_>, member: MemberId) -> Result<Vec<Month>> {
         let mut held = self.hold();
         let known = self.read_on(&mut held, index)?;
@@ -69,8 +69,8 @@ impl House {
         Ok(own.map(|((_, name), flow)| month(name, flow)).collect())
     }
 
-    /// Reads the events that came since the last time. What is in a case is known only until it is unpacked, so this is done
-    /// now and then even if nobody asks.
+    /// Processes new events. Runs periodically even without queries, because a case's contents are known only until it
+    /// is unpacked.
     pub(crate) fn keep(&self, index: &Index<'_>) -> Result {
         self.read_on(&mut self.hold(), index).map(|_| ())
     }
@@ -86,7 +86,7 @@ impl House {
                 break;
             }
             if let Err(fault) = known.add_all(index, &some).and_then(|changes| self.write(changes)) {
-                // The rows are behind now: begin with them again.
+                // The cache is now ahead of the rows, so reload it next time.
                 *held = None;
                 return Err(fault);
             }
@@ -154,7 +154,7 @@ impl Known {
             }
             Act::Receive(_) => self.count(event, changes, |flow| flow.received += packs.len() as u64),
             Act::Dispense(_) => self.count(event, changes, |flow| flow.given += packs.len() as u64),
-            // An emptied pack is in stock again, and counts anew when it is emptied.
+            // An emptied pack is back in stock, and is counted again when it is next emptied.
             Act::DispenseReturn(fields) if fields.left == 0 => {
                 self.count(event, changes, |flow| flow.given = flow.given.saturating_sub(1));
             }
@@ -168,7 +168,7 @@ impl Known {
         Ok(())
     }
 
-    /// Notes in which ward a pack is, or that it is in none.
+    /// Sets or clears a pack's ward.
     fn put_in(&mut self, member: MemberId, pack: PackId, site: Option<Site>, changes: &mut Changes) {
         let key = key_of(member, &pack.to_wire());
         let was = match site {
@@ -190,7 +190,7 @@ impl Known {
     }
 }
 
-/// The packs that an act names, those in its cases included.
+/// Returns the packs of an action, including those inside its cases.
 fn packs_of(index: &Index<'_>, act: &Act) -> Result<Vec<PackId>> {
     let mut packs = Vec::new();
     for item in items::of(act) {
@@ -222,15 +222,15 @@ fn damaged() -> Fault {
 const KINDS: [EventKind; 6] =
     [number::RECEIVE, number::PUT_AWAY, number::WARD_ISSUE, number::DISPENSE, number::UNDO, number::DISPENSE_RETURN];
 
-/// Events whose rows are written together.
+/// Number of events processed per transaction.
 const AT_ONCE: usize = 1_000;
 
-/// The letters of `YYYY-MM`.
+/// The length of `YYYY-MM`.
 const MONTH: usize = 7;
 
-/// Where reading goes on.
+/// Holds the index of the first unread event.
 const CURSOR: &str = "house-read";
-/// Member ‖ pack: the ward.
+/// Maps member ‖ pack to the ward.
 const IN_WARDS: &str = "house-ward-pack";
-/// Member ‖ month: packs received ‖ packs given out.
+/// Maps member ‖ month to packs received ‖ packs dispensed.
 const MONTHS: &str = "house-month";

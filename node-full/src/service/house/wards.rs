@@ -1,4 +1,4 @@
-//! Wards by name, and what is in them.
+//! Ward names and the stock in each ward.
 
 use super::{House, damaged, key_of, member_in, number_in};
 use crate::{
@@ -22,17 +22,17 @@ use medproof_core::{
 use medproof_rules::body::Site;
 use std::collections::BTreeMap;
 
-/// Where a pack that was issued to a ward is today.
+/// The current location of a pack that was issued to a ward.
 enum Found {
-    /// There, and of this lot.
+    /// Still in the ward. Holds the lot number.
     There(String),
-    /// Given out or gone, and it may still come back.
+    /// Dispensed or removed, but recently enough to be undone.
     Away,
     Gone,
 }
 
 impl House {
-    /// The wards of `member`, by name.
+    /// Lists the wards of `member`, sorted by name.
     pub(crate) fn wards(&self, member: MemberId) -> Result<Vec<Ward>> {
         let mut wards = Vec::new();
         for (key, name) in self.rows.from(WARDS, &key_of(member, &[]), usize::MAX)? {
@@ -49,7 +49,7 @@ impl House {
         Ok(wards)
     }
 
-    /// Names a ward of `member`, or takes it off the list. Its packs stay in it.
+    /// Names a ward of `member`, or removes it from the list. Its packs stay assigned to it.
     pub(crate) fn name_ward(&self, member: MemberId, new: &NewWard) -> std::result::Result<(), Problem> {
         let _held = self.hold();
         let wards = self.wards(member)?;
@@ -73,8 +73,8 @@ impl House {
         Ok(self.rows.put(vec![Change { table: WARDS, key: key_of(member, &site.to_be_bytes()), value }])?)
     }
 
-    /// The stock of `member` with a row of its own for what is in each ward. Something that was taken back within `undo_days`
-    /// is in its ward again.
+    /// Splits the stock of `member` into separate rows for each ward. A pack returned within `undo_days` counts towards
+    /// its ward again.
     pub(crate) fn by_ward(
         &self,
         index: &Index<'_>,
@@ -119,7 +119,7 @@ fn found(index: &Index<'_>, member: MemberId, pack: &PackId, (today, undo_days):
     Ok(lot.map_or(Found::Gone, |lot| Found::There(lot.as_str().to_owned())))
 }
 
-/// Takes what is in wards out of the rows of what is here.
+/// Moves the packs in wards from the held stock rows into rows of their own.
 fn split(stock: Vec<StockRow>, mut counts: BTreeMap<(String, String, Site), u64>) -> Vec<StockRow> {
     let mut rows = Vec::new();
     for mut row in stock {
@@ -144,13 +144,13 @@ fn is_name(name: &str) -> bool {
     !name.is_empty() && name.chars().count() <= MAX_NAME && !name.chars().any(char::is_control)
 }
 
-/// Member ‖ site: the name.
+/// Maps member ‖ site to the ward's name.
 const WARDS: &str = "house-ward";
 
-/// The longest name, in characters.
+/// Maximum name length, in characters.
 const MAX_NAME: usize = 64;
 const MOST: usize = 500;
 
-/// Numbers that members give places themselves; the first is the node's own, unless it has another.
+/// The range of member-assigned site numbers. It starts after the node's default site.
 const FIRST: u64 = OWN_SITE + 1;
 const LAST: u64 = 99_999_999_999_999;

@@ -1,11 +1,11 @@
-//! Lists of medicines, lots and packs: what registering them would do, and the events that do it.
+//! Imports lists of medicines, lots and packs: previews the changes and builds the events.
 //!
 //! ```text
-//! List ─► Plan::of(index, member, today) ─┬─ what is new, what is there, what is refused: the preview
+//! List ─► Plan::of(index, member, today) ─┬─ preview: new, known and rejected rows
 //!                                         └─ steps: products, then lots, then packs
 //! ```
 //!
-//! A plan looks at the newest state alone, so the same list a second time has no steps.
+//! A plan depends only on the newest state, so importing the same list again produces no steps.
 
 mod part;
 mod plan;
@@ -24,12 +24,12 @@ use crate::api::{
 };
 use serde_json::{Value, json};
 
-/// A refusal of a list, as the node has others.
+/// Converts a list error to a node error.
 pub fn fault(cause: &medproof_lists::Fault) -> Fault {
     cause.values().iter().fold(Fault::new(cause.code()), |fault, (name, value)| fault.with(name, value))
 }
 
-/// A refusal of one row, or a note about it, in the caller's language.
+/// Formats an error or note about one row in the caller's language.
 pub fn view(cause: &medproof_lists::Fault, language: Language) -> Value {
     let values = cause.values().iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
     let told = messages::tell(cause.code().as_str(), &values, language);

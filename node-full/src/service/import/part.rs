@@ -1,4 +1,4 @@
-//! A list that was read elsewhere, in parts, as JSON: a long one goes to the node in several calls.
+//! A parsed list as JSON, split into parts so that a long list can be sent in several requests.
 
 use super::plan::{Count, Fate};
 use medproof_core::{
@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{HashMap, HashSet};
 
-/// Products, lots and packs that go to the node in one call; a lot names its product by its place, a pack its lot.
+/// The products, lots and packs sent in one request. A lot refers to its product by index, and a pack to its lot.
 #[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ListPart")]
@@ -33,7 +33,7 @@ struct Product {
     product: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     info: Option<Info>,
-    /// Whether an earlier part has it too.
+    /// Whether an earlier part also contains it.
     #[serde(skip)]
     is_again: bool,
 }
@@ -50,7 +50,7 @@ struct Info {
     pack_size: String,
     approval_number: String,
     atc: String,
-    /// Lowest and highest, in tenths of a degree, and minutes outside.
+    /// Minimum and maximum temperature in tenths of a degree, and the minutes allowed outside that range.
     limits: Option<(i16, i16, u16)>,
 }
 
@@ -63,7 +63,7 @@ struct LotOfProduct {
     lot: String,
     #[serde(default)]
     expiry: Option<String>,
-    /// Whether an earlier part has it too.
+    /// Whether an earlier part also contains it.
     #[serde(skip)]
     is_again: bool,
 }
@@ -73,7 +73,7 @@ struct LotOfProduct {
 #[schemars(rename = "ListedPack")]
 struct Pack {
     row: u32,
-    /// A pack without a lot is refused, and named with its product.
+    /// The index of the lot. A pack without one is rejected, and is identified by its product.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     lot: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -81,7 +81,7 @@ struct Pack {
     serial: String,
 }
 
-/// A list in parts, the packs of one lot together.
+/// Splits a list into parts, grouping packs by lot.
 pub fn parts(list: &List) -> Vec<Part> {
     let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
     packs.sort_by_key(|pack| pack.lot);
@@ -98,14 +98,14 @@ pub fn parts(list: &List) -> Vec<Part> {
     building.parts
 }
 
-/// Parts in the making. Each product and lot stands in the parts whose packs need it.
+/// A builder for parts. Each product and lot is repeated in every part whose packs need it.
 struct Building<'a> {
     list: &'a List,
     parts: Vec<Part>,
     part: Part,
-    /// Where products (`false`) and lots (`true`) stand in the part.
+    /// The indexes of products (`false`) and lots (`true`) in the current part.
     places: HashMap<(bool, usize), usize>,
-    /// Those of all parts.
+    /// The products and lots in any part so far.
     seen: HashSet<(bool, usize)>,
 }
 
@@ -123,7 +123,7 @@ impl Building<'_> {
         if let Some(known) = self.places.get(&(true, place)) {
             return Some(*known);
         }
-        // Before its product is looked up: both have to stand in one part.
+        // Start a new part before adding the product, because the lot and its product must be in the same one.
         if self.part.lots.len().max(self.part.products.len()) >= MOST_OTHERS {
             self.end();
         }
@@ -159,24 +159,24 @@ impl Building<'_> {
 }
 
 impl Part {
-    /// How many packs it has; of one without packs, how many lots and products.
+    /// Returns the number of packs, or the number of lots and products if there are no packs.
     pub fn len(&self) -> usize {
         if self.packs.is_empty() { self.lots.len() + self.products.len() } else { self.packs.len() }
     }
 
-    /// Whether nothing is in it.
+    /// Returns true if the part is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// How many of the products and lots that no earlier part has are of which fate, where the node answered so.
+    /// Counts the node's outcomes for the products and lots that first appear in this part.
     pub fn counts(&self, products: &[Fate], lots: &[Fate]) -> [Count; 2] {
         let first = self.products.iter().zip(products).filter(|(product, _)| !product.is_again);
         let lots = self.lots.iter().zip(lots).filter(|(lot, _)| !lot.is_again);
         [Count::of(first.map(|(_, fate)| *fate)), Count::of(lots.map(|(_, fate)| *fate))]
     }
 
-    /// The list again.
+    /// Converts the part back into a list.
     pub fn into_list(self) -> Result<List> {
         let mut list = List::default();
         for Product { row, product, info, .. } in self.products {
@@ -241,8 +241,8 @@ impl Info {
     }
 }
 
-/// The most packs of one call: as many as one event takes.
+/// Maximum packs per request, which is the limit for one event.
 const MOST_PACKS: usize = 10_000;
 
-/// The most lots, or products, of one call: each is an event of its own.
+/// Maximum lots or products per request. Each needs its own event.
 const MOST_OTHERS: usize = 500;

@@ -1,4 +1,4 @@
-//! What a list would change.
+//! Works out the changes that importing a list would make.
 
 pub use crate::api::list::{Count, Fate};
 
@@ -16,7 +16,7 @@ use medproof_lists::{Code as ListCode, Fault, List, ListedLot, ListedPack, Liste
 use medproof_rules::was_taken_back;
 use std::collections::HashSet;
 
-/// What becomes of a list: of each product, lot and pack by its place.
+/// The planned outcome for each product, lot and pack of a list, by index.
 #[derive(Debug)]
 pub struct Plan {
     pub(super) list: List,
@@ -27,23 +27,23 @@ pub struct Plan {
     pub(super) packs: Vec<Fate>,
 }
 
-/// What becomes of one row.
+/// The preview of one row.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "what a preview shows of a row")]
+#[expect(clippy::exhaustive_structs, reason = "a row preview has exactly these fields")]
 pub struct Outcome<'a> {
     /// The row.
     pub row: u32,
     /// The product.
     pub product: &'a ProductCode,
-    /// The lot, where the row is about one.
+    /// The lot, if the row has one.
     pub lot: Option<&'a ListedLot>,
-    /// The serial, where the row is about a pack.
+    /// The serial, if the row describes a pack.
     pub serial: Option<&'a str>,
-    /// What becomes of what the row is about.
+    /// The planned outcome.
     pub fate: Fate,
 }
 
-/// Who imports, and when.
+/// The state, member and date against which a list is checked.
 #[derive(Clone, Copy)]
 struct Looking<'a> {
     index: &'a Index<'a>,
@@ -52,7 +52,7 @@ struct Looking<'a> {
 }
 
 impl Plan {
-    /// Looks the list up on the newest state.
+    /// Checks the list against the newest state.
     pub fn of(index: &Index<'_>, member: MemberId, today: Day, list: List) -> Result<Self> {
         let looking = Looking { index, member, today };
         let mut plan = Self { list, codes: Vec::new(), products: Vec::new(), lots: Vec::new(), packs: Vec::new() };
@@ -80,7 +80,7 @@ impl Plan {
             let found = match (product, lot) {
                 (None | Some((_, Fate::Refused)), _) | (_, Some((_, Fate::Refused, _))) => Ok(Fate::Refused),
                 (_, None) => Err(Fault::new(ListCode::NoLot).with("found", pack.serial.as_str())),
-                // Nothing can be there of a product that is not.
+                // A new product cannot have any registered packs.
                 (Some((_, Fate::New)), _) => Ok(Fate::New),
                 (Some((code, Fate::Known)), Some((lot, _, closed))) => looking.pack(pack, &lot.lot, *closed, code)?,
             };
@@ -92,22 +92,22 @@ impl Plan {
         Ok(plan)
     }
 
-    /// The list, with what cannot be registered among its faults.
+    /// Returns the list, with the rejected rows added to its errors.
     pub const fn list(&self) -> &List {
         &self.list
     }
 
-    /// How many products, lots and packs there are of each fate.
+    /// Counts the products, lots and packs by outcome.
     pub fn counts(&self) -> [Count; 3] {
         [&self.products, &self.lots, &self.packs].map(|fates| Count::of(fates.iter().copied()))
     }
 
-    /// What becomes of each product and each lot, in the list's order.
+    /// Returns the outcome of each product and each lot, in list order.
     pub fn fates(&self) -> [&[Fate]; 2] {
         [&self.products, &self.lots]
     }
 
-    /// What becomes of each row that names something for the first time, by its number.
+    /// Returns a preview of each row that introduces something new to the list, sorted by row number.
     pub fn outcomes(&self) -> Vec<Outcome<'_>> {
         let mut outcomes: Vec<Outcome<'_>> = Vec::new();
         for (pack, fate) in self.list.packs.iter().zip(&self.packs) {
@@ -139,7 +139,7 @@ impl Plan {
         Some(Outcome { row, product: self.codes.get(product)?, lot, serial, fate })
     }
 
-    /// The names of a product, as the list has them.
+    /// Returns a product's information as given in the list.
     pub fn info(&self, product: &ProductCode) -> Option<&ProductInfo> {
         let place = self.codes.iter().position(|code| code == product)?;
         self.list.products.get(place)?.info.as_ref()
@@ -155,7 +155,7 @@ impl std::ops::AddAssign for Count {
 }
 
 impl Count {
-    /// How many there are of each fate.
+    /// Counts the rows by outcome.
     pub fn of(fates: impl Iterator<Item = Fate>) -> Self {
         fates.fold(Self::default(), |mut count, fate| {
             match fate {
@@ -229,7 +229,7 @@ impl Looking<'_> {
         })
     }
 
-    /// Why a lot takes no packs of the member, if it is registered and does not.
+    /// Returns the reason why a registered lot accepts no packs from this member, if any.
     fn closed(self, lot: &Lot, code: &ProductCode) -> Result<Option<ListCode>> {
         Ok(match self.index.leaf(&self.index.paths().lot(code, lot))? {
             Some(Leaf::Lot(leaf)) if leaf.issuer != self.member => Some(ListCode::IssuerOther),
@@ -248,5 +248,5 @@ fn settled(found: Found, row: u32, faults: &mut Vec<Fault>) -> Fate {
     })
 }
 
-/// So many refused rows are kept with their reasons.
+/// Maximum number of rejected rows reported with a reason.
 const MOST_FAULTS: usize = 1_000;

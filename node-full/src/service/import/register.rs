@@ -1,4 +1,4 @@
-//! Registering what a list says, event by event.
+//! Submits the events of an import plan.
 
 use super::{plan::Plan, step::Step};
 use crate::{
@@ -13,17 +13,17 @@ use medproof_core::{hash::Digest, header::Height};
 use medproof_rules::body::{Body, idempotency};
 use sha2::{Digest as _, Sha256};
 
-/// What became of a list.
+/// The result of an import.
 pub(crate) struct Registered {
-    /// How many products, lots and packs the ledger has now of those that were sent.
+    /// Number of products, lots and packs that the ledger accepted.
     pub(crate) counts: [usize; 3],
-    /// The newest block with one of them.
+    /// The newest block that contains one of them.
     pub(crate) height: Height,
-    /// What was refused, each with its row.
+    /// The rejected events, each with its row.
     pub(crate) refused: Vec<(u32, Problem)>,
 }
 
-/// Sends what a plan says: products before their lots, and lots before their packs.
+/// Submits a plan's events: products first, then lots, then packs.
 pub(crate) async fn register(services: &Services, call: &Call<'_>, plan: &Plan) -> Result<Registered, Problem> {
     let mut registered = Registered { counts: [0; 3], height: Height(0), refused: Vec::new() };
     for (wave, done) in plan.steps().into_iter().zip(&mut registered.counts) {
@@ -34,7 +34,7 @@ pub(crate) async fn register(services: &Services, call: &Call<'_>, plan: &Plan) 
                     *done += count;
                     registered.height = registered.height.max(at);
                 }
-                // What the ledger does not take now goes in when the same list comes again.
+                // Stop on a server error. Importing the same list again submits the rest.
                 Err(problem) if problem.status().is_server_error() => return Err(problem),
                 Err(problem) => registered.refused.push((row, problem)),
             }
@@ -43,7 +43,7 @@ pub(crate) async fn register(services: &Services, call: &Call<'_>, plan: &Plan) 
     Ok(registered)
 }
 
-/// Signs and sends one event; the same again, while it still waits, is the same event.
+/// Signs and sends one event. A retry while it is pending reuses the same event.
 async fn send(services: &Services, call: &Call<'_>, step: Step) -> (u32, Result<(usize, Height), Problem>) {
     let Step { row, count, act } = step;
     let sent = async {
@@ -62,5 +62,5 @@ async fn send(services: &Services, call: &Call<'_>, step: Step) -> (u32, Result<
     (row, sent.await)
 }
 
-/// So many events wait for a block at once.
+/// Maximum number of events in flight.
 const AT_ONCE: usize = 32;

@@ -1,24 +1,24 @@
-//! The events that register what is new.
+//! Builds the events that register a list's new entries.
 
 use super::plan::{Fate, Plan};
 use medproof_core::identity::{Lot, ProductCode, Serial};
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use std::{collections::BTreeMap, num::NonZeroU16};
 
-/// One event, and the first row that asks for it.
+/// One event, with the first row that requires it.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "an event and its row")]
 pub struct Step {
     /// The row.
     pub row: u32,
-    /// How many products, lots or packs it registers.
+    /// Number of products, lots or packs that it registers.
     pub count: usize,
-    /// What is done.
+    /// The action.
     pub act: Act,
 }
 
 impl Plan {
-    /// The events, in three waves: each needs the one before it.
+    /// Returns the events in three batches. Each batch depends on the previous one.
     pub fn steps(&self) -> [Vec<Step>; 3] {
         let new = |fate: &Fate| *fate == Fate::New;
         let products = self.list.products.iter().zip(&self.products).filter(|(_, fate)| new(fate));
@@ -57,5 +57,5 @@ fn step(row: u32, product: &ProductCode, lot: &Lot, serials: &[Serial]) -> Step 
     Step { row, count, act: Act::PackRegister(act) }
 }
 
-/// The most serials of one event.
+/// Maximum serials per event.
 const MOST_SERIALS: usize = 10_000;

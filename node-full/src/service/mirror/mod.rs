@@ -1,4 +1,4 @@
-//! Keeps PostgreSQL and object storage up with the ledger. A server that is away delays its own copy and nothing else.
+//! Replicates the ledger to PostgreSQL and object storage. An unavailable server delays only its own copy.
 
 pub mod objects;
 pub mod postgres;
@@ -14,7 +14,7 @@ use crate::{
 };
 use medproof_core::identity::MemberId;
 
-/// The member's next EPCIS events after the number `last`: at most 200, and no more once they have 4 MiB.
+/// Returns the member's EPCIS events after number `last`. Stops at 200 events, or once they exceed 4 MiB.
 fn arrived_after(rows: &dyn Rows, member: MemberId, last: u64) -> Result<Vec<(Sent, Kept)>> {
     capture::count_earlier(rows, member)?;
     let (mut events, mut len_bytes) = (Vec::new(), 0);

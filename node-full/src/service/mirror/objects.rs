@@ -1,4 +1,4 @@
-//! What a node stores in its archive by itself, and how a stopped node fetches it again.
+//! Background uploads to the archive, and restoring a stopped node from it.
 
 use super::sealed_events::Events;
 use crate::{
@@ -22,20 +22,20 @@ use medproof_core::header::Height;
 use serde::Serialize;
 use std::sync::Arc;
 
-/// What [`fetch`] has brought.
+/// The result of [`fetch`].
 #[derive(Debug, Serialize)]
 pub struct Fetched {
-    /// The height of the snapshot from which the ledger began, if it did.
+    /// The height of the snapshot that the ledger started from, if any.
     pub snapshot: Option<u64>,
-    /// The ledger's newest block now.
+    /// The ledger's new height.
     pub height: u64,
-    /// The node's own EPCIS events that the ledger lacked.
+    /// Number of the node's own EPCIS events that were restored.
     pub epcis_events: usize,
-    /// The size of all objects that were read.
+    /// The total size of the objects read.
     pub bytes: u64,
 }
 
-/// Works for as long as the node runs.
+/// Replicates to the archive until the node stops.
 pub async fn keep(node: Arc<Node>, witnesses: Arc<Witnesses>) {
     let Some(archive) = node.archive() else { return };
     let mut published = None;
@@ -55,7 +55,8 @@ pub fn snapshot(node: &Node, progress: &mut dyn FnMut(u64)) -> Result<Height> {
     archive_of(node)?.snapshot(node.ledger().store(), progress)
 }
 
-/// Brings a stopped node's ledger to the end of its archive. One without blocks begins from a snapshot, if `may_skip`.
+/// Updates a stopped node's ledger to the end of its archive. If `may_skip` is set, an empty ledger starts from a
+/// snapshot.
 pub fn fetch(folder: &Folder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> Result<Fetched> {
     let config = Config::load(folder)?;
     let archive =
@@ -63,7 +64,8 @@ pub fn fetch(folder: &Folder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> 
     archive.require_begun()?;
     let wants_items = config.postgres_role() != Some(ServerRole::Read);
     let snapshot = if may_skip { archive.begin_from_snapshot(&store_key(folder)?, wants_items)? } else { None };
-    // A restored ledger lacks the newest header that the node has seen. That is what it is here for.
+    // Skip the check for the newest header that the node has seen. A restored ledger lacks it until this fetch
+    // completes.
     let node = Node::open_at(folder.clone(), config, Clock::wall(), None)?;
     archive.connect(node.ledger().store())?;
     archive.replay(node.ledger(), progress)?;
@@ -72,7 +74,8 @@ pub fn fetch(folder: &Folder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> 
     Ok(Fetched { snapshot: snapshot.map(|height| height.0), height, epcis_events, bytes })
 }
 
-/// `published` is the checkpoint after the round before, unless that failed. Gives the last stored block, and the checkpoint now.
+/// Runs one replication round, and returns the last stored height and the published checkpoint. `published` is the
+/// previous round's checkpoint, or `None` if that round failed.
 fn round(node: &Node, witnesses: &Witnesses, published: Option<String>) -> Result<(Height, String)> {
     let (archive, store, checkpoint) = (archive_of(node)?, node.ledger().store(), witnesses.checkpoint()?);
     let mut published = published.map_or_else(|| archive.connect(store).map(|()| String::new()), Ok)?;

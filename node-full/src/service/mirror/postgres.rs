@@ -1,4 +1,5 @@
-//! What a node does with PostgreSQL by itself: a writer copies blocks, a reader watches, and both add their EPCIS events.
+//! Background PostgreSQL replication. A writer copies blocks, a reader monitors the height, and both upload their EPCIS
+//! events.
 
 use super::arrived_after;
 use crate::{
@@ -21,7 +22,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 
-/// Works for as long as the node runs.
+/// Replicates to PostgreSQL until the node stops.
 pub async fn keep(node: Arc<Node>) {
     let Some(database) = node.database() else { return };
     loop {
@@ -31,14 +32,14 @@ pub async fn keep(node: Arc<Node>) {
     }
 }
 
-/// Makes all rows anew from the node's ledger, and gives their height.
+/// Rebuilds all rows from the node's ledger and returns their height.
 pub fn rebuild(node: &Node) -> Result<Height> {
     let settings =
         node.config().postgres.as_ref().ok_or_else(|| Fault::new(Code::CliNotSet).with("key", "postgres"))?;
     if settings.role == ServerRole::Read {
         return Err(Fault::new(Code::CliPostgresReader));
     }
-    // Connections of its own: a running node's are at work.
+    // Use separate connections, because a running node's are busy.
     let database = Database::new(settings, *node.ledger().chain_id())?;
     aside::wait(async {
         let mut writer = database.writer().await?;
@@ -49,13 +50,13 @@ pub fn rebuild(node: &Node) -> Result<Height> {
     })?
 }
 
-/// Adds some of the node's EPCIS events that the database lacks; says whether there were any.
+/// Uploads a batch of EPCIS events that the database lacks. Returns true if there were any.
 async fn send_events(node: &Node, database: &Database) -> Result<bool> {
     let (rows, mut has_sent) = (&**node.ledger(), false);
     for member in capture::owners(rows)? {
         let name = peer_name(node.folder())?;
         let last = match database.last_sent(name, member).await? {
-            // A restored ledger gives the same numbers to other events.
+            // A restored ledger reuses numbers for different events, so compare the key too.
             Some(last) if capture::arrived(rows, member, last.0, 1)?.first() == Some(&last) => last.0,
             _ => 0,
         };

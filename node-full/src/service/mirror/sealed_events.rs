@@ -1,7 +1,8 @@
-//! A node's EPCIS events in its archive. Its own store key seals them: other members may hold the archive's key.
+//! Archives a node's EPCIS events. They are encrypted with its own store key, because other members may hold the
+//! archive's key.
 //!
 //! ```text
-//! object = member u32 ‖ event key 32 ‖ the kept event as JSON
+//! object = member u32 ‖ event key 32 ‖ the stored event as JSON
 //! ```
 
 use super::arrived_after;
@@ -36,7 +37,7 @@ impl<'a> Events<'a> {
         })
     }
 
-    /// Stores the events that have come since the last time.
+    /// Stores the events that arrived since the last run.
     pub(super) fn store(&self) -> Result {
         for member in capture::owners(self.rows)? {
             let (owner, end) = (member.0.to_be_bytes(), capture::next_arrival(self.rows, member)?);
@@ -63,7 +64,7 @@ impl<'a> Events<'a> {
         Ok(())
     }
 
-    /// Fetches the events that the node lacks, and counts them.
+    /// Fetches the events that the node lacks and returns their number.
     pub(super) fn fetch(&self) -> Result<usize> {
         let mut missing: HashSet<String> = self.objects.list(&self.folder, "")?.into_iter().collect();
         for member in capture::owners(self.rows)? {

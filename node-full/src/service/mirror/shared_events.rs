@@ -1,4 +1,4 @@
-//! A reader answers EPCIS queries with its own events and those that other nodes have put into PostgreSQL.
+//! Lets a reader answer EPCIS queries from its own events and those that other nodes uploaded to PostgreSQL.
 
 use crate::{
     api::fault::Result,
@@ -11,7 +11,7 @@ use crate::{
 };
 use std::{collections::BTreeMap, sync::Arc};
 
-/// Where `node` finds EPCIS events.
+/// Returns the rows in which `node` looks up EPCIS events.
 pub(crate) fn events(node: &Node) -> Arc<dyn Rows> {
     let own: Arc<dyn Rows> = node.ledger().clone();
     match node.database().filter(|_| node.config().postgres_role() == Some(ServerRole::Read)) {
@@ -20,7 +20,7 @@ pub(crate) fn events(node: &Node) -> Arc<dyn Rows> {
     }
 }
 
-/// Queries read forwards. What else is asked concerns the node's own rows.
+/// Local rows merged with those in PostgreSQL. Only forward reads, which queries use, are merged.
 struct Shared {
     own: Arc<dyn Rows>,
     database: Arc<Database>,

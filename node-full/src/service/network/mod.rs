@@ -1,4 +1,4 @@
-//! How the nodes of the chain are, with their members' names and in the caller's language.
+//! The health of the chain's nodes, with member names and messages in the caller's language.
 
 mod watch;
 
@@ -26,7 +26,7 @@ use medproof_core::identity::MemberId;
 use medproof_rules::RULES_VERSION;
 use std::{collections::BTreeMap, time::Instant};
 
-/// Every node, and what is wrong.
+/// Returns the status of every node and the problems found.
 pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> Result<NetworkHealth> {
     let (survey, view) = (survey(node)?, node.view());
     let shown = |(place, one)| shown(one, place == 0, survey.height, &Index::new(&view), language);
@@ -41,7 +41,7 @@ pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> 
     findings.extend(
         witnesses.faults(view.log_size()).iter().map(|fault| finding(fault.code().as_str(), fault.values(), language)),
     );
-    // Anybody may read this: the cause, with its hosts and users, is in the log.
+    // This response is public, so the cause, which may contain host and user names, is only logged.
     for lag in node.lags().filter(|lag| lag.is_late()) {
         findings.push(finding("node.server-late", &[("name", lag.name.to_owned())], language));
     }
@@ -54,7 +54,7 @@ pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> 
     Ok(NetworkHealth { quorum: survey.has_quorum, nodes, findings })
 }
 
-/// Why an event that still waits is in no block yet.
+/// Returns the reason why a pending event is not in a block yet.
 pub(crate) fn why_late(node: &Node) -> Fault {
     Fault::new(if survey(node).is_ok_and(|survey| survey.has_quorum) { Code::NodeSlow } else { Code::NodeQuorum })
 }
@@ -88,7 +88,7 @@ fn report(node: &Node) -> Result<Report> {
 fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: Language) -> PeerHealth {
     let id = node.name.map(|name| name.to_string()).or_else(|| node.owner.validator.clone());
     let id: String = id.unwrap_or_default().chars().take(ID_DIGITS).collect();
-    // A name that cannot be read must not hide the state of its node.
+    // An unreadable name must not hide the node's status.
     let info = node.owner.member.and_then(|member| index.member(MemberId(member)).ok()?);
     let names = info.map(|info| {
         if language == Language::Chinese { [info.name_zh, info.name_en] } else { [info.name_en, info.name_zh] }

@@ -1,4 +1,4 @@
-//! Once a second the node reports to the others, and logs what has gone wrong or has ended.
+//! Sends the node's status to its peers once a second, and logs when problems start and end.
 
 use super::{health, report, survey};
 use crate::{
@@ -19,7 +19,7 @@ use crate::{
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::MissedTickBehavior;
 
-/// Watches for as long as the node runs.
+/// Monitors the network until the node stops.
 pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
     let (mut owners, mut lasting, mut deaf_ticks) = (introduce(&node), Lasting::default(), 0);
     let mut tick = tokio::time::interval(Duration::from_secs(1));
@@ -36,9 +36,9 @@ pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
     }
 }
 
-/// Notes who is connected, and reports to them.
+/// Records the connected peers and sends them a report.
 ///
-/// The engine keeps a connection on which nothing arrives, even if its pings fail. So a node that hears nobody connects anew.
+/// The engine leaves a silent connection open even if its pings fail, so a node that receives nothing reconnects.
 async fn exchange(node: &Node, deaf_ticks: &mut u64) -> Result {
     let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
     let (connected, survey) = (link.peers().await, survey(node)?);
@@ -60,8 +60,8 @@ fn signed(node: &Node) -> Result<Signed> {
     Ok(Signed::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
 }
 
-/// Names the nodes that have not reported since the start: by the network file, and by what they reported before. Returns the
-/// latter. Without either the node only shows fewer names.
+/// Loads the owners of nodes that have not reported yet, from the network file and from saved reports. Returns the
+/// saved owners. If either source is missing, the node just shows fewer names.
 fn introduce(node: &Node) -> BTreeMap<String, Owner> {
     let kept = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let kept: BTreeMap<String, Owner> = kept.unwrap_or_default();
@@ -82,7 +82,7 @@ fn keep_owners(node: &Node, kept: &mut BTreeMap<String, Owner>) -> Result {
     folder::write_public(&path, &serde_json::to_vec(kept).map_err(|cause| Fault::invalid_file(&path, cause))?)
 }
 
-/// For how many ticks each finding has lasted, by its code and name.
+/// The age of each finding in ticks, by code and name.
 #[derive(Default)]
 struct Lasting(BTreeMap<(String, String), u64>);
 
@@ -105,8 +105,8 @@ impl Lasting {
     }
 }
 
-/// Ticks between two tries.
+/// Ticks between reconnection attempts.
 const RECONNECT_EVERY: u64 = 60;
 
-/// A node that starts or wakes up needs a moment to hear the others.
+/// Ticks before a problem is logged. A node that starts or wakes up needs a moment to hear from its peers.
 const LOGGED_AFTER: u64 = 4;

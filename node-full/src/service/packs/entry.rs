@@ -1,4 +1,4 @@
-//! One item of a call: how its scan was read, and why it is left out, if it is.
+//! One item of a request: its parsed scan and, if it is skipped, the reason.
 
 use crate::{
     api::{code::Code, names::parameter, problem::Problem},
@@ -9,16 +9,16 @@ use medproof_core::{event::EventKind, scan::Reading};
 use medproof_rules::{body::number, kind};
 use std::num::NonZeroU16;
 
-/// A scan of a pack or unit, with how much is taken from the pack where that is not all.
+/// A scan of a pack or unit, with an amount for partial dispensing.
 #[derive(Clone, Debug)]
 pub(crate) struct Item {
     pub(crate) code: String,
     pub(crate) amount: Option<NonZeroU16>,
 }
 
-/// An item on its way to an answer.
+/// An item that is being processed.
 pub(super) struct Entry {
-    /// How the scan was read.
+    /// The parsed scan.
     pub(super) read: Result<(Subject, Reading), Problem>,
     pub(super) amount: Option<NonZeroU16>,
     pub(super) problem: Option<Problem>,
@@ -36,13 +36,13 @@ impl Entry {
         Self { read, amount, problem }
     }
 
-    /// Its subject, if nothing speaks against it yet.
+    /// Returns the index and subject, unless the item has already been rejected.
     pub(super) fn open(&self, place: usize) -> Option<(usize, Subject)> {
         let subject = self.read.as_ref().ok().filter(|_| self.problem.is_none()).map(|(subject, _)| subject.clone());
         subject.map(|subject| (place, subject))
     }
 
-    /// Why it is left out.
+    /// Returns the reason why the item was skipped, if any.
     pub(super) fn into_problem(self) -> Option<Problem> {
         self.problem.or_else(|| self.read.err())
     }

@@ -1,4 +1,4 @@
-//! Checks that the node makes before it asks the rules, because they need the request or the outbox.
+//! Checks that run before the rules, because they need the request or the outbox.
 
 use super::{Deed, cannot_wait, entry::Entry};
 use crate::{
@@ -40,7 +40,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             return Ok(Some(refusal(waiting).code()));
         }
         let Canonical::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
-        // The printed lot and expiry date are compared where the pack leaves the trade.
+        // Compare the printed lot and expiry date when the pack leaves the supply chain.
         if is_outcome(kind)
             && let Ok((_, reading)) = &entry.read
             && let Some(rule) = disagreement(index, reading)?
@@ -59,7 +59,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
     }
 }
 
-/// Returns true for the kinds after which a pack has left the trade.
+/// Returns true for the kinds that take a pack out of the supply chain.
 const fn is_outcome(kind: EventKind) -> bool {
     matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::SAMPLE | number::EXPORT)
 }

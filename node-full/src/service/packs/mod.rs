@@ -1,4 +1,4 @@
-//! What is done to packs and units: all of a call's items that can be, in one event; the others are left out, each with the
+//! Actions on packs and units. All valid items of a request go into one event, and the others are skipped with a
 //! reason.
 
 mod entry;
@@ -34,25 +34,25 @@ use serde_json::json;
 use std::time::Duration;
 use tokio::task::block_in_place;
 
-/// What is to be done, and by whom.
+/// A requested action and its caller.
 pub(crate) struct Asks<'a, S> {
     pub(crate) kind: EventKind,
     pub(crate) call: Call<'a>,
-    /// As what the member acts, if the caller says so.
+    /// The capacity in which the member acts, if the caller gave one.
     pub(crate) capacity: Option<&'a str>,
-    /// What the caller says besides.
+    /// The action's other parameters.
     pub(crate) said: S,
 }
 
-/// What became of it.
+/// The result of an action.
 pub(crate) struct Done {
-    /// The event, unless no item was left for it.
+    /// The event, or `None` if all items were skipped.
     pub(crate) acted: Option<Acted>,
-    /// For each item why it was left out, if it was.
+    /// For each item, the reason why it was skipped, if any.
     pub(crate) left_out: Vec<Option<Problem>>,
 }
 
-/// What is done to each item.
+/// An action that is being applied to items.
 struct Deed<'a, S> {
     services: &'a Services,
     kind: EventKind,
@@ -61,7 +61,7 @@ struct Deed<'a, S> {
     said: S,
 }
 
-/// Does what somebody `asks` to every item that it can be done to.
+/// Applies the requested action to every item that allows it.
 pub(crate) async fn act<S: Said<Error = Problem>>(
     services: &Services,
     asks: Asks<'_, S>,
@@ -117,7 +117,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         Ok(acted)
     }
 
-    /// Marks what an event does not name: it was left out when the event was sent.
+    /// Marks the items that are missing from `event` as skipped.
     fn leave_out(&self, event: &Event, entries: &mut [Entry]) -> Result<(), Problem> {
         let body = Body::decode(event.head().kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
         let (view, named) = (self.services.node.view(), in_body_order(&body));
@@ -139,8 +139,8 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         Ok(())
     }
 
-    /// Sends what is left after each refusal of a single item, until nothing is refused or nothing is left. At the first
-    /// refusal all items are looked at, each by itself: a round for each of thousands would take too long.
+    /// Sends the items, dropping each rejected one and retrying until the rest succeed or none remain. After the first
+    /// rejection it checks all items individually, because thousands of retries would take too long.
     async fn send_fitting(&self, entries: &mut [Entry]) -> Result<Option<Acted>, Problem> {
         for round in 0..MOST_ROUNDS {
             let (items, places) = self.name(entries)?;
@@ -150,7 +150,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             let body = Body::new(self.call.id, self.build(items.clone(), entries, &places)?);
             let order = in_body_order(&body);
             let sent = match self.hold(&order).await {
-                // The request that had the packs before may have changed their quantity or history.
+                // The previous lock holder may have changed the packs' quantity or history.
                 Ok(Some(_)) if self.depends_on_quantity(entries) && self.name(entries)?.0 != items => continue,
                 Ok(Some(held)) if cannot_wait(self.kind) => self.enter(&held, &body).await,
                 Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(Acted::Accepted),
@@ -173,7 +173,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         Err(Problem::new(Code::NodeBusy).retry_after_s(1))
     }
 
-    /// The items that the newest state refuses by themselves, each by its place in the array.
+    /// Checks each item individually against the newest state, and returns the rejected ones with their indexes.
     fn unfit(&self, entries: &mut [Entry]) -> Result<Vec<(usize, Problem)>, Problem> {
         let (items, places) = self.name(entries)?;
         let (mut packs, mut units) = (items.packs.into_iter(), items.units.into_iter());
@@ -192,7 +192,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         Ok(refused.map(|(place, fault)| (place, Problem::from(fault).of_kind(self.kind))).collect())
     }
 
-    /// Keeps why an item is left out.
+    /// Records why an item is skipped.
     fn refuse(&self, entry: Option<&mut Entry>, problem: Problem) -> Result<(), Problem> {
         let Some(entry) = entry else { return Err(problem) };
         entry.problem = Some(if self.is_own_last(entry)? { problem.by_own_event(self.kind) } else { problem });
@@ -211,8 +211,8 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         self.kind == number::UNDO || entries.iter().any(|entry| entry.amount.is_some())
     }
 
-    /// Sends what is given out or set aside. A ward does not wait for a quorum: what the ledger does not have soon is kept
-    /// until it does.
+    /// Sends the event through the outbox. A ward cannot wait for a quorum, so the event is queued if the ledger does
+    /// not accept it quickly.
     async fn enter(&self, held: &Held<'_>, body: &Body) -> Result<Acted, Problem> {
         let told = |fault| Problem::from(fault).of_kind(self.kind);
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
@@ -220,7 +220,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         acted.map_err(told)
     }
 
-    /// Whether the last change of an entry's pack that can be undone was made by the caller's own member.
+    /// Returns true if the caller's member made the pack's last undoable change.
     fn is_own_last(&self, entry: &Entry) -> Result<bool, Problem> {
         let view = self.services.node.view();
         let index = Index::new(&view);
@@ -230,7 +230,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         Ok(last.is_some_and(|(member, _)| member == self.call.caller.member))
     }
 
-    /// The items that are not refused yet, with the place of each in the array.
+    /// Resolves the items that have not been rejected, and returns them with their indexes.
     fn name(&self, entries: &mut [Entry]) -> Result<(Items, Vec<(usize, Canonical)>), Problem> {
         let view = self.services.node.view();
         let index = Index::new(&view);
@@ -262,7 +262,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         deed::act(self.kind, items, &self.said, |items| portions(items, entries, places))
     }
 
-    /// Refusals that raise an alert in the European system go into the inbox.
+    /// Adds an alert for each refusal that would raise one in the European system (EMVS).
     fn raise_alerts(&self, entries: &[Entry]) -> Result<(), Problem> {
         let (mut changes, member) = (Vec::new(), self.call.caller.member);
         for entry in entries {
@@ -273,7 +273,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             let alert = Alert::new("refusal", problem.code(), self.services.node.clock().now(), details)?;
             changes.extend(alert.of(member).changes()?);
         }
-        // Of a call with thousands of refused items one commit, not one each.
+        // Use a single commit, since a request can have thousands of rejected items.
         if changes.is_empty() { Ok(()) } else { Ok(self.services.rows.put(changes)?) }
     }
 }
@@ -288,12 +288,12 @@ fn portions(items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> R
     items.packs.into_iter().map(portion).collect()
 }
 
-/// The items as the rules count them: the body's own order.
+/// Returns the items in the order of the encoded body, which is how the rules index them.
 fn in_body_order(body: &Body) -> Vec<Canonical> {
     Body::decode(body.kind(), &body.to_bytes()).map_or_else(|_| Vec::new(), |read| items::of(&read.act))
 }
 
-/// As what the member acts: as the caller `named` it, or what the kind and the caller's office say.
+/// Returns the capacity in which the member acts: the `named` one, or the default for the kind and the caller's role.
 fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Capacity, Problem> {
     let is_regulator = caller.staff.contains(&Staff::Regulator);
     match named {
@@ -316,16 +316,16 @@ fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Cap
     })
 }
 
-/// Kinds that are kept where no quorum answers: what happened to a patient's pack, and what keeps one from patients.
+/// Returns true for kinds that are queued when there is no quorum: dispensing, and holds that block dispensing.
 const fn cannot_wait(kind: EventKind) -> bool {
     matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::QUARANTINE | number::LOCK)
 }
 
-/// How long a call waits for the ledger before what was done is kept for it.
+/// Time to wait for the ledger before queuing the event.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// The most items of one call.
+/// Maximum items per request.
 const MOST_ITEMS: usize = 10_000;
 
-/// After so many refused items the caller is asked to come again.
+/// Maximum send attempts before the caller is asked to retry.
 const MOST_ROUNDS: usize = 200;

@@ -1,7 +1,7 @@
-//! FHIR's bundles: patients and records that are entered together, or not at all (`transaction`), or each by itself (`batch`).
+//! FHIR bundles, which write patients and records either atomically (`transaction`) or independently (`batch`).
 //!
-//! The resources of a transaction name each other by the names that the caller gave them (`fullUrl`). They are written in the order in which
-//! they need each other, and named as this node names them.
+//! Resources in a transaction refer to each other by the caller's `fullUrl` values. They are written in dependency
+//! order, and the references are rewritten to this node's IDs.
 
 use super::{
     By, Id, Kind, Records, Resource, Search, Written, element, reference::with_references, resource::written_so,
@@ -17,14 +17,14 @@ use serde_json::value::RawValue;
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
 
-/// Several resources in one call.
+/// Several resources in one request.
 #[derive(Debug)]
 pub struct Bundle {
     entries: Vec<Entry>,
     is_batch: bool,
 }
 
-/// One resource, and what is to be done with it.
+/// One resource and the operation to perform on it.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Entry {
@@ -43,7 +43,7 @@ struct Request {
     if_none_exist: Option<String>,
 }
 
-/// What the caller's names for resources are here.
+/// A map from the caller's references to this node's.
 type Names = BTreeMap<String, String>;
 
 impl Bundle {
@@ -73,28 +73,28 @@ impl Bundle {
         Ok(Self { entries, is_batch })
     }
 
-    /// Whether each entry is for itself.
+    /// Returns true if the entries are processed independently.
     pub const fn is_batch(&self) -> bool {
         self.is_batch
     }
 
-    /// How many entries there are.
+    /// Returns the number of entries.
     pub const fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Whether there are none.
+    /// Returns true if there are no entries.
     pub const fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// What an entry only asks for, such as `Patient/ID` or `Patient?name=li`.
+    /// Returns the URL of a GET entry, such as `Patient/ID` or `Patient?name=li`.
     pub fn question(&self, at: usize) -> Option<&str> {
         let request = &self.entries.get(at)?.request;
         (request.method == "GET").then_some(request.url.as_str())
     }
 
-    /// The entries with their places, each behind those that it may name.
+    /// Returns the entries with their indexes, ordered so that each follows those it may reference.
     fn in_order(&self) -> Vec<(usize, &Entry)> {
         let mut entries: Vec<_> = self.entries.iter().enumerate().collect();
         entries.sort_by_key(|(_, entry)| match entry.kind() {
@@ -107,7 +107,7 @@ impl Bundle {
 }
 
 impl Records {
-    /// Writes all resources of a transaction, or none; answers them in its order.
+    /// Writes all resources of a transaction atomically, and returns them in the bundle's order.
     pub fn transact(&self, by: By<'_>, call: &Digest, bundle: &Bundle) -> Result<Vec<Written>> {
         self.perform(by, call, bundle.in_order())
     }
@@ -175,7 +175,7 @@ impl Entry {
         Kind::find(self.request.url.split('/').next()?)
     }
 
-    /// The resource with this node's names for those that were written before it.
+    /// Returns the resource with its references to earlier entries rewritten.
     fn named(&self, names: &Names) -> Result<String> {
         let mut unknown = None;
         let resource = self.resource.as_ref().ok_or_else(|| wrong("resource"))?;
@@ -190,12 +190,12 @@ impl Entry {
     }
 }
 
-/// The version that an `ETag` names.
+/// Parses the version from an `ETag`.
 pub fn version_in(tag: &str) -> Option<u32> {
     tag.trim().trim_start_matches("W/").trim_matches('"').parse().ok()
 }
 
-/// What one step of a call is known by when the call is made again.
+/// Derives the idempotency value for one entry of a request.
 fn call_of(call: &Digest, at: usize) -> Digest {
     if *call == Digest::ZERO {
         return Digest::ZERO;
@@ -211,7 +211,7 @@ fn within(at: usize, fault: &Fault) -> Fault {
     beneath(&format!("entry[{at}]"), fault)
 }
 
-/// The same fault, of an element that lies under `place`.
+/// Prefixes the element path in an error with `place`.
 fn beneath(place: &str, fault: &Fault) -> Fault {
     fault.values().iter().fold(Fault::new(fault.code()), |told, (name, value)| match *name {
         "name" if !value.is_empty() => told.with(name, format!("{place}.{value}")),
@@ -219,5 +219,5 @@ fn beneath(place: &str, fault: &Fault) -> Fault {
     })
 }
 
-/// The most entries of one bundle: for so long nobody else reads a record.
+/// Maximum entries per bundle. All other record access is blocked while a bundle is written.
 const MOST_ENTRIES: usize = 500;

@@ -1,8 +1,8 @@
-//! What the ledger holds of a record: a commitment to its fields under a random name (`FORMAT.md`, "Disclosed records").
+//! Ledger commitments to a record's fields, stored under a random ID (`FORMAT.md`, "Disclosed records").
 //!
-//! Each field has a salt of its own, made from a secret that is kept with the record and erased with it:
-//! `salt = SHA-256("medproof record salt" ‖ secret 32 ‖ index u16)`. So a field that is not shown cannot be guessed, and
-//! nothing on the ledger says whose record it is, or of which pack.
+//! Each field has its own salt, derived from a secret that is stored and erased with the record: `salt =
+//! SHA-256("medproof record salt" ‖ secret 32 ‖ index u16)`. Undisclosed fields therefore cannot be guessed, and the
+//! ledger reveals neither the patient nor the pack.
 
 use super::resource::Resource;
 use crate::{
@@ -20,7 +20,7 @@ use medproof_core::{
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-/// The name of a record on the ledger, and the secret of its salts.
+/// A record's ledger ID and the secret for its salts.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub(super) struct Committed {
     record: [u8; 32],
@@ -28,7 +28,7 @@ pub(super) struct Committed {
 }
 
 impl Committed {
-    /// A new name and secret for a record; refused where the record has more than can be committed to.
+    /// Generates an ID and a secret. Fails if a field is too large to commit to.
     pub(super) fn new(resource: &Resource) -> Result<Self> {
         if let Some(element) = resource.elements().find(|element| element.value.len() > MAX_VALUE_BYTES) {
             let fault = Fault::new(Code::RecordElementSize).with("name", super::element::shortened(&element.path));
@@ -37,18 +37,18 @@ impl Committed {
         Ok(Self { record: keyring::random()?, secret: keyring::random()? })
     }
 
-    /// The record's name on the ledger.
+    /// Returns the record's ledger ID.
     pub(super) const fn record(&self) -> &[u8; 32] {
         &self.record
     }
 
-    /// What the ledger holds.
+    /// Computes the commitment that goes on the ledger.
     pub(super) fn digest(&self, resource: &Resource) -> Digest {
         let log = self.log(resource);
         disclosure::commitment(&self.record, count(&log), &log.root())
     }
 
-    /// The fields whose paths are, or lie under, one of `names`, with what shows that they belong to the record.
+    /// Returns the fields at or below any path in `names`, with their inclusion proofs.
     pub(super) fn disclose(&self, resource: &Resource, names: &[&str]) -> Result<Disclosure> {
         let log = self.log(resource);
         let is_under = |path: &str, name: &str| {
@@ -88,7 +88,7 @@ impl Committed {
     }
 }
 
-/// At most 1,000: no document has more elements.
+/// Returns the field count. It fits in a `u16`, because a document has at most 1,000 elements.
 fn count(log: &MemoryLog) -> u16 {
     log.size().0 as u16
 }

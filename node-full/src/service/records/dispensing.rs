@@ -19,7 +19,7 @@ use crate::{
 use medproof_core::{hash::Digest, identity::MemberId, state::Path};
 use serde_json::{Value, json};
 
-/// Names a dispensing: member u32 ‖ request id 32 ‖ path of the pack 32.
+/// The key of a dispensing: member u32 ‖ request id 32 ‖ path of the pack 32.
 #[derive(Debug)]
 pub(crate) struct DispensingKey(Vec<u8>);
 
@@ -75,7 +75,7 @@ impl Records {
         Ok(Some(record))
     }
 
-    /// Writes a new version of the record after `returned` units came back, unless it says so already.
+    /// Writes a new version of the record after `returned` units came back, unless the record already reflects them.
     ///
     /// `outstanding` is what the patient still has, or `None` if the dispensing was a mistake.
     pub(crate) fn record_return(
@@ -96,7 +96,7 @@ impl Records {
         staged.keep()
     }
 
-    /// Returns the id of a dispensing's record. The id names the patient, so this is logged as a read.
+    /// Returns the ID of a dispensing's record. The ID identifies the patient, so this is logged as a read.
     pub(crate) fn linked_record(&self, by: By<'_>, key: &DispensingKey) -> Result<Option<Id>> {
         let storage = self.lock()?;
         let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };

@@ -1,5 +1,5 @@
-//! Commitments on their way to the ledger: each leaves at a random moment within a window, so that it cannot be matched to
-//! a pack that was given out.
+//! The queue of commitments for the ledger. Each is sent at a random time within a window, so that it cannot be
+//! correlated with a dispensed pack.
 
 use super::{By, Records, commitment::Committed, resource::Resource};
 use crate::{
@@ -8,12 +8,12 @@ use crate::{
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 
-/// A commitment that is to go to the ledger.
+/// A commitment that is waiting to be sent to the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Due {
-    /// Whose record it is.
+    /// The member that owns the record.
     pub member: MemberId,
-    /// The record's name on the ledger.
+    /// The record's ledger ID.
     pub record: [u8; 32],
     /// The commitment to its fields.
     pub commitment: Digest,
@@ -21,7 +21,7 @@ pub struct Due {
 }
 
 impl Records {
-    /// The first commitments whose time has come by `now`, behind the one `after`.
+    /// Returns a page of commitments that are due at `now`, starting after `after`.
     pub fn due(&self, now: UnixMillis, after: Option<&Due>) -> Result<Vec<Due>> {
         let from = after.map_or_else(Vec::new, |due| [&due.key[..], &[0]].concat());
         let rows = self.rows.below().from(TABLE, &from, PAGE)?;
@@ -39,13 +39,13 @@ impl Records {
         Ok(due.collect())
     }
 
-    /// Forgets a commitment that the ledger has.
+    /// Removes a commitment that has reached the ledger.
     pub fn committed(&self, due: Due) -> Result {
         self.rows.below().put(vec![Change { table: TABLE, key: due.key, value: None }])
     }
 }
 
-/// The row of a commitment that leaves within so many minutes.
+/// Builds the row for a commitment that is due within `window_minutes`.
 pub(super) fn row(by: By<'_>, committed: &Committed, resource: &Resource, window_minutes: u32) -> Result<Change> {
     let chance = u64::from_be_bytes(*keyring::random()?.first_chunk().unwrap_or(&[0; 8]));
     let window_ms = u64::from(window_minutes) * 60_000;
@@ -55,12 +55,12 @@ pub(super) fn row(by: By<'_>, committed: &Committed, resource: &Resource, window
     Ok(Change { table: TABLE, key, value: Some(value) })
 }
 
-/// The record's name on the ledger in the key of a row.
+/// Extracts the record's ledger ID from a row key.
 pub(super) fn record_in(key: &[u8]) -> &[u8] {
     key.get(8..).unwrap_or_default()
 }
 
-/// The table of commitments on their way.
+/// The table of pending commitments.
 pub(super) const TABLE: &str = "record-due";
 
 const PAGE: usize = 64;

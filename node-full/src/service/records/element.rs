@@ -1,4 +1,4 @@
-//! A JSON document as its single values, each under the path of its element.
+//! Flattens a JSON document into its scalar values, each with its element path.
 //!
 //! ```text
 //! {"status":"completed","performer":[{"actor":{"display":"Li"}}]}
@@ -14,27 +14,27 @@ use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use std::{collections::BTreeSet, fmt};
 
-/// One value.
+/// One scalar value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Element {
-    /// Where it stands, as FHIR writes paths within a resource.
+    /// The FHIR path within the resource.
     pub(super) path: String,
-    /// Text without its escapes; a number or truth value as it was written.
+    /// The unescaped string, or a number or boolean exactly as written.
     pub(super) value: String,
-    /// Whether it is text.
+    /// Whether the value is a string.
     pub(super) is_text: bool,
 }
 
-/// The members of an object, in their order and as they were written.
+/// The members of an object, in their original order and form.
 pub(super) type Members = Vec<(String, Box<RawValue>)>;
 
-/// The members of the document `text`.
+/// Parses the top-level members of `text`.
 pub(super) fn members(text: &str) -> Result<Members> {
     let Object(members) = read(text, "")?;
     Ok(members)
 }
 
-/// All single values of these members.
+/// Returns all scalar values in these members.
 pub(super) fn elements(members: &Members) -> Result<Vec<Element>> {
     let mut found = Vec::new();
     for (name, value) in members {
@@ -65,7 +65,7 @@ fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<Element>) ->
             }
             list.iter().enumerate().try_for_each(|(at, value)| walk(&format!("{path}[{at}]"), value, depth, found))
         }
-        // A list of texts may have gaps that its extensions fill (FHIR R4, section 2.6.2).
+        // A list of strings may contain nulls that its extensions fill (FHIR R4, section 2.6.2).
         Some(b'n') if path.ends_with(']') => Ok(()),
         Some(b'n') | None => Err(wrong()),
         Some(b'"') => {
@@ -83,7 +83,7 @@ fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<Element>) ->
     }
 }
 
-/// The decoder's own words repeat what it read, which is a patient's: the place alone is told.
+/// Parses JSON. Errors report only the position, because the parser's message may quote patient data.
 fn read<'a, T: Deserialize<'a>>(text: &'a str, path: &str) -> Result<T> {
     serde_json::from_str(text).map_err(|error| {
         let fault = Fault::new(Code::RecordJson).with("line", error.line()).with("column", error.column());
@@ -91,12 +91,12 @@ fn read<'a, T: Deserialize<'a>>(text: &'a str, path: &str) -> Result<T> {
     })
 }
 
-/// The beginning of a path: names come from whoever wrote the document.
+/// Truncates a path, since element names are untrusted input.
 pub(super) fn shortened(path: &str) -> String {
     path.chars().take(80).collect()
 }
 
-/// An object of elements, none of which stands twice.
+/// A JSON object without duplicate names.
 struct Object(Members);
 
 impl<'de> Deserialize<'de> for Object {
@@ -127,13 +127,13 @@ impl<'de> Deserialize<'de> for Object {
     }
 }
 
-/// The most single values in a document: as many as a record on the ledger may have.
+/// Maximum scalar values per document, which is the ledger's limit on record fields.
 const MAX_ELEMENTS: usize = medproof_core::disclosure::MAX_FIELDS;
 
-/// The longest path of an element.
+/// Maximum length of an element path.
 const MAX_PATH_BYTES: usize = 255;
 
-/// How deep values may lie within each other.
+/// Maximum nesting depth.
 const MAX_DEPTH: usize = 32;
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
-//! Epochs: the secrets under which record keys are sealed, one file each in the node's key folder.
+//! Epoch secrets, which encrypt the record keys. Each is one file in the node's key folder.
 //!
-//! To erase a patient, the other record keys are sealed anew under the next epoch's secret and the old file is removed.
-//! So what is left of the erased keys, in freed pages of the ledger's file and in its backups, opens with nothing: no
-//! backup holds these files.
+//! To erase a patient, all other record keys are re-encrypted under the next epoch's secret, and the old file is
+//! deleted. Backups do not include these files, so copies of the erased keys in freed ledger pages or backups can no
+//! longer be decrypted.
 
 use super::seal::Secret;
 use crate::{
@@ -17,7 +17,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The epochs whose files are there.
+/// The epochs whose key files exist.
 #[derive(Debug)]
 pub(super) struct Epochs {
     folder: Folder,
@@ -25,13 +25,13 @@ pub(super) struct Epochs {
 }
 
 impl Epochs {
-    /// No epoch yet: [`Self::read`] brings them.
+    /// Creates an empty set. Call [`Self::read`] to load it.
     pub(super) fn new(folder: &Folder) -> Self {
         Self { folder: folder.clone(), secrets: BTreeMap::new() }
     }
 
-    /// Reads the files in the key folder. A secret that is known already stays, and its file is written again if it is gone:
-    /// this may be the last place where it is.
+    /// Loads the files in the key folder. Secrets already in memory are retained and their missing files are rewritten,
+    /// because this may be the last copy.
     pub(super) fn read(&mut self) -> Result {
         let keys = self.folder.keys();
         let mut found = BTreeMap::new();
@@ -50,17 +50,17 @@ impl Epochs {
         Ok(())
     }
 
-    /// The secret of an epoch, if its file was there.
+    /// Returns the secret of an epoch, if its file was found.
     pub(super) fn secret(&self, epoch: u32) -> Option<&Secret> {
         self.secrets.get(&epoch)
     }
 
-    /// How many epochs there are files of: more than one while a patient is being erased.
+    /// Returns the number of epochs. There is more than one while a patient is being erased.
     pub(super) fn count(&self) -> usize {
         self.secrets.len()
     }
 
-    /// The newest epoch; the first one is made when it is needed.
+    /// Returns the newest epoch, creating the first one if needed.
     pub(super) fn newest(&mut self) -> Result<(u32, Secret)> {
         match self.secrets.last_key_value() {
             Some((epoch, secret)) => Ok((*epoch, secret.clone())),
@@ -68,7 +68,7 @@ impl Epochs {
         }
     }
 
-    /// Begins the next epoch, above `least`: its file is on disk when this returns.
+    /// Starts the next epoch, with a number above `least`. Its file is on disk when this returns.
     pub(super) fn begin(&mut self, least: u32) -> Result<(u32, Secret)> {
         let epoch = self.secrets.last_key_value().map_or(least, |(epoch, _)| least.max(*epoch)) + 1;
         let secret = Secret::generate()?;
@@ -82,22 +82,22 @@ impl Epochs {
     pub(super) fn end_before(&mut self, epoch: u32) -> Result {
         let ended: Vec<u32> = self.secrets.range(..epoch).map(|(old, _)| *old).collect();
         for old in ended {
-            // Known for as long as the file is there: a call that is made again tries again.
+            // Forget the secret only after its file is gone, so that a retry deletes it.
             destroy(&self.file(old))?;
             self.secrets.remove(&old);
         }
         Ok(())
     }
 
-    /// The file of an epoch.
+    /// Returns the path of an epoch's file.
     pub(super) fn file(&self, epoch: u32) -> PathBuf {
         self.folder.keys().join(format!("{START}{epoch}{END}"))
     }
 }
 
-/// Writes over a file before it is removed. Disks that write elsewhere each time may keep what it held for a while.
+/// Overwrites a file and then deletes it. Disks that remap writes may retain the old contents for a while.
 ///
-/// Cut off in between, a file of 64 zeros is left: the next start reads it as an epoch that has ended, and removes it.
+/// A crash between the two steps leaves a file of 64 zeros. The next start treats it as an old epoch and deletes it.
 fn destroy(path: &Path) -> Result {
     let destroyed = || {
         if !path.exists() {

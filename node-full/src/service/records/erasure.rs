@@ -1,11 +1,11 @@
-//! Erasing a patient: the rows go, then every other secret is sealed anew and the old epoch's file is destroyed.
+//! Patient erasure: deletes the rows, re-encrypts all other secrets, and destroys the old epoch's file.
 //!
 //! ```text
-//! the next epoch's file ─► the patient's rows are removed ─► all other secrets, some at a time ─► the old file is destroyed
+//! create the next epoch ─► delete the patient's rows ─► re-encrypt other secrets in batches ─► destroy the old file
 //! ```
 //!
-//! So neither the freed pages of the ledger's file nor its backups show anything of the erased. Backups from before open
-//! only with a copy of the old file. Cut off after the first step the node goes on from there when it starts again.
+//! Afterwards neither the ledger's freed pages nor its backups reveal the erased data. Older backups can be decrypted
+//! only with a copy of the old file. An erasure that is interrupted after the first step resumes at the next start.
 
 use super::{ACCESS, By, Id, Kind, PAGE, RECORD, Records, due, storage};
 use crate::{
@@ -22,7 +22,7 @@ use medproof_core::header::UnixMillis;
 use std::collections::BTreeSet;
 
 impl Records {
-    /// Erases a patient with everything about them. Refused while a record has to be kept.
+    /// Erases a patient and all their data. Fails while a record is within its retention period.
     pub fn erase(&self, by: By<'_>, patient: Id) -> Result {
         let mut storage = self.lock()?;
         if !self.was_erased(patient)? {
@@ -37,8 +37,8 @@ impl Records {
         self.end_erasure()
     }
 
-    /// Seals every secret that is still under an older epoch anew, then destroys the older files. Other calls go on in
-    /// between.
+    /// Re-encrypts all secrets from older epochs, then destroys the older files. Other requests can run between
+    /// batches.
     pub(super) fn end_erasure(&self) -> Result {
         let Some(epoch) = self.lock()?.unfinished()? else { return Ok(()) };
         let mut from = Some(Vec::new());
@@ -52,7 +52,7 @@ impl Records {
         self.lock()?.end_before(epoch)
     }
 
-    /// What has to change for a patient to be gone.
+    /// Returns the changes that erase a patient.
     fn everything_of(&self, storage: &mut storage::Storage, by: By<'_>, patient: Id) -> Result<Vec<Change>> {
         self.known(storage, by, Kind::Patient, patient)?;
         let erased = self.all_about(storage, patient)?;
@@ -79,7 +79,7 @@ impl Records {
         Ok(changes)
     }
 
-    /// Whether there was such a patient, who was erased.
+    /// Returns true if a patient with this ID was erased.
     pub(super) fn was_erased(&self, patient: Id) -> Result<bool> {
         Ok(self.erased_at(patient)?.is_some())
     }
@@ -90,7 +90,7 @@ impl Records {
         Ok(self.rows.get(ERASED, &patient.to_bytes())?.map(time))
     }
 
-    /// Removals of all rows whose keys begin so.
+    /// Returns the changes that delete all rows under `prefix`.
     pub(super) fn removals(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<Change>> {
         let (mut from, mut changes) = (prefix.to_vec(), Vec::new());
         loop {
@@ -103,7 +103,7 @@ impl Records {
     }
 }
 
-/// The names of patients who were erased: random bytes that say nothing of them.
+/// The IDs of erased patients. They are random and reveal nothing.
 const ERASED: &str = "record-erased";
 
 const A_DAY_MS: u64 = 86_400_000;

@@ -1,4 +1,4 @@
-//! By what patients, and medicines that are entered by themselves, are found.
+//! Search terms for patients and standalone medications.
 
 use super::{element::Element, kind::Kind, resource::Resource};
 use crate::service::{
@@ -7,45 +7,46 @@ use crate::service::{
 };
 use std::collections::BTreeSet;
 
-/// By what resources are found.
+/// A FHIR search parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Parameter {
-    /// A number by which somebody knows it: `value`, `system|value` or `system|`.
+    /// An external identifier: `value`, `system|value` or `system|`.
     Identifier,
-    /// Any part of a name, also as a Chinese one is typed: its initials or its pinyin.
+    /// Any part of a name. Chinese names also match their initials and pinyin.
     Name,
     /// A family name.
     Family,
     /// A given name.
     Given,
-    /// The day of birth, or its month or year.
+    /// The date of birth, or its month or year.
     Birthdate,
     /// `male`, `female`, `other` or `unknown`.
     Gender,
-    /// The name in this node.
+    /// The resource ID on this node.
     Id,
-    /// A code of a medicine, like an identifier.
+    /// A medication code, in the same format as an identifier.
     Code,
-    /// The number of a medicine's lot.
+    /// A medication's lot number.
     LotNumber,
 }
 
-/// A word by which something is found.
+/// An indexed search term.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Word {
-    /// As people type it.
+    /// Normalized for case and spelling.
     Typed(String),
-    /// As it is written in the document, letter by letter.
+    /// Exactly as it appears in the document.
     Written(String),
 }
 
-/// By what one resource is found.
+/// The search terms of one resource.
 #[derive(Debug, Default)]
 pub(super) struct Facts(pub(super) BTreeSet<(Parameter, Word)>);
 
 impl Parameter {
-    /// The parameters by which resources of `kind` are found; records about patients are found by the patient.
+    /// Returns the search parameters for `kind`. Records about patients have none, because they are found through the
+    /// patient.
     pub const fn of(kind: Kind) -> &'static [Self] {
         match kind {
             Kind::Patient => {
@@ -56,7 +57,7 @@ impl Parameter {
         }
     }
 
-    /// Its name in FHIR.
+    /// Returns the FHIR name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Identifier => "identifier",
@@ -73,7 +74,7 @@ impl Parameter {
 }
 
 impl Resource {
-    /// By what a patient or a medicine is found.
+    /// Extracts the search terms of a patient or medication.
     pub(super) fn facts(&self) -> Facts {
         let mut facts = Facts::default();
         for Element { path, value, .. } in self.elements() {
@@ -95,7 +96,7 @@ impl Resource {
         facts
     }
 
-    /// The numbers of a patient that nobody else may have: those with a system.
+    /// Returns the patient's identifiers that must be unique: those with a system.
     pub(super) fn own_identifiers(&self) -> impl Iterator<Item = String> {
         let is_own = |value: &str| value.find('|').is_some_and(|at| at > 0) && !value.ends_with('|');
         self.facts().0.into_iter().filter_map(move |fact| match fact {
@@ -106,7 +107,7 @@ impl Resource {
 }
 
 impl Facts {
-    /// Whether one of them is of `parameter`.
+    /// Returns true if there is a term for `parameter`.
     pub(super) fn has(&self, parameter: Parameter) -> bool {
         self.0.iter().any(|(known, _)| *known == parameter)
     }
@@ -115,7 +116,7 @@ impl Facts {
         self.0.insert((parameter, Word::Typed(value.trim().to_lowercase())));
     }
 
-    /// A number or code, which is asked for by itself, with its system, or by the system alone.
+    /// Adds an identifier or code, searchable alone, with its system, or by its system only.
     fn code(&mut self, parameter: Parameter, system: &str, value: &str) {
         self.put(parameter, value);
         self.put(parameter, &format!("{system}|{value}"));
@@ -124,7 +125,7 @@ impl Facts {
         }
     }
 
-    /// A part of a name, beside `family` if that is a part of its own.
+    /// Adds a part of a name. `family` is the name's separate family part, if it has one.
     fn name(&mut self, part: &str, value: &str, family: Option<&str>) {
         let parameter = match part {
             "family" => Parameter::Family,
@@ -148,13 +149,13 @@ impl Facts {
         }
     }
 
-    /// A name in each way in which it is spelt, and letter by letter.
+    /// Adds all spellings of a name, including the exact one.
     fn spell(&mut self, parameter: Parameter, name: &str) {
         let typed = spellings(name).into_iter().chain(sounds(name)).map(Word::Typed);
         self.0.extend(typed.chain([Word::Written(name.to_owned())]).map(|word| (parameter, word)));
     }
 
-    /// A word of a name in each way in which it is typed.
+    /// Adds the spellings, pinyin and initials of one word of a name.
     fn sound(&mut self, word: &str) {
         let typed = spellings(word).into_iter().chain(sounds(word)).chain(initials(word));
         self.0.extend(typed.map(|word| (Parameter::Name, Word::Typed(word))));

@@ -1,28 +1,28 @@
-//! How FHIR R4 writes dates and numbers (<https://hl7.org/fhir/R4/datatypes.html>).
+//! FHIR R4 formats for dates and numbers (<https://hl7.org/fhir/R4/datatypes.html>).
 //!
-//! An element is known by the end of its path: the same things have the same names in all resources.
+//! An element's type is inferred from the end of its path, because FHIR uses the same names in all resources.
 
 use super::element::Element;
 
-/// A form that a value must have, because somebody reads it: `01.02.2026` is two days.
+/// The required type of a value. It is enforced because input such as `01.02.2026` is ambiguous.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Form {
     /// A day, a month or a year.
     Date,
-    /// The same, or a moment with its time zone.
+    /// A date, or a timestamp with a time zone.
     DateTime,
-    /// A number, which is not text.
+    /// A JSON number.
     Number,
-    /// The same, without a fraction.
+    /// A JSON number without a fraction.
     Whole,
-    /// Yes or no, which is not text.
+    /// A JSON boolean.
     Flag,
-    /// Text, also where it has digits alone: somebody is found by it.
+    /// A JSON string, even if it has only digits, because it is used for searching.
     Text,
 }
 
 impl Form {
-    /// The form of the element at `path`, if it has one of these.
+    /// Returns the type of the element at `path`, if it is one of these.
     pub(super) fn of(path: &str) -> Option<Self> {
         let mut names = path.rsplit('.').map(|name| name.split('[').next().unwrap_or_default());
         let (name, parent) = (names.next().unwrap_or_default(), names.next().unwrap_or_default());
@@ -54,7 +54,7 @@ impl Form {
         }
     }
 
-    /// Whether a value has this form.
+    /// Returns true if the value has this type.
     pub(super) fn fits(self, Element { value, is_text, .. }: &Element) -> bool {
         match self {
             Self::Date => *is_text && is_date(value),
@@ -66,7 +66,7 @@ impl Form {
         }
     }
 
-    /// How it is written, for people of any language.
+    /// Returns a language-neutral example for error messages.
     pub(super) const fn example(self) -> &'static str {
         match self {
             Self::Date => "YYYY-MM-DD, YYYY-MM, YYYY",
@@ -79,7 +79,7 @@ impl Form {
     }
 }
 
-/// Whether it is a date as FHIR has it: a day, a month or a year.
+/// Returns true for a FHIR date: a day, a month or a year.
 pub(super) fn is_date(text: &str) -> bool {
     let whole = match text.len() {
         4 => format!("{text}-01-01"),
@@ -94,7 +94,7 @@ pub(super) fn is_date(text: &str) -> bool {
     is_written_so && whole.parse::<jiff::civil::Date>().is_ok()
 }
 
-/// Whether it is a moment. Without a time zone it would be another one in each country; seconds may be missing.
+/// Returns true for a timestamp. The time zone is required, and seconds are optional.
 fn is_moment(text: &str) -> bool {
     let Some((day, time)) = text.split_once('T') else { return false };
     let zone = time.find(['Z', '+', '-']).and_then(|at| time.get(at..)).unwrap_or_default();

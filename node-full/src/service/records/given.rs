@@ -1,4 +1,4 @@
-//! A pack that was given out, as FHIR has it: the pack is a medication within the record, with its identity, lot and expiry.
+//! A dispensed pack in FHIR form: a contained medication with the pack's identity, lot and expiry date.
 
 use crate::{api::text::printable_name, ledger::clock};
 use medproof_core::{
@@ -8,32 +8,32 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// What was given out to whom.
+/// A pack that was dispensed to a patient.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "a record of it says these things")]
+#[expect(clippy::exhaustive_structs, reason = "a dispensing record has exactly these fields")]
 pub struct Given<'a> {
-    /// The patient's name in this node.
+    /// The patient's ID on this node.
     pub patient: &'a str,
     /// The pack.
     pub pack: &'a PackId,
-    /// What the medicine is called, for people; may be empty.
+    /// The medicine's display name, which may be empty.
     pub name: &'a str,
-    /// Its lot, where it is known.
+    /// The lot number, if known.
     pub lot: Option<&'a str>,
-    /// Its last day of use.
+    /// The expiry date.
     pub expiry: Option<Day>,
-    /// When.
+    /// The time of dispensing.
     pub time: UnixMillis,
 }
 
 impl Given<'_> {
-    /// The resource, a `MedicationDispense`.
+    /// Builds the `MedicationDispense` resource.
     pub fn to_fhir(&self) -> Value {
         let [of_products, of_packs, identity] = names(self.pack);
         let mut code = json!({ "coding": [{ "system": of_products, "code": self.pack.product.code() }] });
         let mut batch = json!({});
         let known = |text: &&str| !text.is_empty();
-        // An old ledger may hold a name that a new record must not.
+        // Older ledgers may contain names that are not allowed in new records.
         let name = printable_name(self.name);
         put(&mut code, "text", Some(name.trim()).filter(known));
         put(&mut batch, "lotNumber", self.lot.filter(known));
@@ -57,14 +57,14 @@ impl Given<'_> {
     }
 }
 
-/// The system of product codes that a pack has, that of packs, and the pack's identity as it is printed.
+/// Returns the code system of the product, the identifier system of the pack, and the pack's identity as printed.
 fn names(pack: &PackId) -> [String; 3] {
     let (scheme, code, serial) = (pack.product.scheme(), pack.product.code(), pack.serial.as_str());
     let own = format!("urn:medproof:product:{}", scheme as u8);
     let gs1 = |system: String, gtin: &str| [system, GS1_SERIAL.into(), format!("(01){gtin}(21){serial}")];
     match scheme {
         Scheme::Gtin => gs1(GS1_PRODUCT.into(), code),
-        // On the pack stands its GTIN.
+        // The pack carries the PZN as a GTIN.
         Scheme::Pzn => gs1(own, &with_check_digit(&format!("04150{code}")).unwrap_or_default()),
         // NMPAB/T 1002: one code, which begins with the product's.
         _ => [own, "urn:medproof:pack".into(), format!("{code}{serial}")],

@@ -1,4 +1,4 @@
-//! How resources are named in this node.
+//! Resource IDs on this node.
 
 use super::kind::Kind;
 use crate::{
@@ -12,8 +12,8 @@ use medproof_core::hash::Digest;
 use sha2::{Digest as _, Sha256};
 use std::{fmt, str::FromStr};
 
-/// The name of a resource in this node: 16 random bytes for a patient, and 16 more behind them for a record about that
-/// patient. So whatever is about one patient lies together. A medicine that is entered by itself has zeros for a patient.
+/// A resource ID: 16 random bytes for a patient, followed by 16 more for a record about that patient. A patient's rows
+/// are therefore adjacent. For a standalone medication, the patient bytes are zero.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Id {
     patient: [u8; 16],
@@ -24,42 +24,42 @@ impl Id {
     /// Sorts before all others.
     pub(super) const LEAST: Self = Self { patient: [0; 16], record: None };
 
-    /// The name of a new patient. The same call has the same name, made again after its answer was lost.
+    /// Derives the ID of a new patient. A retried request gets the same ID.
     pub(super) fn new_patient(call: &Digest) -> Result<Self> {
         Ok(Self { patient: name_of(call)?, record: None })
     }
 
-    /// The name of a new record about this patient, likewise.
+    /// Derives the ID of a new record about this patient.
     pub(super) fn new_record(self, call: &Digest) -> Result<Self> {
         Ok(Self { record: Some(name_of(call)?), ..self })
     }
 
-    /// The name of a new medicine, likewise.
+    /// Derives the ID of a new standalone medication.
     pub(super) fn new_medicine(call: &Digest) -> Result<Self> {
         Self::LEAST.new_record(call)
     }
 
-    /// The patient whom the resource is about: itself, if it is one.
+    /// Returns the ID of the patient that the resource belongs to. For a patient, this is the ID itself.
     pub const fn patient(self) -> Self {
         Self { record: None, ..self }
     }
 
-    /// Whether it names a patient.
+    /// Returns true if this is a patient's ID.
     pub const fn is_patient(self) -> bool {
         self.record.is_none()
     }
 
-    /// Whether it names a medicine that is about nobody.
+    /// Returns true if this is a standalone medication's ID.
     pub(super) fn is_medicine(self) -> bool {
         !self.is_patient() && self.patient() == Self::LEAST
     }
 
-    /// Whether it names a record about a patient.
+    /// Returns true if this is the ID of a record about a patient.
     pub(super) fn is_record(self) -> bool {
         !self.is_patient() && !self.is_medicine()
     }
 
-    /// Whether a resource of `kind` may have this name.
+    /// Returns true if a resource of `kind` can have this ID.
     pub(super) fn fits(self, kind: Kind) -> bool {
         match kind {
             Kind::Patient => self.is_patient(),
@@ -68,12 +68,12 @@ impl Id {
         }
     }
 
-    /// What rows about the resource begin with.
+    /// Returns the key prefix of the resource's rows.
     pub(super) fn to_bytes(self) -> Vec<u8> {
         [&self.patient[..], self.record.as_ref().map_or(&[], |record| &record[..])].concat()
     }
 
-    /// The name with these bytes.
+    /// Parses an ID from its bytes.
     pub(super) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (patient, record) = bytes.split_first_chunk()?;
         let record = if record.is_empty() { None } else { Some(record.try_into().ok()?) };
@@ -81,7 +81,7 @@ impl Id {
     }
 }
 
-/// 16 bytes that belong to a call; random ones for a call without an idempotency key.
+/// Derives 16 bytes from the idempotency value, or returns random bytes if there is none.
 fn name_of(call: &Digest) -> Result<[u8; 16]> {
     let bytes = if *call == Digest::ZERO { keyring::random()? } else { Sha256::digest(call.0).into() };
     Ok(*bytes.first_chunk().unwrap_or(&[0; 16]))

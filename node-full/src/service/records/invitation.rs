@@ -1,6 +1,6 @@
-//! Codes with which patients get to their own data: made at the counter, good once and for a short time.
+//! Short-lived, single-use codes that give patients access to their own data. Staff create them at the counter.
 //!
-//! They are held in memory alone: after a restart a new one is made.
+//! Codes are held in memory only, so a restart invalidates them.
 
 use super::{By, Deed, Id, Kind, Records};
 use crate::{
@@ -18,17 +18,17 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-/// The codes that were not used yet, by their hashes: how long a search takes says nothing about a code.
+/// The unused codes. They are keyed by hash, so lookup timing reveals nothing about a code.
 #[derive(Default)]
 pub(super) struct Invitations(Mutex<HashMap<[u8; 32], Invited>>);
 
 /// A code for a patient.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "an invitation is these two")]
+#[expect(clippy::exhaustive_structs, reason = "an invitation has exactly these fields")]
 pub struct Invitation {
-    /// What the patient shows: 12 letters and digits, none of which looks like another.
+    /// The code: 12 letters and digits, with no easily confused characters.
     pub code: String,
-    /// Until when.
+    /// The expiry time.
     pub until: UnixMillis,
 }
 
@@ -39,7 +39,7 @@ struct Invited {
 }
 
 impl Records {
-    /// A code that lets `patient` in. That it was made is written down with who had the patient's data.
+    /// Creates an access code for `patient` and records this in the patient's access log.
     pub fn invite(&self, by: By<'_>, patient: Id) -> Result<Invitation> {
         let storage = self.lock()?;
         let known = self.known(&storage, by, Kind::Patient, patient)?;
@@ -51,9 +51,9 @@ impl Records {
         Ok(Invitation { code, until })
     }
 
-    /// Whom a code lets in, as the patient's token will say. The code is used up.
+    /// Redeems a code and returns the caller for the patient's token.
     pub fn accept(&self, code: &str, now: UnixMillis) -> Result<Caller> {
-        // People type what they read, in capitals or with gaps.
+        // Accept upper case and separators.
         let code: String = code.chars().filter(char::is_ascii_alphanumeric).collect();
         let invited = self.invitations.open(now).remove(&hash(&code.to_ascii_lowercase()));
         let Invited { member, patient, .. } = invited.ok_or_else(|| Fault::new(Code::RecordInvitation))?;
@@ -62,7 +62,7 @@ impl Records {
 }
 
 impl Invitations {
-    /// Those that are good at `now`.
+    /// Locks the invitations and removes those that have expired.
     fn open(&self, now: UnixMillis) -> MutexGuard<'_, HashMap<[u8; 32], Invited>> {
         let mut open = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         open.retain(|_, invited| invited.until > now);
@@ -76,5 +76,5 @@ fn hash(code: &str) -> [u8; 32] {
 
 const LASTS_MS: u64 = 15 * 60_000;
 
-/// 60 bits of chance. Whoever tries codes is slowed down by the quota.
+/// Gives 60 bits of entropy. The rate limit slows down guessing.
 const CODE_LEN: usize = 12;

@@ -1,4 +1,4 @@
-//! A resource as it is kept, and as FHIR shows it: what was received, with the name and version that the node gives.
+//! A stored resource and its FHIR form: the received document plus the ID and version that the node assigns.
 
 use super::{element, id::Id, resource::Resource};
 use crate::ledger::clock;
@@ -6,17 +6,17 @@ use medproof_core::header::UnixMillis;
 use serde::ser::{Error, Serialize, SerializeMap, Serializer};
 use serde_json::{Map, Value, json};
 
-/// A resource as it is kept.
+/// One stored version of a resource.
 #[derive(Debug)]
-#[expect(clippy::exhaustive_structs, reason = "an answer is these things")]
+#[expect(clippy::exhaustive_structs, reason = "a stored resource has exactly these fields")]
 pub struct Kept {
-    /// Its name.
+    /// The resource ID.
     pub id: Id,
-    /// Which version it is, from 1 on.
+    /// The version number, starting at 1.
     pub version: u32,
-    /// When this version was written.
+    /// The time at which this version was written.
     pub time: UnixMillis,
-    /// What it says.
+    /// The content.
     pub resource: Resource,
 }
 
@@ -39,5 +39,5 @@ impl Serialize for Kept {
     }
 }
 
-/// What the node says itself.
+/// Elements that the node sets itself.
 const GIVEN: [&str; 3] = ["resourceType", "id", "meta"];

@@ -1,16 +1,16 @@
-//! Which resources of FHIR R4 are kept, and what each of them may and must say.
+//! The supported FHIR R4 resource types, with their allowed and required elements.
 
-/// What kind of resource it is.
+/// A FHIR resource type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Kind {
-    /// A person who is treated.
+    /// A patient.
     Patient = 1,
-    /// A medicine that was given out to a patient.
+    /// A medicine that was dispensed to a patient.
     MedicationDispense = 2,
     /// A vaccine that was given to a patient.
     Immunization = 3,
-    /// A medicine, or one lot or pack of it, which records about patients refer to.
+    /// A medicine, lot or pack that patient records refer to.
     Medication = 4,
     /// A message to a patient, such as a call after a recall.
     Communication = 5,
@@ -21,7 +21,7 @@ impl Kind {
     pub const ALL: [Self; 5] =
         [Self::Patient, Self::MedicationDispense, Self::Immunization, Self::Medication, Self::Communication];
 
-    /// Its name in FHIR.
+    /// Returns the FHIR name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Patient => "Patient",
@@ -32,12 +32,12 @@ impl Kind {
         }
     }
 
-    /// The kind with a name.
+    /// Finds a kind by its FHIR name.
     pub fn find(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
 
-    /// The element that names the patient whom a record is about.
+    /// Returns the path of the element that references the patient.
     pub(super) const fn subject(self) -> Option<&'static str> {
         match self {
             Self::Patient | Self::Medication => None,
@@ -46,7 +46,7 @@ impl Kind {
         }
     }
 
-    /// The elements that FHIR R4 gives it, those of every resource excepted.
+    /// Returns the type's FHIR R4 elements, excluding those common to all resources.
     pub(super) const fn elements(self) -> &'static [&'static str] {
         match self {
             Self::Patient => PATIENT,
@@ -57,7 +57,7 @@ impl Kind {
         }
     }
 
-    /// The elements of which exactly one has to be there.
+    /// Returns groups of elements. Exactly one element of each group must be present.
     pub(super) const fn required(self) -> &'static [&'static [&'static str]] {
         match self {
             Self::Patient | Self::Medication => &[],
@@ -67,7 +67,7 @@ impl Kind {
         }
     }
 
-    /// The words that an element may have, where FHIR lists them.
+    /// Returns the allowed values of an element, if FHIR defines a list.
     pub(super) fn words(self, path: &str) -> Option<&'static [&'static str]> {
         match (self, path) {
             (Self::Patient, "gender") => Some(&["male", "female", "other", "unknown"]),
@@ -80,7 +80,7 @@ impl Kind {
     }
 }
 
-/// What every resource may have. `implicitRules` is not among them: it would change what the rest means.
+/// Elements allowed in every resource. `implicitRules` is excluded, because it would change the meaning of the others.
 pub(super) const EVERY_RESOURCE: &[&str] =
     &["resourceType", "id", "meta", "language", "text", "contained", "extension", "modifierExtension", "identifier"];
 

@@ -1,5 +1,5 @@
-//! Links to the next part of an answer, for searches whose names and numbers stood in a form: proxies write links down, so
-//! these hold what is searched for sealed. They are good until the node starts again.
+//! Paging links for searches submitted as a form. Proxies log URLs, so the search terms in these links are encrypted.
+//! Links are valid until the node restarts.
 
 use super::{
     Records,
@@ -12,18 +12,18 @@ use crate::api::{
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use std::sync::OnceLock;
 
-/// What seals the links.
+/// The key that encrypts paging links.
 #[derive(Debug, Default)]
 pub(super) struct Links(OnceLock<Secret>);
 
 impl Records {
-    /// A search at `path`, for a link.
+    /// Encrypts a search at `path` for use in a link.
     pub fn seal_search(&self, path: &str, search: &str) -> Result<String> {
         let sealed = self.links.secret()?.seal(place(path), search.as_bytes())?;
         Ok(URL_SAFE_NO_PAD.encode(sealed))
     }
 
-    /// The search at `path` that a link holds.
+    /// Decrypts the search in a link to `path`.
     pub fn open_search(&self, path: &str, sealed: &str) -> Result<String> {
         let sealed = URL_SAFE_NO_PAD.decode(sealed).unwrap_or_default();
         let text = self.links.secret()?.open(place(path), &sealed);
@@ -35,7 +35,7 @@ impl Records {
 impl Links {
     fn secret(&self) -> Result<&Secret> {
         if self.0.get().is_none() {
-            // Whoever comes second takes the first one's.
+            // If two threads race, both use the first secret.
             let _ = self.0.set(Secret::generate()?);
         }
         self.0.get().ok_or_else(|| Fault::new(Code::NodeRandom).with("cause", "no secret"))
@@ -46,7 +46,7 @@ fn place(path: &str) -> Place<'_> {
     Place { table: "search", key: path.as_bytes() }
 }
 
-/// The parameter that holds a sealed search.
+/// The query parameter that holds an encrypted search.
 pub const LINKED: &str = "_page";
 
 #[cfg(test)]

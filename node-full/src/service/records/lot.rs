@@ -1,7 +1,7 @@
-//! Who was given packs of a lot: what a hospital asks when one is recalled.
+//! Finds the patients who received packs of a lot, as needed for a recall.
 //!
-//! No list of lots is kept. Every record's row carries marks of its lots beside the record's secret, so that a search opens
-//! the rows, which is quick, and only the few records whose marks fit.
+//! There is no index by lot. Instead, each record's key row holds a small Bloom filter of its lots. A search decrypts
+//! the key rows, which is fast, and then only the few records whose filter matches.
 
 use super::{
     By, Deed, Found, Id, Kind, MOST_BYTES, Parameter, Records, Resource, Sought,
@@ -17,30 +17,30 @@ use crate::{
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 
-/// What is looked for.
+/// The lot to search for.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "a lot belongs to a product")]
 pub struct Batch<'a> {
-    /// The product's codes, any of which a record may name; without one the lots of all products that are numbered so.
+    /// The product's codes, any of which a record may use. If empty, the lot number matches for all products.
     pub codes: &'a [String],
     /// The lot's number.
     pub lot: &'a str,
 }
 
-/// A lot that is searched for, with the medicines of it that are entered by themselves.
+/// A lot to search for, with its standalone medications.
 struct Wanted<'a> {
     batch: Batch<'a>,
     medicines: BTreeSet<Id>,
-    /// The marks of all of these.
+    /// The filter bits of the lot and of each medication.
     marks: Vec<u64>,
 }
 
 impl Records {
-    /// Records of `kind` about packs of a lot, behind the record `from`: at most `most` of them, from as many rows as
-    /// one call may read. The answer says behind which record the next call goes on.
+    /// Finds up to `most` records of `kind` about a lot, starting after `from`. One request scans a limited number of
+    /// rows, so the result includes a cursor for the next.
     pub fn with_lot(&self, by: By<'_>, kind: Kind, batch: Batch<'_>, from: Option<Id>, most: usize) -> Result<Found> {
         if by.caller.own_patient().is_some() {
-            // Everybody's records are looked through.
+            // This search covers all patients' records.
             return Err(Fault::new(Code::AccessStaffRole));
         }
         let storage = self.lock()?;
@@ -77,7 +77,7 @@ impl Records {
         Ok(Found { total: None, kept, behind: last })
     }
 
-    /// The medicines of a lot that are entered by themselves: records name them instead of the lot.
+    /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
     fn medicines(&self, storage: &Storage, by: By<'_>, batch: Batch<'_>) -> Result<BTreeSet<Id>> {
         let sought = [vec![Sought::whole(Parameter::LotNumber, batch.lot.trim())]];
         let mut found = BTreeSet::new();
@@ -97,12 +97,12 @@ impl<'a> Wanted<'a> {
         Self { batch, medicines, marks }
     }
 
-    /// Whether a record with these marks may be about the lot.
+    /// Returns true if a record with this filter may be about the lot.
     fn may_be(&self, lots: u64) -> bool {
         self.marks.iter().any(|mark| lots & mark == *mark)
     }
 
-    /// Whether something of the lot was given.
+    /// Returns true if the patient received something from the lot.
     fn is(&self, record: &Resource) -> bool {
         let has_medicine = record.medicine().is_some_and(|medicine| self.medicines.contains(&medicine));
         record.was_given() && (has_medicine || record.names(self.batch))
@@ -110,15 +110,15 @@ impl<'a> Wanted<'a> {
 }
 
 impl Resource {
-    /// Marks of all lots that the record names, and of its medicine, where that is entered by itself: the medicine's lot
-    /// may be corrected later.
+    /// Builds the filter of the record's lots and its standalone medication. The medication's ID is used because its
+    /// lot may be corrected later.
     pub(super) fn lots(&self) -> u64 {
         let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| mark(&element.value));
         lots.chain(self.medicine().map(|medicine| mark(&medicine.to_string()))).fold(0, |marks, mark| marks | mark)
     }
 
-    /// Whether it names the lot. One that names no code of packs, but a vaccine by its name or by a national list, may be
-    /// about any product: better one call too many.
+    /// Returns true if the resource refers to the lot. A resource without a pack code, such as a vaccine given by name
+    /// or national code, matches any product: contacting one patient too many is safer than missing one.
     fn names(&self, batch: Batch<'_>) -> bool {
         let has_lot = self.elements().any(|element| is_lot(&element.path) && same(&element.value, batch.lot));
         // The same GTIN is written with 13 and with 14 digits.
@@ -133,7 +133,7 @@ impl Resource {
     }
 }
 
-/// How the systems of codes begin that stand on packs.
+/// Prefixes of the code systems that are printed on packs.
 const PACK_CODES: [&str; 2] = ["https://id.gs1.org/01", "urn:medproof:product:"];
 
 fn is_lot(path: &str) -> bool {
@@ -144,13 +144,13 @@ fn same(one: &str, other: &str) -> bool {
     one.trim().eq_ignore_ascii_case(other.trim())
 }
 
-/// Three of 64 bits: of a thousand other lots hardly one has them, too.
+/// Sets three of 64 bits, so fewer than about one in a thousand other lots match.
 fn mark(lot: &str) -> u64 {
     let hash = Sha256::digest(lot.trim().to_ascii_uppercase());
     hash.iter().take(3).fold(0, |mark, byte| mark | 1 << (byte % 64))
 }
 
-/// How many pages of rows one call reads: a tenth of a second's work.
+/// Maximum pages of rows scanned per request, which takes about 100 ms.
 const MOST_PAGES: usize = 20;
 
 #[cfg(test)]

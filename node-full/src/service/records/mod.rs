@@ -1,11 +1,11 @@
-//! Patients and their records: FHIR resources that a hospital keeps, sealed, and that never leave for the ledger.
+//! Patients and their records: FHIR resources that a hospital stores encrypted. They never go to the ledger.
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | record-key | [`Id`] | epoch u32 ‖ what is known of it, sealed by the epoch's secret |
-//! | record | [`Id`] ‖ version u32 | what it says, sealed by the resource's secret |
-//! | record-access | patient 16 ‖ time, ms, u64 ‖ chance 8 | [`Access`], sealed by the patient's secret |
-//! | record-due | time, ms, u64 ‖ name on the ledger 32 | member u32 ‖ commitment 32 |
+//! | record-key | [`Id`] | epoch u32 ‖ metadata, sealed by the epoch's secret |
+//! | record | [`Id`] ‖ version u32 | content, sealed by the resource's secret |
+//! | record-access | patient 16 ‖ time, ms, u64 ‖ random 8 | [`Access`], sealed by the patient's secret |
+//! | record-due | time, ms, u64 ‖ ledger ID 32 | member u32 ‖ commitment 32 |
 //! | record-erased | patient 16 | time, ms, u64 |
 //! | record-found | the id that a conditional create would have given 16 | the patient that it found instead 16 |
 //!
@@ -13,8 +13,8 @@
 //! epoch's secret (a file, in no backup) ─► a secret for each resource ─► its versions
 //! ```
 //!
-//! By what patients and medicines are found is held in memory alone and read anew when the node starts. The ledger holds
-//! commitments to the records about patients, not to the patients or to medicines that are about nobody.
+//! The search index of patients and medications is held in memory only and rebuilt at startup. The ledger holds
+//! commitments to records about patients, but not to patients or standalone medications.
 
 mod bundle;
 mod commitment;
@@ -94,74 +94,74 @@ use storage::{Known, Storage};
 pub struct Records {
     rows: Staging,
     config: config::Records,
-    /// Whatever changes or reads a record holds this: an answer and the entry that says who had it belong together.
+    /// Held for every read and write, so that a response and its access log entry stay consistent.
     storage: Mutex<Storage>,
     invitations: Invitations,
     links: Links,
 }
 
-/// Who asks for something, and when.
+/// The caller and time of an access.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "a question has these")]
+#[expect(clippy::exhaustive_structs, reason = "an access context has exactly these fields")]
 pub struct By<'a> {
-    /// Who.
+    /// The caller.
     pub caller: &'a Caller,
-    /// When.
+    /// The current time.
     pub now: UnixMillis,
 }
 
-/// Which part of what is found.
+/// The paging and sort order of a search.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "a part is these things")]
+#[expect(clippy::exhaustive_structs, reason = "paging has exactly these fields")]
 pub struct Part {
-    /// So many are passed over.
+    /// Number of results to skip.
     pub from: usize,
-    /// At most so many are answered.
+    /// Maximum number of results.
     pub most: usize,
-    /// In which order they are counted; none for the order in which they are kept.
+    /// The sort order. If empty, results are in storage order.
     pub order: Vec<Order>,
 }
 
-/// What was found.
+/// One page of search results.
 #[derive(Debug)]
-#[expect(clippy::exhaustive_structs, reason = "an answer is these things")]
+#[expect(clippy::exhaustive_structs, reason = "a result page has exactly these fields")]
 pub struct Found {
-    /// How many there are, where that is known.
+    /// The total number of matches, if known.
     pub total: Option<usize>,
-    /// The part that was asked for, or as much of it as fits into one answer.
+    /// The requested page, truncated to the response size limit.
     pub kept: Vec<Kept>,
-    /// Behind which resource the next call goes on, where they are not counted.
+    /// The cursor for the next request, in searches that have no total.
     pub behind: Option<Id>,
 }
 
-/// Who did what with a patient's data.
+/// An entry in a patient's access log.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[expect(clippy::exhaustive_structs, reason = "an entry has these fields")]
 pub struct Access {
-    /// When, in ms since 1970.
+    /// The time, in Unix ms.
     pub time_ms: u64,
-    /// The person or program, as its token names it.
+    /// The person or program named in the token.
     pub subject: String,
-    /// The purpose of use that its token states, by HL7's code.
+    /// The HL7 purpose of use from the token.
     pub purpose: String,
-    /// What was done.
+    /// The action.
     pub deed: Deed,
-    /// With which resource: its kind and name.
+    /// The resource's type and ID.
     pub resource: String,
 }
 
-/// What was done with a resource.
+/// An action on a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Deed {
-    /// Written for the first time.
+    /// The resource was created.
     Create,
-    /// Read.
+    /// The resource was read.
     Read,
-    /// Written anew.
+    /// The resource was updated.
     Update,
-    /// Shown to others in parts.
+    /// Selected fields were disclosed to others.
     Disclose,
 }
 
@@ -169,28 +169,29 @@ pub enum Deed {
 #[derive(Debug, Deserialize, Serialize)]
 struct Version {
     time_ms: u64,
-    /// As it was received.
+    /// The document as received.
     text: String,
-    /// What the ledger holds of it, where it is a record about a patient.
+    /// The commitment's ID and secret, for a record about a patient.
     committed: Option<Committed>,
 }
 
 impl Part {
-    /// Whether so many can be sorted: each of them has to be read for it.
+    /// Returns true if sorting is requested and `total` is small enough. Sorting must read every result.
     pub(super) const fn is_sorted(&self, total: usize) -> bool {
         !self.order.is_empty() && total <= MOST_SORTED
     }
 }
 
 impl By<'_> {
-    /// A patient sees what is about that patient, and medicines by their names; others see what their member has.
+    /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Other
+    /// callers see all of their member's data.
     fn may_see(&self, id: Id) -> bool {
         id.is_medicine() || self.caller.own_patient().is_none_or(|own| own == id.patient().to_string())
     }
 }
 
 impl Records {
-    /// A resource, in its newest version or an older one.
+    /// Reads the newest or a specific version of a resource.
     pub fn read(&self, by: By<'_>, kind: Kind, id: Id, version: Option<u32>) -> Result<Kept> {
         let storage = self.lock()?;
         let known = self.known(&storage, by, kind, id)?;
@@ -203,7 +204,7 @@ impl Records {
         Ok(kept)
     }
 
-    /// Patients or medicines with one fact of each of `sought`.
+    /// Finds the patients or medications that match at least one value in each group of `sought`.
     pub fn find(&self, by: By<'_>, kind: Kind, sought: &[Vec<Sought>], part: &Part) -> Result<Found> {
         let storage = self.lock()?;
         let mut found = storage.find(by.caller.member, kind, sought);
@@ -219,7 +220,7 @@ impl Records {
         self.read_all(&storage, by, total, &chosen)
     }
 
-    /// The records of `kind` about a patient, the newest first where no other order is asked for.
+    /// Returns the records of `kind` about a patient, newest first by default.
     pub fn about(&self, by: By<'_>, patient: Id, kind: Kind, part: &Part) -> Result<Found> {
         let mut storage = self.lock()?;
         self.known(&storage, by, Kind::Patient, patient)?;
@@ -234,7 +235,7 @@ impl Records {
         self.read_all(&storage, by, total, &chosen)
     }
 
-    /// Fields of a record, with what shows that they belong to the one that the ledger has a commitment to.
+    /// Returns selected fields of a record, with proofs against its ledger commitment.
     pub fn disclose(&self, by: By<'_>, kind: Kind, id: Id, names: &[&str]) -> Result<Disclosure> {
         let storage = self.lock()?;
         let known = self.known(&storage, by, kind, id)?;
@@ -245,7 +246,7 @@ impl Records {
         Ok(disclosure)
     }
 
-    /// Who did what with a patient's data, the newest first.
+    /// Returns a patient's access log, newest first.
     pub fn accesses(&self, by: By<'_>, patient: Id, part: &Part) -> Result<Vec<Access>> {
         let storage = self.lock()?;
         let known = self.known(&storage, by, Kind::Patient, patient)?;
@@ -266,14 +267,14 @@ impl Records {
         Ok(found)
     }
 
-    /// What is known of a resource of the caller's member, or of a patient's own.
+    /// Returns the metadata of a resource that the caller may see.
     fn known(&self, storage: &Storage, by: By<'_>, kind: Kind, id: Id) -> Result<Known> {
         let known = storage.known(&self.rows, id)?;
         let known = known.filter(|known| (known.kind, known.member) == (kind, by.caller.member) && by.may_see(id));
         known.ok_or_else(|| Fault::new(Code::RequestNotFound))
     }
 
-    /// A patient and all records about them.
+    /// Returns the metadata of a patient and all their records.
     fn all_about(&self, storage: &mut Storage, patient: Id) -> Result<Vec<(Id, Known)>> {
         let mut found = Vec::new();
         storage.each(&self.rows, &patient.to_bytes(), |_, id, known| {
@@ -283,7 +284,7 @@ impl Records {
         Ok(found)
     }
 
-    /// One version of a resource, and its name on the ledger.
+    /// Reads one version of a resource, with its commitment's ID and secret.
     fn version(&self, id: Id, known: &Known, version: u32) -> Result<(Kept, Option<Committed>)> {
         let key = version_key(id, version);
         let sealed = self.rows.get(RECORD, &key)?.ok_or_else(damaged)?;
@@ -293,7 +294,7 @@ impl Records {
         Ok((Kept { id, version, time: UnixMillis(time_ms), resource }, committed))
     }
 
-    /// Resources in their newest versions, as many as fit into one answer, with an entry for each that says who had it.
+    /// Reads the newest versions of as many resources as fit into one response, and logs each access.
     fn read_all(&self, storage: &Storage, by: By<'_>, total: usize, chosen: &[(Id, Known)]) -> Result<Found> {
         let (mut kept, mut len_bytes) = (Vec::new(), 0);
         for (id, known) in chosen {
@@ -304,7 +305,7 @@ impl Records {
                 break;
             }
         }
-        // What is counted is seen: a part that begins behind the last one shows nobody, and says nothing either.
+        // An empty page logs no access, so it must not reveal the total either.
         if kept.is_empty() {
             return Ok(Found { total: Some(0), kept, behind: None });
         }
@@ -313,7 +314,7 @@ impl Records {
         Ok(Found { total: Some(total), kept, behind: None })
     }
 
-    /// Resources in the order that is asked for.
+    /// Sorts resources in the requested order.
     fn sorted(&self, found: Vec<(Id, Known)>, order: &[Order]) -> Result<Vec<(Id, Known)>> {
         let mut keyed = Vec::with_capacity(found.len());
         for (id, known) in found {
@@ -324,9 +325,9 @@ impl Records {
         Ok(keyed.into_iter().map(|(_, found)| found).collect())
     }
 
-    /// The rows that say who did what. What was done in an emergency is looked at afterwards: once an hour for each patient.
+    /// Builds the access log rows. Emergency access also raises an alert for review, at most once per hour and patient.
     fn entries(&self, storage: &Storage, by: By<'_>, seen: &[(Id, &Known)], deed: Deed) -> Result<Vec<Change>> {
-        // A medicine by itself says nothing about anybody.
+        // A standalone medication contains no patient data.
         let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
         let entries = seen.iter().map(|(id, known)| self.entry(storage, by, (*id, known), deed));
         let mut changes = entries.collect::<Result<Vec<_>>>()?;
@@ -341,7 +342,7 @@ impl Records {
         Ok(changes)
     }
 
-    /// The row that says who did what, sealed by the patient's secret.
+    /// Builds one access log row, encrypted with the patient's secret.
     fn entry(&self, storage: &Storage, by: By<'_>, (id, known): (Id, &Known), deed: Deed) -> Result<Change> {
         let access = Access {
             time_ms: by.now.0,
@@ -375,14 +376,14 @@ fn damaged() -> Fault {
     Fault::new(Code::RecordDamaged)
 }
 
-/// The most resources that are sorted for somebody: a tenth of a second's work.
+/// Maximum number of results that are sorted, which takes about 100 ms.
 const MOST_SORTED: usize = 1_000;
 
-/// How many rows are read at a time.
+/// Number of rows read per batch.
 const PAGE: usize = 1_000;
 
 const RECORD: &str = "record";
 const ACCESS: &str = "record-access";
 
-/// An answer ends with the resource that brings it to so many bytes.
+/// A response ends with the resource that takes it past this size.
 const MOST_BYTES: usize = 4 << 20;

@@ -1,4 +1,4 @@
-//! Starting with the records, and going on where a key file is lost.
+//! Loads the records at startup, and recovers from a lost key file.
 
 use super::{
     ACCESS, RECORD, Records,
@@ -18,8 +18,9 @@ use std::{
 };
 
 impl Records {
-    /// The records in `rows`, with the secrets in `folder`. By what patients are found is read in the background; calls
-    /// about patients wait for it. Where something cannot be read they are told so, and the rest of the node goes on.
+    /// Opens the records in `rows`, with the secrets in `folder`. The search index is built in the background, and
+    /// patient requests wait for it. If loading fails, those requests get the error and the rest of the node keeps
+    /// running.
     pub fn open(folder: &Folder, rows: Arc<dyn Rows>, config: config::Records) -> Arc<Self> {
         let storage = Mutex::new(Storage::new(Epochs::new(folder)));
         let records = Arc::new(Self {
@@ -32,7 +33,7 @@ impl Records {
         let (reading, (tell, told)) = (Arc::clone(&records), mpsc::channel());
         thread::spawn(move || {
             let mut storage = reading.guard();
-            // From here on everybody waits. Who opens the records may have gone.
+            // Requests block on the lock from here on. Ignore a dropped receiver.
             let _ = tell.send(());
             let read = reading.take_up(&mut storage);
             drop(storage);
@@ -40,13 +41,13 @@ impl Records {
                 tracing::error!(%fault, "patients' records are not as they should be");
             }
         });
-        // An error says that the thread has ended: then nobody is waited for.
+        // An error means that the thread has ended, so there is nothing to wait for.
         let _ = told.recv();
         records
     }
 
-    /// Removes the patients and records whose epoch's file is lost, and answers how many there were. Nobody can read them;
-    /// while they are there, nothing is answered about others either. Where something else is wrong nothing is removed.
+    /// Deletes the patients and records whose epoch file is lost, and returns their number. They are unreadable and
+    /// block access to all other records. Deletes nothing if loading fails for another reason.
     pub fn give_up_lost(&self) -> Result<usize> {
         let mut storage = self.guard();
         match self.take_up(&mut storage) {
@@ -66,13 +67,13 @@ impl Records {
             self.rows.put(changes)?;
             (from, count) = (page.next, count + page.lost.len());
         }
-        // A file of a lost number may turn up again, and must not take the place of another.
+        // Never reuse a lost epoch number, because its file may turn up again.
         storage.begin_epoch(newest)?;
         self.take_up(&mut storage)?;
         Ok(count)
     }
 
-    /// Reads the key files and by what patients are found; answers nothing else until both are there.
+    /// Loads the key files and builds the search index. Requests fail until both succeed.
     fn take_up(&self, storage: &mut Storage) -> Result {
         storage.forget();
         let read = storage.read_files().and_then(|()| {
@@ -88,7 +89,7 @@ impl Records {
         read
     }
 
-    /// The storage, also where it is closed.
+    /// Locks the storage even if it failed to load.
     pub(super) fn guard(&self) -> MutexGuard<'_, Storage> {
         self.storage.lock().unwrap_or_else(PoisonError::into_inner)
     }

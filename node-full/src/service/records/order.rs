@@ -1,27 +1,27 @@
-//! The order in which somebody wants what a search finds: `_sort=-birthdate,family`.
+//! The sort order of search results, such as `_sort=-birthdate,family`.
 
 use super::{kept::Kept, kind::Kind};
 use crate::service::initials::sounds;
 use std::cmp::Ordering;
 
-/// One thing by which what was found is sorted.
+/// One sort key and its direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Order {
     by: By,
     is_falling: bool,
 }
 
-/// Where it stands.
+/// The field to sort by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum By {
-    /// When the resource was written.
+    /// The time of the last update.
     Updated,
-    /// The first of these elements that is there.
+    /// The first of these elements that is present.
     Elements(&'static [&'static str]),
 }
 
 impl Order {
-    /// The order that `_sort` names, if resources of `kind` can be sorted so.
+    /// Parses a `_sort` value. Returns `None` if `kind` does not support one of its keys.
     pub(super) fn read(kind: Kind, text: &str) -> Option<Vec<Self>> {
         let one = |name: &str| {
             let (is_falling, name) = name.strip_prefix('-').map_or((false, name), |name| (true, name));
@@ -30,22 +30,22 @@ impl Order {
         text.split(',').map(|name| one(name.trim())).collect()
     }
 
-    /// What of a resource is compared.
+    /// Returns the sort key of a resource.
     pub(super) fn key(self, kept: &Kept) -> String {
         match self.by {
             By::Updated => format!("{:020}", kept.time.0),
             By::Elements(paths) => {
                 let value = paths.iter().find_map(|path| kept.resource.value(path)).unwrap_or_default();
-                // One time zone, and as many digits for each.
+                // Normalize timestamps to UTC and a fixed width.
                 let moment = value.parse::<jiff::Timestamp>().map(|time| format!("{time:.9}"));
-                // Chinese names stand as in a register: by their sound.
+                // Sort Chinese names by pinyin.
                 moment.ok().or_else(|| sounds(value).pop_first()).unwrap_or_else(|| value.to_lowercase())
             }
         }
     }
 }
 
-/// Which of two resources comes first, by their keys.
+/// Compares two resources by their sort keys.
 pub(super) fn compare(orders: &[Order], left: &[String], right: &[String]) -> Ordering {
     let pairs = orders.iter().zip(left.iter().zip(right));
     let compared = pairs.map(|(order, (left, right))| if order.is_falling { right.cmp(left) } else { left.cmp(right) });

@@ -3,14 +3,14 @@
 use super::{id::Id, kind::Kind};
 use serde_json::Value;
 
-/// The resource of `kind` that a reference names, if it is one of this node; a version behind it is passed over.
+/// Parses a reference to a resource of `kind` on this node, ignoring any version suffix.
 pub(super) fn named(reference: &str, kind: Kind) -> Option<Id> {
     let name = reference.strip_prefix(kind.name())?.strip_prefix('/')?;
     let id: Id = name.split("/_history/").next()?.parse().ok()?;
     id.fits(kind).then_some(id)
 }
 
-/// The document `text` with another reference wherever `replace` gives one. All else stays as it was written.
+/// Rewrites each reference in `text` for which `replace` returns a value. Everything else is left unchanged.
 pub fn with_references(text: &str, mut replace: impl FnMut(&str) -> Option<String>) -> String {
     let (mut written, mut rest, mut is_reference) = (String::with_capacity(text.len()), text, false);
     while let Some(start) = rest.find('"') {
@@ -27,7 +27,7 @@ pub fn with_references(text: &str, mut replace: impl FnMut(&str) -> Option<Strin
     written + rest
 }
 
-/// Where a string ends that begins with a quotation mark.
+/// Returns the length of the JSON string at the start of `string`, including its quotes.
 fn end_of(string: &str) -> usize {
     let mut is_escaped = true;
     let end = string.bytes().position(|byte| {

@@ -1,4 +1,4 @@
-//! FHIR R4 resources as they are read, from whoever sends them or from the store.
+//! Parses and validates FHIR R4 resources from clients and from the store.
 
 use super::{
     element::{self, Element, Members, shortened},
@@ -13,7 +13,7 @@ use crate::api::{
     fault::{Fault, Result},
 };
 
-/// A resource that says what it must.
+/// A validated FHIR resource.
 #[derive(Debug)]
 pub struct Resource {
     kind: Kind,
@@ -22,60 +22,60 @@ pub struct Resource {
 }
 
 impl Resource {
-    /// Reads a resource of `kind` that somebody sends.
+    /// Parses and validates a resource of `kind` from a client.
     pub fn read(kind: Kind, text: &str) -> Result<Self> {
         let resource = Self::stored(kind, text)?;
         resource.check(&element::members(text)?)?;
         Ok(resource)
     }
 
-    /// Reads a resource that was taken in before, whatever is asked of new ones since.
+    /// Parses a stored resource without validation, since the rules may have changed since it was accepted.
     pub(super) fn stored(kind: Kind, text: &str) -> Result<Self> {
         Ok(Self { kind, text: text.to_owned(), elements: element::elements(&element::members(text)?)? })
     }
 
-    /// Its kind.
+    /// Returns the resource type.
     pub const fn kind(&self) -> Kind {
         self.kind
     }
 
-    /// The document as it was received.
+    /// Returns the document as received.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// Its single values, but for what the node says itself, and for the narrative, which says the rest once more.
+    /// Returns the scalar values, except those that the node sets and the narrative, which duplicates the rest.
     pub(super) fn elements(&self) -> impl Iterator<Item = &Element> {
         let is_besides = |path: &str| path == "id" || path.starts_with("meta.") || path.starts_with("text.");
         self.elements.iter().filter(move |element| !is_besides(&element.path))
     }
 
-    /// The name that the document gives itself.
+    /// Returns the document's own `id` element.
     pub fn own_id(&self) -> Option<&str> {
         self.value("id")
     }
 
-    /// The patient whom a record is about.
+    /// Returns the patient that the record is about.
     pub(super) fn subject(&self) -> Option<Id> {
         reference::named(self.value(self.kind.subject()?)?, Kind::Patient)
     }
 
-    /// The medicine of a record, where it is entered by itself.
+    /// Returns the standalone medication that the record references.
     pub(super) fn medicine(&self) -> Option<Id> {
         reference::named(self.value(MEDICINE)?, Kind::Medication)
     }
 
-    /// Whether the patient got what the record is about.
+    /// Returns true if the patient received the medicine.
     pub(super) fn was_given(&self) -> bool {
         !self.value("status").is_some_and(|status| NOT_GIVEN.contains(&status))
     }
 
-    /// The version in which the document says that it was read.
+    /// Returns the document's `meta.versionId`.
     pub fn version_seen(&self) -> Option<u32> {
         self.value("meta.versionId")?.parse().ok()
     }
 
-    /// The text of an element.
+    /// Returns the value of a string element.
     pub(super) fn value(&self, path: &str) -> Option<&str> {
         let element = self.elements.iter().find(|element| element.path == path)?;
         element.is_text.then_some(element.value.as_str())
@@ -92,14 +92,14 @@ impl Resource {
         }
     }
 
-    /// Whether all elements are those of the kind, and the required ones are there.
+    /// Checks that all elements belong to the resource type and that the required ones are present.
     fn check_names(&self, members: &Members) -> Result {
         if self.value("resourceType") != Some(self.kind.name()) {
             return Err(written_so("resourceType", self.kind.name()));
         }
         let has = |name: &str| members.iter().any(|(member, _)| member == name);
         for (name, _) in members {
-            // What begins with an underscore extends the element of that name.
+            // A leading underscore marks an extension of the element with that name.
             let name = name.strip_prefix('_').unwrap_or(name);
             if !EVERY_RESOURCE.contains(&name) && !self.kind.elements().contains(&name) {
                 return Err(wrong(name));
@@ -127,7 +127,7 @@ impl Resource {
         }
     }
 
-    /// Refuses a medicine that is given out and named by a reference that leads nowhere: no recall would find the patient.
+    /// Rejects a dispensed medicine with a dangling reference, because a recall would not find the patient.
     fn check_medicine(&self) -> Result {
         let Some(reference) = self.value(MEDICINE).filter(|_| self.was_given()) else { return Ok(()) };
         let is_name = |path: &str| path.starts_with("contained[") && path.ends_with("].id");
@@ -142,7 +142,7 @@ impl Resource {
     }
 }
 
-/// What stands by itself where FHIR has a list: nobody would be found by it.
+/// Returns the element in `path` that should be a list but is not. Its value would not be indexed.
 fn single(path: &str) -> Option<&str> {
     let first = path.split('.').next().filter(|first| LISTS.contains(first));
     first.or_else(|| path.ends_with(".given").then_some(path))
@@ -152,30 +152,30 @@ fn wrong(path: &str) -> Fault {
     Fault::new(Code::RecordElement).with("name", shortened(path))
 }
 
-/// What is wrong, and behind it how it is written.
+/// Returns an invalid-element error with an example of the expected format.
 pub(super) fn written_so(path: &str, example: &str) -> Fault {
     Fault::new(Code::RecordElement).with("name", format!("{} ({example})", shortened(path)))
 }
 
-/// A medicine that is named and not there.
+/// Returns the error for a dangling medication reference.
 pub(super) fn no_medicine() -> Fault {
     written_so(MEDICINE, "Medication/ID")
 }
 
-/// Where a record names a medicine that is entered by itself, or stands within the record.
+/// The element that references a standalone or contained medication.
 const MEDICINE: &str = "medicationReference.reference";
 
-/// What a record says whose medicine nobody got, by mistake or on purpose.
+/// Statuses that mean the patient did not receive the medicine.
 const NOT_GIVEN: [&str; 4] = ["entered-in-error", "not-done", "cancelled", "declined"];
 
-/// One of these a patient must have: nobody would find the entry again.
+/// A patient needs at least one of these, or the entry could never be found.
 const IS_FOUND_BY: [Parameter; 2] = [Parameter::Identifier, Parameter::Name];
 
-/// Elements by which patients are found, and how long their values may be.
+/// Indexed patient elements. Their values are limited to [`MAX_FACT_BYTES`].
 const FOUND_BY: [&str; 2] = ["name[", "identifier["];
 const MAX_FACT_BYTES: usize = 255;
 
-/// Elements of resources that are lists, however many there are.
+/// Elements that must be lists, even with a single entry.
 const LISTS: [&str; 4] = ["address", "identifier", "name", "telecom"];
 
 #[cfg(test)]
@@ -249,7 +249,7 @@ mod tests {
         let named = Some("record.element name=`medicationReference.reference (Medication/ID)`".to_owned());
         for reference in [r##"{"reference":"#box"}"##, r#"{"reference":"Medication/med-1"}"#] {
             assert_eq!(fault(Kind::MedicationDispense, &record("completed", reference)), named, "{reference}");
-            // Entered by an older program, it can be taken back.
+            // A record accepted by an older version can still be marked as an error.
             assert_eq!(fault(Kind::MedicationDispense, &record("entered-in-error", reference)), None, "{reference}");
         }
     }

@@ -1,4 +1,4 @@
-//! Sealing rows: XChaCha20-Poly1305 with a random nonce, bound to the row in which the text is kept.
+//! Row encryption: XChaCha20-Poly1305 with a random nonce, bound to the row's table and key.
 //!
 //! ```text
 //! sealed = nonce 24 ‖ ciphertext ‖ tag 16;  associated data = table ‖ 0 ‖ the row's key
@@ -17,7 +17,7 @@ use chacha20poly1305::{
 };
 use zeroize::Zeroizing;
 
-/// Where a sealed text is kept: in another row it does not open.
+/// The row that a ciphertext is bound to. It cannot be decrypted in any other row.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Place<'a> {
     /// The table.
@@ -26,27 +26,27 @@ pub(super) struct Place<'a> {
     pub(super) key: &'a [u8],
 }
 
-/// What seals and opens rows; wiped from memory when it is dropped.
+/// A row encryption key. It is wiped from memory when dropped.
 #[derive(Clone)]
 pub(super) struct Secret(Zeroizing<[u8; 32]>);
 
 impl Secret {
-    /// A secret that was kept.
+    /// Wraps an existing key.
     pub(super) fn new(bytes: [u8; 32]) -> Self {
         Self(Zeroizing::new(bytes))
     }
 
-    /// A new secret from the system's randomness.
+    /// Generates a random key.
     pub(super) fn generate() -> Result<Self> {
         keyring::random().map(Self::new)
     }
 
-    /// The 32 bytes, to be sealed by another.
+    /// Returns the key's bytes, for encryption under another key.
     pub(super) fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
 
-    /// The text as it is kept at `place`.
+    /// Encrypts `text` for the row at `place`.
     pub(super) fn seal(&self, place: Place<'_>, text: &[u8]) -> Result<Vec<u8>> {
         let mut nonce = [0; NONCE_BYTES];
         getrandom::fill(&mut nonce).map_err(|cause| Fault::new(Code::NodeRandom).caused_by(cause))?;
@@ -55,7 +55,7 @@ impl Secret {
         Ok([&nonce[..], &sealed].concat())
     }
 
-    /// The text that was sealed for `place`; nothing if it was changed, or sealed for another.
+    /// Decrypts a value. Returns `None` if it was modified or encrypted for another row or key.
     pub(super) fn open(&self, place: Place<'_>, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
         let (nonce, sealed) = sealed.split_first_chunk::<NONCE_BYTES>()?;
         let payload = Payload { msg: sealed, aad: &place.bytes() };

@@ -1,4 +1,4 @@
-//! A search as FHIR R4 has it (<https://hl7.org/fhir/R4/search.html>): which parameters say something here, and what they find.
+//! Parses and runs FHIR R4 searches (<https://hl7.org/fhir/R4/search.html>).
 
 use super::{Batch, By, Found, Id, Kind, Order, Parameter, Part, Records, Sought, reference};
 use crate::{
@@ -11,28 +11,28 @@ use crate::{
 };
 use std::collections::BTreeSet;
 
-/// What is searched for.
+/// A parsed search.
 #[derive(Debug)]
 pub struct Search {
-    /// Among what; nothing for who had a patient's data.
+    /// The resource type, or `None` for the access log.
     kind: Option<Kind>,
     sought: Vec<Vec<Sought>>,
     patient: Option<Id>,
     /// The product's code and the lot's number.
     code: Option<String>,
     lot: Option<String>,
-    /// The record behind which a search for a lot goes on.
+    /// The cursor of a lot search.
     after: Option<Id>,
     part: Part,
-    /// Whether only their number is asked for.
+    /// Whether only the count is requested.
     is_count: bool,
-    /// The parameters that say something here.
+    /// The parameters that were recognized.
     used: BTreeSet<String>,
 }
 
 impl Search {
-    /// Reads the parameters of a search among resources of `kind`, or, without one, for who had a patient's data. FHIR
-    /// passes over those that it does not know, unless the caller is strict.
+    /// Parses a search for resources of `kind`, or of the access log if `kind` is `None`. As FHIR specifies, unknown
+    /// parameters are ignored unless `is_strict` is set.
     pub fn read(kind: Option<Kind>, pairs: &[(String, String)], is_strict: bool) -> Result<Self> {
         let part = Part { from: 0, most: most(kind), order: Vec::new() };
         let (sought, used) = (Vec::new(), BTreeSet::new());
@@ -44,7 +44,7 @@ impl Search {
             } else if is_strict {
                 return Err(wrong(name));
             }
-            // Each of them is looked up for itself.
+            // Each criterion needs its own lookup.
             if search.sought.len() > MOST_SOUGHT {
                 return Err(wrong("name"));
             }
@@ -52,23 +52,23 @@ impl Search {
         Ok(search)
     }
 
-    /// What has to find nothing for a new resource of `kind` to be entered: parameters such as `identifier=SYSTEM|NUMBER`. All of
-    /// them count, since what is passed over would find somebody else.
+    /// Parses the condition of a conditional create, such as `identifier=SYSTEM|NUMBER`. Parsing is strict, because
+    /// ignoring a parameter could match the wrong patient.
     pub fn unless(kind: Kind, search: &str) -> Result<Self> {
         let pairs = form_urlencoded::parse(search.rsplit('?').next().unwrap_or_default().as_bytes()).into_owned();
         let search = Self::read(Some(kind), &pairs.collect::<Vec<_>>(), true)?;
         if search.sought.is_empty() { Err(wrong("If-None-Exist")) } else { Ok(search) }
     }
 
-    /// What resources have that are found.
+    /// Returns the search criteria.
     pub(super) fn sought(&self) -> &[Vec<Sought>] {
         &self.sought
     }
 
-    /// Whether a parameter says something here, and what.
+    /// Applies one parameter. Returns false if it is not recognized.
     fn take(&mut self, name: &str, value: &str) -> Result<bool> {
         let is_record = self.kind.is_none_or(|kind| Parameter::of(kind).is_empty());
-        // Every value is looked up, and every sort key is held for all that is found.
+        // Limit the count, because each value needs a lookup and each sort key is held for every result.
         let max_values = if name == "_sort" { MAX_SORT_KEYS } else { MAX_VALUES };
         if value.split(',').count() > max_values {
             return Err(wrong(&format!("{name} (≤ {max_values})")));
@@ -98,7 +98,7 @@ impl Search {
         Ok(true)
     }
 
-    /// Whether resources are found by a parameter, which is asked for from here on.
+    /// Adds a search criterion. Returns false if the resource type has no such parameter.
     fn seek(&mut self, name: &str, value: &str) -> Result<bool> {
         let (name, modifier) = name.split_once(':').map_or((name, None), |(name, rest)| (name, Some(rest)));
         let known = self.kind.map(Parameter::of).unwrap_or_default();
@@ -107,18 +107,18 @@ impl Search {
         Ok(true)
     }
 
-    /// The code of the product whose packs are asked about, as the caller has it.
+    /// Returns the product code as the caller gave it.
     pub fn code(&self) -> Option<&str> {
         self.code.as_deref()
     }
 
-    /// Whether a parameter had to do with what was found: an answer tells so.
+    /// Returns true if the parameter affected the results. The response reports these parameters.
     pub fn is_used(&self, name: &str, found: &Found) -> bool {
         let is_sorted = || found.total.is_some_and(|total| self.part.is_sorted(total));
         self.used.contains(name) && (name != "_sort" || is_sorted())
     }
 
-    /// Where in what was found the next part begins, as a parameter of the next search, if there is more.
+    /// Returns the query parameter for the next page, if there is one.
     pub fn next(&self, found: &Found) -> Option<(&'static str, String)> {
         let next = self.part.from.saturating_add(found.kept.len());
         let is_more = !found.kept.is_empty() && found.total.is_some_and(|total| next < total);
@@ -126,21 +126,21 @@ impl Search {
         behind.or_else(|| is_more.then(|| ("_offset", next.to_string())))
     }
 
-    /// The patient whose accesses are asked for, and which part of them.
+    /// Returns the patient and paging of an access log search.
     pub fn accesses(&self) -> Result<(Id, &Part)> {
         self.patient.map(|patient| (patient, &self.part)).ok_or_else(|| wrong("patient"))
     }
 
-    /// What is found, where `codes` are all codes of the product.
+    /// Runs the search. `codes` are all codes of the product.
     pub fn perform(&self, records: &Records, by: By<'_>, codes: &[String]) -> Result<Found> {
         let kind = self.kind.ok_or_else(|| wrong("patient"))?;
         let mut found = match (&self.lot, self.patient) {
             (Some(lot), _) => self.of_lot(records, by, kind, Batch { codes, lot })?,
             _ if self.code.is_some() || self.after.is_some() => return Err(wrong("lot-number")),
             (None, Some(patient)) => records.about(by, patient, kind, &self.part)?,
-            // Nobody needs to see all patients.
+            // Listing all patients is not allowed.
             (None, None) if self.sought.is_empty() => return Err(wrong(needed(kind))),
-            // Medicines are named to patients, but not whose else they are.
+            // Patients may read a medication by ID, but may not search those of other patients.
             (None, None) if kind == Kind::Medication && by.caller.own_patient().is_some() => {
                 return Err(Fault::new(Code::AccessStaffRole));
             }
@@ -153,7 +153,7 @@ impl Search {
     }
 
     fn of_lot(&self, records: &Records, by: By<'_>, kind: Kind, batch: Batch<'_>) -> Result<Found> {
-        // They are looked through and not counted.
+        // Lot searches scan the records and have no total.
         if self.is_count {
             return Err(wrong("_count"));
         }
@@ -164,7 +164,7 @@ impl Search {
     }
 }
 
-/// A code that is searched for, with all others of its product: packs are scanned by any of them.
+/// Returns the searched code and all other codes of its product, since a pack may be scanned by any of them.
 pub fn codes(index: &Index<'_>, searched: &str) -> Result<Vec<String>> {
     // FHIR writes `system|code`.
     let code = searched.rsplit('|').next().unwrap_or_default().trim();
@@ -177,13 +177,13 @@ pub fn codes(index: &Index<'_>, searched: &str) -> Result<Vec<String>> {
     Ok(codes)
 }
 
-/// The patient that a parameter names.
+/// Parses the patient in a parameter.
 fn patient_in(value: &str) -> Result<Id> {
     let id = reference::named(value, Kind::Patient).or_else(|| value.parse().ok());
     id.filter(|id| id.is_patient()).ok_or_else(|| wrong("patient"))
 }
 
-/// What a search among resources of `kind` has to say at least.
+/// Returns the parameter to suggest when a search for `kind` has no criteria.
 const fn needed(kind: Kind) -> &'static str {
     match kind {
         Kind::Patient | Kind::Medication => "identifier",
@@ -195,12 +195,12 @@ fn wrong(name: &str) -> Fault {
     Fault::new(Code::RequestParameter).with("name", name)
 }
 
-/// The most resources, or entries of who had a patient's data, in one answer.
+/// Returns the maximum page size for resources or access log entries.
 const fn most(kind: Option<Kind>) -> usize {
     if kind.is_some() { 50 } else { 1_000 }
 }
 
-/// The most words and parameters of one search.
+/// Maximum number of words and parameters per search.
 const MOST_SOUGHT: usize = 16;
 
 /// Maximum number of comma-separated values in one parameter.

@@ -1,4 +1,4 @@
-//! What a search asks for, as FHIR writes it (<https://hl7.org/fhir/R4/search.html>), and which facts are that.
+//! FHIR search values (<https://hl7.org/fhir/R4/search.html>) and how they match indexed terms.
 
 use super::{
     fact::{Parameter, Word},
@@ -12,7 +12,7 @@ use crate::{
     service::spelling::spellings,
 };
 
-/// One value that is asked for.
+/// One value to search for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sought {
     parameter: Parameter,
@@ -20,22 +20,22 @@ pub struct Sought {
     value: String,
 }
 
-/// How facts are compared with it.
+/// The way in which terms are compared with the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum How {
-    /// They begin so.
+    /// The term starts with the value.
     Start,
-    /// They have it anywhere.
+    /// The term contains the value.
     Part,
-    /// They are it, whatever the letter case.
+    /// The term equals the value, ignoring case.
     Whole,
-    /// They are it, letter by letter.
+    /// The term equals the value exactly.
     Exact,
-    /// They are days, of which this is one border.
+    /// The term is a date, compared using a FHIR prefix.
     Border(Border),
 }
 
-/// On which side of a day, month or year another one lies, by FHIR's words.
+/// A FHIR comparison prefix for dates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Border {
     Ne,
@@ -47,11 +47,11 @@ enum Border {
     Eb,
 }
 
-/// Each of these is asked for, by any of its values.
+/// Groups of values. Each group must match through at least one of its values.
 pub(super) type AllOf = Vec<Vec<Sought>>;
 
 impl Sought {
-    /// What `parameter`, with FHIR's `modifier` behind it, asks for.
+    /// Parses the value of `parameter` with an optional FHIR `modifier`.
     pub(super) fn read(parameter: Parameter, modifier: Option<&str>, value: &str) -> Result<AllOf> {
         let name = [Some(parameter.name()), modifier].into_iter().flatten().collect::<Vec<_>>().join(":");
         let wrong = || Fault::new(Code::RequestParameter).with("name", &name);
@@ -67,7 +67,7 @@ impl Sought {
         if values.iter().any(String::is_empty) {
             return Err(wrong());
         }
-        // The words of a name are found one by one, in any order.
+        // The words of a name match independently, in any order.
         if let ([name], Parameter::Name, How::Start) = (&values[..], parameter, how) {
             return Ok(name.split_whitespace().map(|word| Self::typed(parameter, how, word)).collect());
         }
@@ -78,12 +78,12 @@ impl Sought {
         Ok(vec![values.iter().flat_map(|value| Self::typed(parameter, how, value)).collect()])
     }
 
-    /// A number or code, whatever its letter case.
+    /// Matches a whole identifier or code, ignoring case.
     pub(super) fn whole(parameter: Parameter, value: &str) -> Self {
         Self { parameter, how: How::Whole, value: value.to_lowercase() }
     }
 
-    /// A value in each way in which it may be spelt.
+    /// Returns a search value for each spelling of `value`.
     fn typed(parameter: Parameter, how: How, value: &str) -> Vec<Self> {
         let values = match how {
             How::Start | How::Part => spellings(value).into_iter().collect(),
@@ -93,23 +93,23 @@ impl Sought {
         values.into_iter().map(|value| Self { parameter, how, value }).collect()
     }
 
-    /// A day, month or year, or all on one side of it.
+    /// Parses a day, month or year with an optional comparison prefix.
     fn day(text: &str) -> Option<Self> {
         let (how, day) = match text.split_at_checked(2)? {
             ("eq", day) => (How::Start, day),
             (word, day) => Border::find(word).map_or((How::Start, text), |border| (How::Border(border), day)),
         };
-        // Some programs write the moment at which the day begins.
+        // Some clients send a timestamp for the start of the day.
         let day = day.split('T').next().filter(|day| is_date(day))?;
         Some(Self { parameter: Parameter::Birthdate, how, value: day.to_owned() })
     }
 
-    /// By what it is found.
+    /// Returns the search parameter.
     pub(super) const fn parameter(&self) -> Parameter {
         self.parameter
     }
 
-    /// Where in their order the facts begin that may fit.
+    /// Returns the lowest term that can match.
     pub(super) fn first(&self) -> Word {
         match self.how {
             How::Start | How::Whole => Word::Typed(self.value.clone()),
@@ -118,12 +118,12 @@ impl Sought {
         }
     }
 
-    /// Whether all facts that fit lie together.
+    /// Returns true if all matching terms are adjacent in the index.
     pub(super) const fn is_together(&self) -> bool {
         matches!(self.how, How::Start | How::Whole | How::Exact)
     }
 
-    /// Whether it is asked for.
+    /// Returns true if the term matches.
     pub(super) fn fits(&self, word: &Word) -> bool {
         match (self.how, word) {
             (How::Start, Word::Typed(word)) => word.starts_with(&self.value),
@@ -149,7 +149,7 @@ impl Border {
         })
     }
 
-    /// Whether `day` lies on this side of `border`. Months and years are from their first day to their last.
+    /// Compares `day` with `border`. A month or year covers the range from its first day to its last.
     fn has(self, border: &str, day: &str) -> bool {
         let first = |date: &str| filled(date, "-01-01");
         let last = |date: &str| filled(date, "-12-31");
@@ -165,12 +165,12 @@ impl Border {
     }
 }
 
-/// A month or year with the rest of `rest` behind it.
+/// Pads a month or year to a full date using `rest`.
 fn filled(date: &str, rest: &str) -> String {
     [date, rest.get(date.len().saturating_sub(4)..).unwrap_or_default()].concat()
 }
 
-/// Values between commas; behind a backslash a comma belongs to the value.
+/// Splits at commas. A backslash escapes the next character.
 fn values(text: &str) -> Vec<String> {
     let (mut values, mut letters) = (vec![String::new()], text.chars());
     while let Some(letter) = letters.next() {

@@ -1,4 +1,4 @@
-//! Rows that are written together, or not at all: what a transaction writes is seen by its later steps before it is kept.
+//! Atomic writes. Later steps of a transaction see its earlier writes before they are committed.
 
 use crate::{
     api::fault::Result,
@@ -6,28 +6,28 @@ use crate::{
 };
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Rows, and above them what a transaction has written so far.
+/// Stored rows, overlaid with the writes of the current transaction.
 pub(super) struct Staging {
     below: Arc<dyn Rows>,
-    /// Nothing outside a transaction. Whoever begins one holds the storage, so that nobody else writes meanwhile.
+    /// `None` outside a transaction. A transaction's owner holds the storage lock, so there are no concurrent writers.
     staged: Mutex<Option<Vec<Change>>>,
 }
 
-/// A transaction; dropped before it is kept, it leaves nothing.
+/// A transaction. Dropping it without committing discards its writes.
 pub(super) struct Staged<'a>(&'a Staging);
 
 impl Staging {
-    /// Rows without a transaction.
+    /// Wraps the rows, with no open transaction.
     pub(super) fn new(below: Arc<dyn Rows>) -> Self {
         Self { below, staged: Mutex::default() }
     }
 
-    /// The rows that are kept, for what belongs to no transaction.
+    /// Returns the committed rows, for access outside a transaction.
     pub(super) fn below(&self) -> &dyn Rows {
         &*self.below
     }
 
-    /// Holds back what is written from here on.
+    /// Starts a transaction, which buffers all further writes.
     pub(super) fn begin(&self) -> Staged<'_> {
         *self.lock() = Some(Vec::new());
         Staged(self)
@@ -39,7 +39,7 @@ impl Staging {
 }
 
 impl Staged<'_> {
-    /// Writes all of it.
+    /// Commits the buffered writes.
     pub(super) fn keep(self) -> Result {
         let changes = self.0.lock().take().unwrap_or_default();
         self.0.below.put(changes)
@@ -52,7 +52,7 @@ impl Drop for Staged<'_> {
     }
 }
 
-/// Single rows are those of the transaction; ranges are read as they were before it.
+/// Point reads see the transaction's writes. Range reads see only committed rows.
 impl Rows for Staging {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         let staged = self.lock();

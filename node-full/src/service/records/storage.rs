@@ -1,4 +1,4 @@
-//! Where the secrets of records are, and by what patients are found.
+//! The records' keys and metadata, and the in-memory search index.
 
 use super::{
     epoch::Epochs,
@@ -19,57 +19,57 @@ use medproof_core::{header::UnixMillis, identity::MemberId};
 use std::collections::BTreeSet;
 use zeroize::Zeroizing;
 
-/// What is known of a resource besides what it says.
+/// A resource's metadata and encryption key.
 #[derive(Clone, Debug)]
 pub(super) struct Known {
-    /// Seals its versions; a patient's seals the entries that say who had their data, too.
+    /// Encrypts the resource's versions. A patient's secret also encrypts their access log.
     pub(super) secret: Secret,
-    /// What kind it is.
+    /// The resource type.
     pub(super) kind: Kind,
-    /// Its newest version.
+    /// The newest version number.
     pub(super) version: u32,
-    /// Whose it is.
+    /// The member that owns the resource.
     pub(super) member: MemberId,
-    /// When it was written for the first time.
+    /// The creation time.
     pub(super) since: UnixMillis,
-    /// Marks of the lots that its newest version names.
+    /// A filter of the lots in the newest version.
     pub(super) lots: u64,
 }
 
-/// Some of the resources that nobody can read any more.
+/// One page of resources that can no longer be decrypted.
 pub(super) struct Lost {
-    /// They, with the epoch under whose secret they are sealed.
+    /// Each resource, with the epoch that encrypts it.
     pub(super) lost: Vec<(Id, u32)>,
-    /// Where the next ones begin.
+    /// The key at which the next page starts.
     pub(super) next: Option<Vec<u8>>,
 }
 
-/// A fact by which a resource of a member is found.
+/// An entry of the search index.
 type Fact = (MemberId, Parameter, Word, Id);
 
-/// The epochs, and the facts of all patients and medicines.
+/// The epochs, and the search index of all patients and medications.
 #[derive(Debug)]
 pub(super) struct Storage {
     epochs: Epochs,
     facts: BTreeSet<Fact>,
-    /// In a transaction, the facts that it added (true) and removed.
+    /// The index entries that the current transaction added (true) or removed.
     journal: Option<Vec<(bool, Fact)>>,
-    /// Why nothing is answered: a patient who is there would look like one who is not.
+    /// The load error that blocks all requests. Otherwise an unreadable patient would look like a missing one.
     closed: Option<Fault>,
 }
 
 impl Storage {
-    /// A storage without facts, which [`Self::put_facts`] brings.
+    /// Creates a storage with an empty index. [`Self::put_facts`] fills it.
     pub(super) const fn new(epochs: Epochs) -> Self {
         Self { epochs, facts: BTreeSet::new(), journal: None, closed: None }
     }
 
-    /// Answers nothing from here on but why, if something is wrong.
+    /// Sets or clears the error that all requests fail with.
     pub(super) fn close(&mut self, fault: Option<Fault>) {
         self.closed = fault;
     }
 
-    /// Forgets all facts.
+    /// Clears the search index.
     pub(super) fn forget(&mut self) {
         self.facts.clear();
     }
@@ -79,18 +79,18 @@ impl Storage {
         self.epochs.read()
     }
 
-    /// Refuses everything where something could not be read.
+    /// Fails if loading failed.
     pub(super) fn check(&self) -> Result {
         self.closed.clone().map_or(Ok(()), Err)
     }
 
-    /// What is known of a resource, if it is there.
+    /// Returns the metadata of a resource, if it exists.
     pub(super) fn known(&self, rows: &dyn Rows, id: Id) -> Result<Option<Known>> {
         let row = rows.get(TABLE, &id.to_bytes())?;
         row.map(|value| self.open(id, &value)).transpose()
     }
 
-    /// The row that keeps what is known of a resource.
+    /// Builds the row that stores a resource's metadata.
     pub(super) fn row(&mut self, id: Id, known: &Known) -> Result<Change> {
         self.seal(TABLE, &id.to_bytes(), &known.to_bytes())
     }
@@ -109,7 +109,7 @@ impl Storage {
         self.epochs.secret(epoch).ok_or_else(missing)?.open(Place { table, key }, sealed).ok_or_else(damaged)
     }
 
-    /// Every resource with what is known of it, from the rows whose keys begin with `prefix`.
+    /// Calls `visit` with the metadata of every resource under `prefix`.
     pub(super) fn each(
         &mut self,
         rows: &dyn Rows,
@@ -125,7 +125,7 @@ impl Storage {
         }
     }
 
-    /// Some resources with what is known of them, from the row `from` on, as long as the rows' keys begin with `prefix`.
+    /// Returns one page of resource metadata under `prefix`, starting at the key `from`.
     pub(super) fn page(&self, rows: &dyn Rows, prefix: &[u8], from: &[u8]) -> Result<Vec<(Id, Known)>> {
         let page = rows.from(TABLE, from, PAGE)?.into_iter().take_while(|(key, _)| key.starts_with(prefix));
         page.map(|(key, value)| {
@@ -135,17 +135,17 @@ impl Storage {
         .collect()
     }
 
-    /// Begins the next epoch, above `least`; what is written from here on is sealed under its secret.
+    /// Starts the next epoch, with a number above `least`. All further writes use its secret.
     pub(super) fn begin_epoch(&mut self, least: u32) -> Result {
         self.epochs.begin(least).map(|_| ())
     }
 
-    /// The newest epoch, where there are older ones to be ended.
+    /// Returns the newest epoch if older ones still exist.
     pub(super) fn unfinished(&mut self) -> Result<Option<u32>> {
         if self.epochs.count() < 2 { Ok(None) } else { self.epochs.newest().map(|(epoch, _)| Some(epoch)) }
     }
 
-    /// Seals some secrets anew, from the row `from` on, under the newest epoch's; answers where the next ones begin.
+    /// Re-encrypts one page of secrets under the newest epoch, starting at `from`. Returns the start of the next page.
     pub(super) fn renew(&mut self, rows: &dyn Rows, from: &[u8]) -> Result<Option<Vec<u8>>> {
         let page = rows.from(TABLE, from, PAGE)?;
         let Some((last, _)) = page.last() else { return Ok(None) };
@@ -164,7 +164,7 @@ impl Storage {
         self.epochs.end_before(epoch)
     }
 
-    /// Resources whose epoch's file is missing, from the row `from` on.
+    /// Returns one page of resources whose epoch file is missing, starting at `from`.
     pub(super) fn lost(&self, rows: &dyn Rows, from: &[u8]) -> Result<Lost> {
         let page = rows.from(TABLE, from, PAGE)?;
         let next = page.last().map(|(last, _)| [&last[..], &[0]].concat());
@@ -172,7 +172,7 @@ impl Storage {
         Ok(Lost { lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(), next })
     }
 
-    /// Resources of `kind` that `member` has, with one fact of each of these.
+    /// Finds the member's resources of `kind` that match at least one value in each group.
     pub(super) fn find(&self, member: MemberId, kind: Kind, sought: &[Vec<Sought>]) -> BTreeSet<Id> {
         let having = |one: &Sought| self.having(member, kind, one);
         let mut sets = sought.iter().map(|any| any.iter().flat_map(having).collect::<BTreeSet<Id>>());
@@ -189,7 +189,7 @@ impl Storage {
         near.filter(|fact| fact.3.fits(kind) && sought.fits(&fact.2)).map(|fact| fact.3).collect()
     }
 
-    /// Lets a resource be found by `facts`.
+    /// Adds a resource's search terms to the index.
     pub(super) fn put_facts(&mut self, member: MemberId, id: Id, facts: Facts) {
         for fact in rows_of(member, id, facts) {
             if self.facts.insert(fact.clone()) {
@@ -198,7 +198,7 @@ impl Storage {
         }
     }
 
-    /// Lets a resource no longer be found by `facts`.
+    /// Removes a resource's search terms from the index.
     pub(super) fn drop_facts(&mut self, member: MemberId, id: Id, facts: Facts) {
         for fact in rows_of(member, id, facts) {
             if self.facts.remove(&fact) {
@@ -212,7 +212,7 @@ impl Storage {
         self.journal = Some(Vec::new());
     }
 
-    /// Ends a transaction. Where it was not kept, the facts are as they were before.
+    /// Ends a transaction, rolling back its index changes unless it was committed.
     pub(super) fn end(&mut self, is_kept: bool) {
         let changes = self.journal.take().unwrap_or_default();
         for (is_added, fact) in changes.into_iter().rev().filter(|_| !is_kept) {
@@ -253,13 +253,13 @@ impl Known {
     }
 }
 
-/// The facts about a resource, with its own name among them.
+/// Returns the index entries for a resource, including one for its ID.
 fn rows_of(member: MemberId, id: Id, Facts(facts): Facts) -> impl Iterator<Item = Fact> {
     let own = (Parameter::Id, Word::Typed(id.to_string()));
     facts.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id))
 }
 
-/// Where the rows behind a resource's begin.
+/// Returns the first key after a resource's row.
 pub(super) fn after(id: Id) -> Vec<u8> {
     [&id.to_bytes()[..], &[0]].concat()
 }
@@ -276,5 +276,5 @@ fn damaged() -> Fault {
 /// The table of secrets.
 pub(super) const TABLE: &str = "record-key";
 
-/// How many rows are read or written at a time.
+/// Number of rows read or written per batch.
 const PAGE: usize = 1_000;

@@ -1,4 +1,4 @@
-//! The records in memory, as somebody sees them who has the rows and not all of the keys.
+//! Tests in-memory records against an attacker who has the rows but not all of the keys.
 
 #![expect(clippy::expect_used, reason = "tests")]
 
@@ -41,7 +41,7 @@ impl Desk {
         Self { place, rows, records }
     }
 
-    /// Waits until an erasure that was cut off is ended.
+    /// Waits for an interrupted erasure to finish.
     fn settled(self) -> Self {
         let until = Instant::now() + Duration::from_secs(60);
         while self.keys().len() > 1 {
@@ -138,7 +138,7 @@ fn an_old_backup_does_not_bring_the_erased_back() {
     assert!(left.is_empty() && desk.records.due(UnixMillis(u64::MAX), None).expect("read").is_empty());
     assert_eq!(desk.keys(), ["records-2.key"]);
 
-    // Whoever has the backup and every key that is left reads nothing.
+    // The backup is unreadable even with all remaining keys.
     let desk = Desk::on(desk.place, backup);
     assert_eq!(desk.read(Kind::Patient, ada), Err("record.sealed"));
     let (nurse, part) = (nurse(), Part { from: 0, most: 9, order: Vec::new() });
@@ -147,15 +147,14 @@ fn an_old_backup_does_not_bring_the_erased_back() {
     assert_eq!(found.map(drop).map_err(|fault| fault.code().as_str()), Err("record.sealed"));
     assert_eq!(desk.enter_fault(), "record.sealed");
 
-    // A file that others may read is refused like one that is missing, and one that was put back is found: nothing is
-    // removed that can be read.
+    // A key file with unsafe permissions is reported instead of being treated as lost, so no readable data is deleted.
     let keys = Folder::new(desk.place.path()).keys();
     let put_back = keys.join("records-1.key");
     folder::write_public(&put_back, b"").expect("written");
     assert_eq!(desk.records.give_up_lost().map_err(|fault| fault.code().as_str()), Err("node.key.mode"));
     fs::remove_file(&put_back).expect("removed");
 
-    // If there is no copy of the file, the hospital begins again.
+    // Without a copy of the file, the hospital must start over.
     assert_eq!(desk.records.give_up_lost(), Ok(3));
     assert_eq!(desk.keys(), ["records-2.key", "records-3.key"], "a lost number is not used again");
     let again = desk.patient("Lovelace");
@@ -173,7 +172,7 @@ fn an_erasure_that_was_cut_off_is_ended_at_the_next_start() {
     assert_eq!(desk.keys(), ["records-2.key"]);
     assert!(desk.read(Kind::Patient, ada).is_ok() && desk.read(Kind::Patient, eve).is_ok());
 
-    // Cut off while the old file was written over: what is left of it opens nothing, and stops nobody.
+    // Simulate a crash while the old file was being overwritten. The remains decrypt nothing and block nothing.
     let zeros = Folder::new(desk.place.path()).keys().join("records-1.key");
     folder::write_private(&zeros, format!("{}\n", "0".repeat(64)).as_bytes()).expect("written");
     fs::set_permissions(&zeros, fs::Permissions::from_mode(0o400)).expect("changed");
@@ -195,7 +194,7 @@ fn a_key_file_that_was_put_back_brings_everybody_back() {
     assert_eq!(desk.records.give_up_lost(), Ok(0));
     assert!(desk.read(Kind::Patient, ada).is_ok());
 
-    // Gone from under a node that runs: what it remembers is the last copy.
+    // If the file is deleted while the node runs, the node rewrites it from memory.
     fs::remove_file(&file).expect("removed");
     assert_eq!(desk.records.give_up_lost(), Ok(0));
     assert!(file.exists() && desk.read(Kind::Patient, ada).is_ok());
@@ -211,7 +210,7 @@ fn a_row_in_the_place_of_another_does_not_open() {
         let others = desk.rows.get(table, &row(eve)).expect("read");
         desk.rows.put(vec![Change { table, key: row(ada), value: others }]).expect("written");
         assert_eq!(desk.read(Kind::Patient, ada), Err("record.damaged"), "{table}");
-        // Nor does a start, or giving up what is lost, hide that somebody is missing.
+        // Neither a restart nor removing unreadable records may hide the missing patient.
         let folder = Folder::new(desk.place.path());
         let started = Records::open(&folder, Arc::clone(&desk.rows), CONFIG);
         for _ in 0..2 {
@@ -232,6 +231,6 @@ fn commitments_leave_within_the_window_and_not_all_at_once() {
     }
     let due = |minutes: u64| desk.records.due(UnixMillis(NOW.0 + minutes * 60_000), None).expect("read").len();
     assert_eq!(due(15), 40);
-    // All 40 on one side of the middle: once in 2^39.
+    // The chance that all 40 fall in the same half is 1 in 2^39.
     assert!((1..40).contains(&due(7)) || (1..40).contains(&due(8)));
 }

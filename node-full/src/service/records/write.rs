@@ -1,4 +1,4 @@
-//! Writing resources: a version with everything that belongs to it, in one step.
+//! Creates and updates resources. Each version is written atomically with its related rows.
 
 use super::{
     By, Deed, Id, Kept, Kind, Parameter, RECORD, Records, Resource, Search, Sought, Version,
@@ -18,30 +18,31 @@ use crate::{
 use medproof_core::hash::Digest;
 use zeroize::Zeroizing;
 
-/// What a call wrote, or found in its place.
+/// The resource that a request wrote, or the existing one that it matched.
 #[derive(Debug)]
-#[expect(clippy::exhaustive_structs, reason = "an answer is these things")]
+#[expect(clippy::exhaustive_structs, reason = "a write result has exactly these fields")]
 pub struct Written {
     /// The resource.
     pub kept: Kept,
-    /// Whether it was entered by this call.
+    /// Whether this request created it.
     pub is_new: bool,
 }
 
 impl Records {
-    /// Writes a new resource, unless a search finds one: then that one is answered.
+    /// Creates a resource unless the search matches an existing one, which is then returned.
     pub fn create_unless(&self, by: By<'_>, call: &Digest, new: (Option<&Search>, Resource)) -> Result<Written> {
         let mut storage = self.lock()?;
         self.create_unless_in(&mut storage, by, call, new)
     }
 
-    /// Writes a new resource. `call` is the call's idempotency value: made again within 30 days, it answers what it wrote.
+    /// Creates a resource. `call` is the request's idempotency value: a retry within 30 days returns the original
+    /// resource.
     pub fn create(&self, by: By<'_>, call: &Digest, resource: Resource) -> Result<Kept> {
         let mut storage = self.lock()?;
         self.create_in(&mut storage, by, call, resource)
     }
 
-    /// Writes a resource anew in place of `version`, the newest one.
+    /// Writes a new version of a resource. `version` must be the current one.
     pub fn update(&self, by: By<'_>, id: Id, version: u32, resource: Resource) -> Result<Kept> {
         let mut storage = self.lock()?;
         self.update_in(&mut storage, by, (id, version), resource)
@@ -121,7 +122,7 @@ impl Records {
         }
         let (newest, _) = self.version(id, &known, known.version)?;
         if known.version != version {
-            // The same call again, whose answer was lost.
+            // Detect a retry of a request whose response was lost.
             let is_done = Some(known.version) == version.checked_add(1) && newest.resource.text() == resource.text();
             return if is_done {
                 Ok(newest)
@@ -154,8 +155,7 @@ impl Records {
         Ok(())
     }
 
-    /// Writes a version with everything that belongs to it, in one step. Refused where another patient has one of its
-    /// numbers.
+    /// Atomically writes a version and its related rows. Fails if another patient has one of its identifiers.
     pub(super) fn write(
         &self,
         storage: &mut Storage,
@@ -193,12 +193,12 @@ impl Records {
     }
 }
 
-/// What somebody is told who named a resource that is not there.
+/// Replaces a not-found error with a more specific one.
 fn absent(fault: Fault, told: impl FnOnce() -> Fault) -> Fault {
     if fault.code() == Code::RequestNotFound { told() } else { fault }
 }
 
 const FOUND: &str = "record-found";
 
-/// How long a call is known by its idempotency value, as for every other change.
+/// The lifetime of an idempotency value, the same as for all other changes.
 const KEPT_MS: u64 = 30 * 86_400_000;

@@ -1,11 +1,11 @@
-//! Subscriptions to named queries of EPCIS 2.0: the node brings new events to a member's other systems.
+//! Subscriptions to EPCIS 2.0 named queries: the node pushes new events to a member's other systems.
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | epcis-subscription | member u32 ‖ its name | [`Subscription`] as JSON |
+//! | epcis-subscription | member u32 ‖ subscription ID | [`Subscription`] as JSON |
 //!
-//! Only a 2xx status counts as delivered. After any other answer the events are sent again. The one exception is an event that
-//! the receiver keeps refusing as too large: it is skipped, and listed in the subscription.
+//! Only a 2xx status counts as delivered. After any other response the events are sent again. The one exception is an
+//! event that the receiver repeatedly rejects as too large: it is skipped and listed in the subscription.
 
 mod news;
 mod schedule;
@@ -40,11 +40,11 @@ use std::{
 use tokio::{task::spawn_blocking, time::MissedTickBehavior};
 use webhook::{DeliveryError, Webhook};
 
-/// The subscriptions of the members that this node works for.
+/// The subscriptions of the members that this node serves.
 pub struct Subscriptions {
     node: Arc<Node>,
     rows: Arc<dyn Rows>,
-    /// Held while one is written: what was ended must not come back.
+    /// Held while writing, so that a deleted subscription cannot be written back.
     writing: Mutex<()>,
     tries: Mutex<HashMap<Vec<u8>, Try>>,
 }
@@ -59,7 +59,7 @@ pub struct Subscription {
     signature_token: Option<String>,
     pub(crate) created_ms: u64,
     pub(crate) notified_ms: Option<u64>,
-    /// How identifiers are written, in the standard's word; its default where nobody said it.
+    /// The identifier format, as named by the standard. `None` means the default.
     #[serde(default)]
     pub(crate) epc_format: Option<String>,
     place: Place,
@@ -77,7 +77,7 @@ pub struct Subscription {
     pub(crate) skipped_ids: Vec<String>,
 }
 
-/// What somebody wants who subscribes.
+/// The parameters of a new subscription.
 #[derive(Clone, Debug)]
 pub(crate) struct Wanted {
     pub(crate) dest: String,
@@ -88,16 +88,16 @@ pub(crate) struct Wanted {
     pub(crate) epc_format: Option<String>,
 }
 
-/// How it went with a receiver.
+/// The delivery and retry state of one subscription.
 struct Try {
     is_running: bool,
     failures: u32,
-    /// Not tried again before.
+    /// The earliest time for the next attempt.
     next: Instant,
 }
 
 impl Subscription {
-    /// When its receiver is told, as the standard writes it.
+    /// Returns the trigger: streaming or a schedule.
     pub(crate) const fn when(&self) -> &When {
         self.place.when()
     }
@@ -120,12 +120,12 @@ impl Subscription {
 }
 
 impl Subscriptions {
-    /// Those in `rows`.
+    /// Opens the subscriptions stored in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
         Self { node, rows, writing: Mutex::new(()), tries: Mutex::default() }
     }
 
-    /// Keeps a new one for a query of `member`.
+    /// Creates a subscription to a query of `member`.
     pub(crate) fn begin(&self, member: MemberId, query: &str, wanted: Wanted) -> Result<Subscription> {
         if !self.may_send_to(&wanted.dest) {
             return Err(Fault::new(Code::RequestWebhook));
@@ -154,14 +154,14 @@ impl Subscriptions {
         Ok(subscription)
     }
 
-    /// Those of `member`.
+    /// Lists the subscriptions of `member`.
     pub(crate) fn all(&self, member: MemberId) -> Result<Vec<Subscription>> {
         let prefix = member.0.to_be_bytes();
         let own = self.rows.from(TABLE, &prefix, usize::MAX)?.into_iter();
         own.take_while(|(key, _)| key.starts_with(&prefix)).map(|(_, value)| read(&value)).collect()
     }
 
-    /// Ends one.
+    /// Deletes a subscription.
     pub(crate) fn end(&self, member: MemberId, id: &str) -> Result {
         let _held = self.hold();
         self.rows.put(vec![Change { table: TABLE, key: key(member, id), value: None }])
@@ -176,14 +176,14 @@ impl Subscriptions {
         Ok(())
     }
 
-    /// Brings receivers what is new, for as long as the node runs.
+    /// Delivers new events until the node stops.
     pub async fn keep(self: Arc<Self>) {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tick.tick().await;
             let all = Arc::clone(&self);
-            // One slow receiver keeps none of the others waiting.
+            // Each delivery gets its own thread, so that a slow receiver does not delay the others.
             let due = spawn_blocking(move || all.due()).await;
             for (key, member, subscription) in due.unwrap_or_default() {
                 let all = Arc::clone(&self);
@@ -192,7 +192,7 @@ impl Subscriptions {
         }
     }
 
-    /// Those whose receiver is to be told now; they count as running.
+    /// Returns the subscriptions that are due, and marks them as running.
     fn due(&self) -> Vec<(Vec<u8>, MemberId, Subscription)> {
         let found = self.rows.from(TABLE, &[], usize::MAX).unwrap_or_else(|fault| {
             tracing::error!(code = fault.code().as_str(), "subscriptions could not be read");
@@ -229,7 +229,7 @@ impl Subscriptions {
             Ok(()) => _ = tries.remove(&key),
             Err(cause) => {
                 let last = tries.entry(key).or_insert_with(Try::new);
-                // A receiver that took events since the last failure starts with the shortest pause again.
+                // Reset the backoff if the receiver accepted events since the last failure.
                 last.failures = if subscription.place == start { last.failures + 1 } else { 1 };
                 last.is_running = false;
                 last.next = Instant::now() + pause(last.failures);
@@ -242,7 +242,7 @@ impl Subscriptions {
         let Some(named) = named_queries::find(&*self.rows, member, &subscription.query)? else {
             return Ok(self.end(member, &subscription.id)?);
         };
-        // What the administrator allows may have changed.
+        // The host allowlist may have changed.
         if !self.may_send_to(&subscription.dest) {
             return Err(Fault::new(Code::RequestWebhook).into());
         }
@@ -283,7 +283,7 @@ impl Subscriptions {
         }
     }
 
-    /// Writes one that has not been ended.
+    /// Saves a subscription unless it has been deleted.
     fn write(&self, member: MemberId, subscription: &Subscription) -> Result {
         let _held = self.hold();
         match self.rows.get(TABLE, &key(member, &subscription.id))? {
@@ -292,7 +292,7 @@ impl Subscriptions {
         }
     }
 
-    /// Whether the administrator lets the node send to this address.
+    /// Returns true if the configuration allows sending to this URL.
     fn may_send_to(&self, dest: &str) -> bool {
         let Some(address) = outgoing::safe_uri(dest) else { return false };
         let is_plain = address.authority().is_some_and(|authority| !authority.as_str().contains('@'));
@@ -316,12 +316,12 @@ impl Try {
     }
 }
 
-/// How long a receiver is left alone that could not be reached so many times.
+/// Returns the exponential backoff after `failures` failed deliveries.
 fn pause(failures: u32) -> Duration {
     TICK.saturating_mul(2_u32.saturating_pow(failures.min(10))).min(LONGEST_PAUSE)
 }
 
-/// The question of a query that was read before it was kept.
+/// Parses a stored named query, which was validated before it was saved.
 pub(crate) fn parsed(named: &NamedQuery) -> Result<Query> {
     let pairs = named.pairs().ok_or_else(damaged)?;
     Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
@@ -345,20 +345,21 @@ fn damaged() -> Fault {
     Fault::new(Code::NodeStore).with("cause", "a subscription is damaged")
 }
 
-/// A moment as the standard's answers have it.
+/// Formats a timestamp for EPCIS responses.
 pub(crate) fn moment(time_ms: u64) -> String {
     clock::written(UnixMillis(time_ms))
 }
 
 const TABLE: &str = "epcis-subscription";
 
-/// The most subscriptions of one member.
+/// Maximum subscriptions per member.
 const MOST: usize = 100;
 
-/// How often the node looks for what is new.
+/// Interval between checks for new events.
 pub(crate) const TICK: Duration = Duration::from_secs(1);
 
-/// Number of 413 answers to a single event before it is skipped. A receiver may give one by mistake, during a deployment.
+/// Number of 413 responses to a single event before it is skipped. A receiver may send one by mistake during a
+/// deployment.
 const MAX_TOO_LARGE_TRIES: u32 = 3;
 
 /// Maximum number of skipped events that a subscription lists. The log names all of them.

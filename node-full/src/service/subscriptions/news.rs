@@ -1,4 +1,4 @@
-//! What is new for somebody who follows a query.
+//! Tracks a subscriber's position and builds batches of new events.
 
 use super::schedule::Schedule;
 use crate::{
@@ -14,42 +14,43 @@ use medproof_epcis::{
 };
 use serde::{Deserialize, Serialize};
 
-/// When somebody is told.
+/// The trigger for notifying a subscriber.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub enum When {
-    /// As soon as there is something.
+    /// As soon as there are new events.
     Stream,
-    /// At these times.
+    /// On a schedule.
     Schedule(Schedule),
 }
 
-/// Up to where somebody has been told, and when they are told again.
+/// A subscriber's position in the event stream, and the time of its next notification.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Place {
     when: When,
     tells_nothing_new: bool,
-    /// The arrival that comes next.
+    /// The next arrival number.
     next: u64,
-    /// Of arrivals before the second number, those count that were recorded from the first time on.
+    /// A start time and an arrival number. Events below that number are included only if recorded at or after that
+    /// time.
     earlier: Option<(u64, u64)>,
-    /// When a schedule comes next.
+    /// The next scheduled time.
     due_ms: Option<u64>,
-    /// Whether something was told since it came.
+    /// Whether anything has been sent since the schedule last fired.
     is_told: bool,
 }
 
-/// A query that somebody follows.
+/// A query that a subscriber follows.
 #[derive(Clone, Copy, Debug)]
 pub struct Followed<'a> {
-    /// Whose events.
+    /// The member that owns the events.
     pub member: MemberId,
-    /// Its name.
+    /// The query's name.
     pub name: &'a str,
-    /// What it asks.
+    /// The parsed query.
     pub query: &'a Query,
-    /// The subscription, where it is kept.
+    /// The subscription ID, if the subscription is stored.
     pub subscription: Option<&'a str>,
-    /// How identifiers are written.
+    /// The identifier format.
     pub format: EpcFormat,
 }
 
@@ -66,8 +67,8 @@ pub(super) struct Batch {
 }
 
 impl Place {
-    /// A place from `now` on, or from the time `since` on. Nothing where the schedule names no time. With `tells_nothing_new`
-    /// somebody with a schedule is told that there is nothing, too.
+    /// Creates a cursor that starts at `now`, or at `since` if given. Returns `None` if the schedule never fires. With
+    /// `tells_nothing_new`, a scheduled subscriber is also notified when there are no events.
     pub fn begin(
         rows: &dyn Rows,
         member: MemberId,
@@ -82,19 +83,19 @@ impl Place {
         }
         if let Some(since) = since {
             count_earlier(rows, member)?;
-            // A time to come holds for all that comes before it.
+            // If the start time is in the future, it must filter all later arrivals too.
             place.earlier = Some((since.0, if since.0 > now.0 { u64::MAX } else { end }));
             place.next = 1;
         }
         Ok(Some(place))
     }
 
-    /// When somebody is told.
+    /// Returns the trigger.
     pub const fn when(&self) -> &When {
         &self.when
     }
 
-    /// Whether it is time to tell.
+    /// Returns true if a notification is due.
     pub fn is_due(&self, rows: &dyn Rows, member: MemberId, now: UnixMillis) -> Result<bool> {
         match (&self.when, self.due_ms) {
             (When::Schedule(_), Some(due_ms)) => Ok(due_ms <= now.0),
@@ -102,8 +103,8 @@ impl Place {
         }
     }
 
-    /// Tells all that is new by `tell`, document by document. What `tell` did not get rid of comes again the next time; `keep` is
-    /// told up to where it got.
+    /// Passes all new events to `tell`, one document at a time, and calls `keep` after each advance. A document that
+    /// fails is sent again next time.
     pub fn tell<E: From<Fault>>(
         &mut self,
         rows: &dyn Rows,
@@ -126,7 +127,7 @@ impl Place {
         }
     }
 
-    /// The next document, if there is one among the next arrivals, and whether this was all for now.
+    /// Advances by one batch. Returns its document, if any events matched, and true if no more are waiting.
     pub fn step(&mut self, rows: &dyn Rows, followed: Followed<'_>, now: UnixMillis) -> Result<(Option<String>, bool)> {
         let batch = self.next_batch(rows, followed, now, MAX_BATCH_BYTES)?;
         Ok((batch.document, batch.is_end))
@@ -153,7 +154,7 @@ impl Place {
         Ok(batch)
     }
 
-    /// The next events that the query asks for, if there are any among the next arrivals, and where the part behind them begins.
+    /// Returns the matching events among the next arrivals, and the arrival number at which to continue.
     fn part(&self, rows: &dyn Rows, followed: Followed<'_>, now: UnixMillis, max_bytes: usize) -> Result<(Batch, u64)> {
         let (mut found, mut len_bytes, mut next) = (Vec::new(), 0, self.next);
         for (number, key) in arrived(rows, followed.member, self.next, AT_ONCE)? {
@@ -179,7 +180,7 @@ impl Place {
         Ok((Batch { document, event_ids, len_bytes, is_end: next == self.next }, next))
     }
 
-    /// Waits for the next time of the schedule; says whether there is one.
+    /// Sets the next scheduled time. Returns false if there is none.
     fn wait(&mut self, now: UnixMillis) -> bool {
         let When::Schedule(schedule) = &self.when else { return true };
         self.due_ms = schedule.next(now, &TimeZone::system()).map(|time| time.0);
@@ -196,7 +197,7 @@ fn written(events: &[StoredEvent<'_>], followed: Followed<'_>, now: UnixMillis) 
     document.map_err(|_| broken())
 }
 
-/// Events that are looked at for one document.
+/// Number of events examined per document.
 const AT_ONCE: usize = 500;
 
 /// Maximum size of the events in one document, unless a single event is larger.

@@ -1,11 +1,11 @@
-//! When a query is asked by itself, as cron has it: by the clock and the time zone of the machine.
+//! Cron-like query schedules, in the machine's time zone.
 
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use medproof_core::header::UnixMillis;
 use serde::{Deserialize, Serialize};
 
-/// A schedule of EPCIS 2.0: which seconds, minutes, hours, days and months. What is not there says any, but for what is finer
-/// than all that is there: only an hour means the first second of that hour.
+/// An EPCIS 2.0 schedule of seconds, minutes, hours, days and months. A missing field matches any value, unless it is
+/// finer than all given fields. For example, an hour alone means the first second of that hour.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Schedule {
@@ -23,7 +23,7 @@ pub struct Schedule {
     day_of_week: Option<Field>,
 }
 
-/// Numbers and ranges: `5`, `1,15` or `[9-17]`. Some programs write a number as one.
+/// Numbers and ranges: `5`, `1,15` or `[9-17]`. Some clients send a JSON number instead of a string.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(from = "Said")]
 struct Field(String);
@@ -35,7 +35,7 @@ enum Said {
     Text(String),
 }
 
-/// What a schedule says, number by number.
+/// A schedule expanded to lists of numbers.
 struct Times {
     months: Vec<i8>,
     days: Vec<i8>,
@@ -46,7 +46,7 @@ struct Times {
 }
 
 impl Schedule {
-    /// The schedule in a query's parameters; nothing where they have none.
+    /// Reads the schedule from a query's parameters. Returns `None` if there is none.
     pub(crate) fn of_parameters<'p>(find: impl Fn(&str) -> Option<&'p str>) -> Option<Self> {
         let field = |name| find(name).map(|text| Field(text.to_owned()));
         let schedule = Self {
@@ -60,7 +60,7 @@ impl Schedule {
         (schedule != Self::default()).then_some(schedule)
     }
 
-    /// The first moment after `now` that it names; nothing where it cannot be read, or names none.
+    /// Returns the first scheduled time after `now`, or `None` if the schedule is invalid or never fires.
     pub(crate) fn next(&self, now: UnixMillis, zone: &TimeZone) -> Option<UnixMillis> {
         let times = self.times()?;
         let now = Timestamp::from_millisecond(now.0.try_into().ok()?).ok()?;
@@ -98,7 +98,7 @@ impl Schedule {
 }
 
 impl Times {
-    /// The first moment of `day` after `now`.
+    /// Returns the first scheduled time on `day` that is after `now`.
     fn on(&self, day: Date, now: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
         let is_day = self.months.contains(&day.month())
             && self.days.contains(&day.day())
@@ -116,7 +116,7 @@ impl Times {
 }
 
 impl Field {
-    /// The numbers that it names, ascending; nothing where one of them does not exist.
+    /// Returns the field's numbers in ascending order, or `None` if one is invalid.
     fn numbers(&self, first: i8, last: i8) -> Option<Vec<i8>> {
         let number = |text: &str| text.trim().parse().ok().filter(|number| (first..=last).contains(number));
         let mut numbers = Vec::new();
@@ -146,7 +146,7 @@ impl From<Said> for Field {
     }
 }
 
-/// So far a schedule is looked ahead: 29 February is a Monday every 28 years, and later around a year such as 2100.
+/// Number of days searched ahead. 29 February is a Monday every 28 years, and less often around years such as 2100.
 const MOST_DAYS: u32 = 41 * 366;
 
 #[cfg(test)]
@@ -154,7 +154,7 @@ const MOST_DAYS: u32 = 41 * 366;
 mod tests {
     use super::*;
 
-    /// The moment after 10 o'clock on Monday 21 December 2026 in Shanghai.
+    /// Returns the next scheduled time after 10:00 on Monday 21 December 2026 in Shanghai.
     fn next(schedule: &str) -> Option<String> {
         let schedule: Schedule = serde_json::from_str(schedule).expect("a schedule");
         let zone = TimeZone::fixed(jiff::tz::offset(8));

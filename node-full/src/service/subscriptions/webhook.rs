@@ -18,13 +18,13 @@ pub(super) struct Webhook {
 /// The reason why a document was not delivered.
 #[derive(Debug)]
 pub(super) enum DeliveryError {
-    /// The node could not prepare it.
+    /// The node could not prepare the document.
     Fault(Fault),
-    /// The receiver did not answer.
+    /// The receiver did not respond.
     Transport(Box<ureq::Error>),
-    /// The receiver answered 413.
+    /// The receiver responded with 413.
     TooLarge,
-    /// The receiver answered with another status outside 2xx.
+    /// The receiver responded with another status outside 2xx.
     Status(StatusCode),
 }
 
@@ -37,7 +37,8 @@ impl Webhook {
     /// Sends a document. Only a 2xx status is a success.
     pub(super) fn post(&self, document: &str) -> Result<(), DeliveryError> {
         match self.send(document, false) {
-            // A server may answer 413 and close before it has read the body. Its answer arrives only if the client asks first.
+            // A server may respond with 413 and close before reading the body. Retry with `Expect: 100-continue` to
+            // receive that response.
             Err(error) if error.is_disconnect() => self.send(document, true),
             result => result,
         }

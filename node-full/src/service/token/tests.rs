@@ -1,4 +1,4 @@
-//! Every trick with a token that is known to have worked somewhere, refused here.
+//! Tests that known JWT attacks are rejected.
 
 #![expect(clippy::expect_used, reason = "tests")]
 
@@ -41,7 +41,7 @@ fn with(change: impl FnOnce(&mut Claims)) -> &'static str {
     code(&issuer().sign(&claims).expect("signed"))
 }
 
-/// A token whose header was chosen by somebody else, signed over with the right key all the same.
+/// Checks a token that has a custom header but is signed with the correct key.
 fn with_header(header: &Value) -> &'static str {
     let message = format!("{}.{}", part(header).expect("JSON"), part(&claims()).expect("JSON"));
     let signature = issuer().key.sign(message.as_bytes());

@@ -1,4 +1,4 @@
-//! The engine's view of a sealed file: plain pages.
+//! The `redb` storage backend, which presents an encrypted file as plaintext pages.
 
 use super::{
     file_header::{FileHeader, HEADER_BYTES},
@@ -18,7 +18,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-/// A disk whose pages are sealed.
+/// A disk whose pages are encrypted and authenticated.
 #[derive(Debug)]
 pub(crate) struct SealedDisk {
     disk: Arc<dyn Disk>,
@@ -29,7 +29,7 @@ pub(crate) struct SealedDisk {
 }
 
 impl SealedDisk {
-    /// Seals a new, empty disk.
+    /// Initializes encryption on an empty disk.
     pub(crate) fn create(disk: Arc<dyn Disk>, header: &FileHeader, key: &StoreKey) -> Result<Self, StoreError> {
         let cipher = Arc::new(header.unwrap(key)?);
         disk.set_len(PAGES_AT_BYTES)?;
@@ -39,7 +39,7 @@ impl SealedDisk {
         Ok(Self::start(disk, cipher, page_zero))
     }
 
-    /// Opens a disk that was sealed under `key`.
+    /// Opens a disk that was encrypted with `key`.
     pub(crate) fn open(disk: Arc<dyn Disk>, header: &FileHeader, key: &StoreKey) -> Result<Self, StoreError> {
         let cipher = Arc::new(header.unwrap(key)?);
         if disk.len_bytes()? < PAGES_AT_BYTES {
@@ -55,7 +55,7 @@ impl SealedDisk {
         Self { disk, cipher, writer, page_zero: Mutex::new(page_zero), health: Arc::default() }
     }
 
-    /// What is known of damage.
+    /// Returns the tracker of damaged pages.
     pub(crate) fn health(&self) -> Arc<Health> {
         Arc::clone(&self.health)
     }
@@ -96,7 +96,7 @@ impl redb::StorageBackend for SealedDisk {
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        // Held, so that no write of page 0 slips in between and is taken for durable.
+        // Hold the lock so that a concurrent write to page 0 is not mistakenly marked as durable.
         let mut page_zero = self.page_zero();
         self.writer.drain()?;
         self.disk.sync()?;
@@ -116,12 +116,12 @@ impl redb::StorageBackend for SealedDisk {
     }
 }
 
-/// The page that begins at `offset`; `None` for one inside page 0.
+/// Returns the index of the page at `offset`, or `None` for an offset within page 0.
 fn page_at(offset: u64) -> Option<u64> {
     (offset >= PAGE_BYTES as u64).then(|| offset / PAGE_BYTES as u64)
 }
 
-/// Where a page other than page 0 lies.
+/// Returns the file offset of a page other than page 0.
 const fn sealed_at(page: u64) -> u64 {
     PAGES_AT_BYTES + (page - 1) * SEALED_BYTES as u64
 }

@@ -1,12 +1,12 @@
-//! The file's first pages: what it is, of which version, and its key, wrapped.
+//! The file header: magic bytes, format version and wrapped file key.
 //!
 //! ```text
 //! file header = "MPRFSTOR" ‖ version u16 ‖ file id 16 ‖ wrapped key 72 ‖ SHA-256 of these ‖ zeros to 4,096
 //! ```
 //!
-//! Two copies, so that a rotten bit does not take the whole file with it. The checksum tells a
-//! damaged header from a wrong key; the version stands in the clear, so that an older program can
-//! say that it is older.
+//! The header is stored twice so that one flipped bit cannot make the whole file unreadable. The checksum distinguishes
+//! a damaged header from a wrong key. The version is unencrypted so that an older program can report that it is too
+//! old.
 
 use super::{
     key::{StoreKey, fill_random},
@@ -31,7 +31,7 @@ pub(crate) struct FileHeader {
 }
 
 impl FileHeader {
-    /// The header of a new file, with a new key for its pages.
+    /// Builds the header of a new file, with a fresh page key.
     pub(crate) fn generate(version: StoreVersion, key: &StoreKey) -> Result<Self, StoreError> {
         let mut file_id = [0; 16];
         fill_random(&mut file_id)?;
@@ -48,7 +48,7 @@ impl FileHeader {
         Ok(disk.sync()?)
     }
 
-    /// Reads the first copy that is whole.
+    /// Reads the first intact copy.
     pub(crate) fn read(disk: &dyn Disk) -> Result<Self, StoreError> {
         let first = Self::read_copy(disk, 0);
         if first.is_ok() { first } else { Self::read_copy(disk, HEADER_BYTES).or(first) }
@@ -73,7 +73,7 @@ impl FileHeader {
         Ok(Self { version, file_id: *file_id, wrapped_key: wrapped_key.to_vec() })
     }
 
-    /// What opens the file's pages, if `key` is the store's.
+    /// Unwraps the page key with the store key and returns the page cipher.
     pub(super) fn unwrap(&self, key: &StoreKey) -> Result<Cipher, StoreError> {
         let mut page_key = StoreKey::new([0; 32]);
         let opened = Cipher::new(key, self.file_id).open(Place::FileKey, &self.wrapped_key, page_key.bytes_mut());

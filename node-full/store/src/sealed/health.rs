@@ -1,7 +1,7 @@
-//! Which page was found damaged first.
+//! Tracks the first damaged page.
 //!
-//! After one failed read the engine refuses everything with an error of its own; the cause is kept
-//! here, so that every refusal can name it.
+//! After one failed read, the engine fails every operation with a generic error. The original cause is recorded here so
+//! that later errors can report it.
 
 use crate::{
     error::{Fault, PageIndex, StoreError},
@@ -9,18 +9,18 @@ use crate::{
 };
 use std::{error::Error, fmt, io, sync::OnceLock};
 
-/// The first damage of an open store.
+/// The first damaged page found in an open store.
 #[derive(Debug, Default)]
 pub(crate) struct Health(OnceLock<PageIndex>);
 
 impl Health {
-    /// Notes a damaged page, and gives the error that the engine passes on.
+    /// Records a damaged page and returns the error for the engine to propagate.
     pub(super) fn damaged(&self, page: PageIndex) -> io::Error {
         let _ = self.0.set(page);
         io::Error::new(io::ErrorKind::InvalidData, Damage(page))
     }
 
-    /// The error for what the engine said when it was asked for `record`.
+    /// Converts an engine error that occurred while accessing `record` into a store error.
     pub(crate) fn blame(&self, error: impl Into<redb::Error>, record: Record) -> StoreError {
         match error.into() {
             redb::Error::Io(error) => match error.get_ref().and_then(|inner| inner.downcast_ref::<Damage>()) {
@@ -34,13 +34,13 @@ impl Health {
         }
     }
 
-    /// The damage that stopped the store, as far as it is known.
+    /// Returns the damage that stopped the store, if known.
     fn cause(&self, record: Record) -> StoreError {
         self.0.get().map_or(StoreError::Stopped, |page| StoreError::damaged(record, Fault::Page(*page)))
     }
 }
 
-/// A page that does not authenticate, on its way through the engine.
+/// A page authentication failure, passed through the engine inside an I/O error.
 #[derive(Debug)]
 struct Damage(PageIndex);
 

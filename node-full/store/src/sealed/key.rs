@@ -4,27 +4,26 @@ use crate::error::StoreError;
 use std::{fmt, io};
 use zeroize::Zeroize;
 
-/// The key that opens a store: 32 random bytes, kept outside it.
+/// The key that opens a store: 32 random bytes, stored separately from it.
 ///
-/// It wraps the key of each file, so that a backup has a file key of its own. It is wiped from memory
-/// when it is dropped, and never printed.
+/// It wraps a per-file key, so each backup has its own file key. It is zeroized on drop and never printed.
 #[derive(Clone)]
 pub struct StoreKey([u8; 32]);
 
 impl StoreKey {
-    /// A key that was kept.
+    /// Creates a key from previously saved bytes.
     pub const fn new(bytes: [u8; 32]) -> Self {
         Self(bytes)
     }
 
-    /// A new key from the system's randomness.
+    /// Generates a key with the operating system's random number generator.
     pub fn generate() -> Result<Self, StoreError> {
         let mut bytes = [0; 32];
         fill_random(&mut bytes)?;
         Ok(Self(bytes))
     }
 
-    /// The 32 bytes, to be kept.
+    /// Returns the key bytes so that they can be saved.
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
@@ -46,7 +45,7 @@ impl fmt::Debug for StoreKey {
     }
 }
 
-/// Fills `bytes` from the system's randomness.
+/// Fills `bytes` from the operating system's random number generator.
 pub(super) fn fill_random(bytes: &mut [u8]) -> io::Result<()> {
     getrandom::fill(bytes).map_err(|error| io::Error::other(error.to_string()))
 }

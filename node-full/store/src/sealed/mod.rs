@@ -1,4 +1,4 @@
-//! The file: pages sealed one by one, under a key that the store key wraps.
+//! The encrypted file format. Each page is encrypted separately with a file key that the store key wraps.
 //!
 //! ```text
 //! file = file header, twice (4,096 bytes each)
@@ -7,12 +7,12 @@
 //! page = nonce 24 ‖ XChaCha20-Poly1305(4,096 bytes) ‖ tag 16
 //! ```
 //!
-//! A page's associated data is the file's id and the page's place, so that no page can stand for
-//! another. The engine writes a page only where nothing that counts lies, page 0 excepted: that one
-//! says where all others begin, is rewritten in place, and the engine relies on a sector being
-//! written whole. A sealed page is longer than a sector, so page 0 has two slots: a write goes to
-//! the slot that was not made durable last, and a torn one leaves the other. Each slot is written
-//! twice, so that a bit that rots later is told from a torn write.
+//! A page's associated data is the file ID and the page's position, so pages cannot be swapped.
+//!
+//! The engine never overwrites live pages, except for page 0, which locates all other pages. It rewrites page 0 in
+//! place and relies on sector writes being atomic. An encrypted page is larger than a sector, so page 0 has two slots.
+//! Writes go to the slot that was not synced last, so a torn write leaves the other intact. Each slot holds two copies,
+//! so that later bit rot can be distinguished from a torn write.
 
 mod backend;
 mod file_header;

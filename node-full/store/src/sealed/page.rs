@@ -1,4 +1,4 @@
-//! One sealed page.
+//! Encryption of a single page.
 
 use super::key::{StoreKey, fill_random};
 use chacha20poly1305::{AeadInOut, KeyInit, XChaCha20Poly1305, aead::inout::InOutBuf};
@@ -15,7 +15,7 @@ pub(super) const SEALED_BYTES: usize = NONCE_BYTES + PAGE_BYTES + TAG_BYTES;
 
 const TAG_BYTES: usize = 16;
 
-/// Which page it is: associated data of the seal.
+/// The position of a page, used as associated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
     /// The key of the file.
@@ -26,7 +26,7 @@ pub(super) enum Place {
     Page(u64),
 }
 
-/// What seals and opens the pages of one file.
+/// The cipher that encrypts and decrypts the pages of one file.
 pub(super) struct Cipher {
     aead: XChaCha20Poly1305,
     file_id: [u8; 16],
@@ -37,7 +37,7 @@ impl Cipher {
         Self { aead: XChaCha20Poly1305::new(key.as_bytes().into()), file_id }
     }
 
-    /// Seals `plain` into `out`, which is longer by nonce and tag; the nonce stands in `out` already.
+    /// Encrypts `plain` into `out`, which must already start with the nonce and have room for the tag.
     pub(super) fn seal(&self, place: Place, plain: &[u8], out: &mut [u8]) -> io::Result<()> {
         let (nonce, text) = out.split_first_chunk_mut::<NONCE_BYTES>().ok_or_else(short)?;
         let (text, tag_out) = text.split_last_chunk_mut::<TAG_BYTES>().ok_or_else(short)?;
@@ -47,7 +47,7 @@ impl Cipher {
         Ok(())
     }
 
-    /// Opens `sealed` into `out`; `false` if it was not sealed by this cipher for this place.
+    /// Decrypts `sealed` into `out`. Returns false if it was not encrypted by this cipher for this position.
     pub(super) fn open(&self, place: Place, sealed: &[u8], out: &mut [u8]) -> bool {
         let Some((nonce, text)) = sealed.split_first_chunk::<NONCE_BYTES>() else { return false };
         let Some((text, tag)) = text.split_last_chunk::<TAG_BYTES>() else { return false };
@@ -55,7 +55,7 @@ impl Cipher {
         self.aead.decrypt_inout_detached(nonce.into(), &self.bound_to(place), buffer, tag.into()).is_ok()
     }
 
-    /// Seals one text with a fresh nonce.
+    /// Encrypts one message with a fresh nonce.
     pub(super) fn seal_one(&self, place: Place, plain: &[u8]) -> io::Result<Vec<u8>> {
         let mut out = vec![0; NONCE_BYTES + plain.len() + TAG_BYTES];
         fill_random(out.get_mut(..NONCE_BYTES).unwrap_or_default())?;

@@ -1,4 +1,4 @@
-//! Page 0: where the engine's trees begin.
+//! Page 0, which holds the roots of the engine's trees.
 //!
 //! ```text
 //! slot = two copies of sealed(sequence u64 ‖ the first 4,088 bytes of page 0)
@@ -11,7 +11,7 @@ use std::io;
 /// Length of both slots together, in bytes.
 pub(super) const SLOTS_BYTES: u64 = 4 * SEALED_BYTES as u64;
 
-/// Page 0 as it was written last.
+/// The most recently written contents of page 0.
 #[derive(Debug)]
 pub(super) struct PageZero {
     sequence: u64,
@@ -22,12 +22,12 @@ pub(super) struct PageZero {
 }
 
 impl PageZero {
-    /// Page 0 of a file that has none yet.
+    /// Creates an empty page 0 for a new file.
     pub(super) fn blank() -> Self {
         Self { sequence: 0, slot: 0, pending: false, page: vec![0; PAGE_BYTES - 8] }
     }
 
-    /// Reads the newest of the copies that are whole; `None` if none is.
+    /// Reads the newest intact copy. Returns `None` if all copies are damaged.
     pub(super) fn read(disk: &dyn Disk, cipher: &Cipher, at_bytes: u64) -> io::Result<Option<Self>> {
         let mut newest: Option<Self> = None;
         for copy in 0..4_u8 {
@@ -53,7 +53,7 @@ impl PageZero {
         Some(())
     }
 
-    /// Writes into page 0, and both copies of the slot that is not the durable one.
+    /// Updates page 0 and writes both copies of the slot that was not synced last.
     pub(super) fn put(
         &mut self,
         disk: &dyn Disk,
@@ -79,7 +79,7 @@ impl PageZero {
         Ok(())
     }
 
-    /// What was written is durable now.
+    /// Marks the current slot as durable.
     pub(super) const fn synced(&mut self) {
         self.pending = false;
     }

@@ -1,7 +1,7 @@
-//! Gathers the pages of a commit, then seals and writes them in the order of the file.
+//! Buffers the pages of a commit, then encrypts and writes them in file order.
 //!
-//! The engine hands them over one by one and in no order. Neighbours go in one write here, and two threads share a large
-//! commit. Nothing counts as durable before [`PageWriter::drain`] and a sync.
+//! The engine writes pages one at a time in arbitrary order. This module merges adjacent pages into a single write and
+//! splits large commits across two threads. Nothing is durable until [`PageWriter::drain`] and a sync have completed.
 
 use super::{
     key::fill_random,
@@ -20,7 +20,7 @@ use std::{
 pub(super) struct PageWriter {
     disk: Arc<dyn Disk>,
     cipher: Arc<Cipher>,
-    /// Where a page lies on the disk.
+    /// Maps a page index to its file offset.
     at_bytes: fn(u64) -> u64,
     waiting: Mutex<Waiting>,
 }
@@ -28,7 +28,7 @@ pub(super) struct PageWriter {
 #[derive(Debug, Default)]
 struct Waiting {
     pages: BTreeMap<u64, Vec<u8>>,
-    /// The first refusal of the system; nothing is written after it.
+    /// The first I/O error. Nothing is written after it.
     refused: Option<(io::ErrorKind, String)>,
 }
 
@@ -40,20 +40,20 @@ impl PageWriter {
         Self { disk, cipher, at_bytes, waiting: Mutex::default() }
     }
 
-    /// Takes whole pages from the page `first` on.
+    /// Buffers whole pages, starting at page `first`.
     pub(super) fn write(&self, first: u64, bytes: &[u8]) -> io::Result<()> {
         let mut waiting = self.waiting()?;
         waiting.pages.extend((first..).zip(bytes.chunks(PAGE_BYTES).map(<[u8]>::to_vec)));
         if waiting.pages.len() < MOST_WAITING { Ok(()) } else { self.flush(&mut waiting) }
     }
 
-    /// Makes sure that the disk has the newest bytes of these pages.
+    /// Flushes the buffer if it holds any of these pages, so that a read sees their latest contents.
     pub(super) fn before_reading(&self, pages: Range<u64>) -> io::Result<()> {
         let mut waiting = self.waiting()?;
         if waiting.pages.range(pages).next().is_none() { Ok(()) } else { self.flush(&mut waiting) }
     }
 
-    /// Writes all pages.
+    /// Writes all buffered pages.
     pub(super) fn drain(&self) -> io::Result<()> {
         self.flush(&mut *self.waiting()?)
     }
@@ -100,11 +100,11 @@ impl PageWriter {
     }
 }
 
-/// 32 MiB.
+/// Maximum number of buffered pages (32 MiB).
 const MOST_WAITING: usize = 8_192;
 
-/// What one thread takes at a time.
+/// Number of pages that one thread processes at a time.
 const SHARE_PAGES: usize = 512;
 
-/// The most pages of one write: they fit into a core's cache.
+/// Maximum number of pages per write, chosen to fit in a CPU core's cache.
 const RUN_PAGES: usize = 64;

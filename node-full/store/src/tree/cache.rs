@@ -1,7 +1,7 @@
-//! Nodes that were read lately, with the hashes inside them.
+//! A cache of recently read tree nodes and their intermediate hashes.
 //!
-//! A node is kept under its hash, so that one cache serves every view: the same hash is the same
-//! subtree. What goes in was hashed first and compared with what the node above says.
+//! Nodes are keyed by hash, so one cache serves every view: equal hashes mean equal subtrees. Each node is verified
+//! against the hash in its parent before it is cached.
 
 use super::{
     key::NodeKey,
@@ -15,7 +15,7 @@ use std::{
     sync::{Arc, PoisonError, RwLock},
 };
 
-/// A node with the hashes over its pairs, fours and eights of children.
+/// A node with precomputed hashes over groups of two, four and eight children.
 #[derive(Debug)]
 pub(crate) struct Hashed {
     pub(crate) node: Node,
@@ -25,7 +25,7 @@ pub(crate) struct Hashed {
 }
 
 impl Hashed {
-    /// Hashes a node, and compares it with what is said of it.
+    /// Hashes a node and verifies it against `expected`.
     pub(crate) fn new(node: Node, key: &NodeKey, expected: &Summary) -> Result<Self, StoreError> {
         let mut hashed =
             Self { pairs: [NodeHash::EMPTY; 8], fours: [NodeHash::EMPTY; 4], eights: [NodeHash::EMPTY; 2], node };
@@ -39,7 +39,7 @@ impl Hashed {
         if root == expected.hash { Ok(hashed) } else { Err(StoreError::damaged(key.record(), Fault::Contradicts)) }
     }
 
-    /// The hash over some neighbouring children: 1, 2, 4 or 8 of them.
+    /// Returns the hash over 1, 2, 4 or 8 adjacent children.
     pub(crate) fn over(&self, range: &Range<u8>) -> NodeHash {
         let at = |hashes: &[NodeHash]| hashes.get(usize::from(range.start) / range.len().max(1)).copied();
         let hash = match range.len() {
@@ -56,12 +56,12 @@ fn fill(hashes: &mut [NodeHash], below: &[Summary]) {
     hashes.iter_mut().zip(below.chunks(2)).for_each(|(hash, pair)| *hash = combined(pair));
 }
 
-/// The nodes that proofs walked through lately.
+/// The nodes visited by recent proofs.
 #[derive(Debug, Default)]
 pub(crate) struct NodeCache(RwLock<HashMap<NodeHash, Arc<Hashed>>>);
 
 impl NodeCache {
-    /// The node of a hash, from the cache or as `read` gives it.
+    /// Returns the node with this hash, calling `read` on a cache miss.
     pub(crate) fn get(
         &self,
         hash: &NodeHash,
@@ -72,7 +72,7 @@ impl NodeCache {
         }
         let node = Arc::new(read()?);
         let mut nodes = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        // Nodes that later blocks replaced stay until then.
+        // Nodes superseded by later blocks are only evicted here, when the cache is full.
         if nodes.len() >= MAX_NODES {
             nodes.clear();
         }
@@ -81,5 +81,5 @@ impl NodeCache {
     }
 }
 
-/// The most nodes that are kept: 20 MB, those of a million leaves.
+/// Maximum number of cached nodes: about 20 MB, enough for a million leaves.
 const MAX_NODES: usize = 16_384;

@@ -1,4 +1,4 @@
-//! Where a node of the stored tree lies.
+//! Keys that locate nodes in the stored tree.
 
 use crate::record::Record;
 use medproof_core::state::Path;
@@ -7,7 +7,7 @@ use medproof_core::state::Path;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct NodeKey {
     nibbles: u8,
-    /// The prefix, then zeros.
+    /// The prefix, padded with zeros.
     first: Path,
 }
 
@@ -15,12 +15,12 @@ impl NodeKey {
     pub(crate) const ROOT: Self = Self { nibbles: 0, first: Path::new([0; 32]) };
 
     #[cfg(test)]
-    /// The prefix of the first `nibbles` nibbles of `path`.
+    /// Builds the key for the first `nibbles` nibbles of `path`.
     pub(crate) fn above(path: &Path, nibbles: u8) -> Self {
         Self { nibbles, first: path.truncated(usize::from(nibbles) * 4) }
     }
 
-    /// One nibble more.
+    /// Extends the prefix by one nibble.
     pub(crate) fn child(&self, nibble: u8) -> Self {
         let mut bytes = *self.first.as_bytes();
         if let Some(byte) = bytes.get_mut(usize::from(self.nibbles / 2)) {
@@ -29,23 +29,23 @@ impl NodeKey {
         Self { nibbles: self.nibbles + 1, first: Path::new(bytes) }
     }
 
-    /// The nibble of `path` that follows the prefix.
+    /// Returns the nibble of `path` that follows the prefix.
     pub(crate) fn next_nibble(&self, path: &Path) -> u8 {
         let byte = path.as_bytes().get(usize::from(self.nibbles / 2)).copied().unwrap_or_default();
         if self.nibbles.is_multiple_of(2) { byte >> 4 } else { byte & 0x0f }
     }
 
-    /// Length of the prefix, in bits.
+    /// Returns the length of the prefix, in bits.
     pub(crate) fn depth(&self) -> usize {
         usize::from(self.nibbles) * 4
     }
 
-    /// The lowest path below.
+    /// Returns the lowest path with this prefix.
     pub(crate) const fn first(&self) -> &Path {
         &self.first
     }
 
-    /// The highest path below.
+    /// Returns the highest path with this prefix.
     pub(crate) fn last(&self) -> Path {
         let mut bytes = *self.first.as_bytes();
         for (index, byte) in bytes.iter_mut().enumerate() {
@@ -55,14 +55,14 @@ impl NodeKey {
         Path::new(bytes)
     }
 
-    /// The row's key.
+    /// Encodes the row key.
     pub(crate) fn to_bytes(self) -> Vec<u8> {
         let prefix = self.first.as_bytes().iter().take(usize::from(self.nibbles).div_ceil(2));
         std::iter::once(&self.nibbles).chain(prefix).copied().collect()
     }
 
     #[cfg(test)]
-    /// Reads a row's key.
+    /// Decodes a row key.
     pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (nibbles, prefix) = bytes.split_first()?;
         let mut path = [0; 32];
@@ -71,7 +71,7 @@ impl NodeKey {
         (key.to_bytes() == bytes).then_some(key)
     }
 
-    /// The node's name in messages.
+    /// Returns the record that identifies this node in errors.
     pub(crate) fn record(&self) -> Record {
         Record::Node { path: self.first, depth_bits: u16::from(self.nibbles) * 4 }
     }

@@ -1,8 +1,8 @@
-//! The state tree on disk: root rule of core, a row for every sixteenth of it that is large.
+//! The on-disk state tree. It is hashed as in core, but stores rows only for large subtrees.
 //!
-//! A node's row covers four levels: the hash and the number of leaves of each of its 16 children.
-//! There is one for every prefix of whole nibbles with more than 32 leaves below it; a smaller
-//! subtree is a *bucket*, recomputed from one scan of its leaves. A million leaves have 4,400 rows.
+//! A node row covers four tree levels and holds the hash and leaf count of each of its 16 children. A row exists for
+//! every nibble-aligned prefix with more than 32 leaves. A smaller subtree is a *bucket*, which is recomputed from one
+//! scan of its leaves. A million leaves need 4,400 rows.
 //!
 //! ```text
 //! row = bitmap u16 (child 0 is the most significant bit) ‖ per child: hash 32 ‖ leaves u64
@@ -26,7 +26,7 @@ pub use stage::Staged;
 pub(crate) use stage::{stage, stage_on};
 pub(crate) use subtree::Part;
 
-/// A subtree in short, from its row or, where it is a bucket, its leaves.
+/// Recomputes a subtree's summary from its row or, for a bucket, from its leaves.
 pub(crate) fn recomputed(tree: &dyn TreeRead, key: &NodeKey, leaves: u64) -> Result<Summary, StoreError> {
     if leaves > BUCKET_LEAVES {
         return Ok(tree.node(key)?.summary());
@@ -36,5 +36,5 @@ pub(crate) fn recomputed(tree: &dyn TreeRead, key: &NodeKey, leaves: u64) -> Res
     Ok(Summary { hash: complete_root(&hashed, key.depth()), leaves: hashed.len() as u64 })
 }
 
-/// The most leaves of a bucket.
+/// Maximum number of leaves in a bucket.
 pub(crate) const BUCKET_LEAVES: u64 = 32;

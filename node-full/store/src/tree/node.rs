@@ -2,7 +2,7 @@
 
 use medproof_core::state::{NodeHash, Path, ValueHash};
 
-/// A subtree in short.
+/// The hash and leaf count of a subtree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Summary {
     pub(crate) hash: NodeHash,
@@ -12,7 +12,7 @@ pub(crate) struct Summary {
 impl Summary {
     pub(crate) const EMPTY: Self = Self { hash: NodeHash::EMPTY, leaves: 0 };
 
-    /// Its 40 bytes.
+    /// Encodes the summary as 40 bytes.
     pub(crate) fn to_bytes(self) -> [u8; SUMMARY_BYTES] {
         let mut bytes = [0; SUMMARY_BYTES];
         let (hash, leaves) = bytes.split_at_mut(32);
@@ -21,7 +21,7 @@ impl Summary {
         bytes
     }
 
-    /// Reads 40 bytes.
+    /// Decodes a 40-byte summary.
     pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (hash, leaves) = bytes.split_first_chunk()?;
         let hash = NodeHash::from_bytes(*hash);
@@ -30,19 +30,19 @@ impl Summary {
     }
 }
 
-/// The 16 subtrees below a prefix, one nibble further.
+/// The summaries of the 16 subtrees one nibble below a prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Node(pub(crate) [Summary; 16]);
 
 impl Node {
     pub(crate) const EMPTY: Self = Self([Summary::EMPTY; 16]);
 
-    /// The node in short, with its root at the node's own depth.
+    /// Returns the node's summary, hashed at the node's own depth.
     pub(crate) fn summary(&self) -> Summary {
         Summary { hash: combined(&self.0), leaves: self.0.iter().map(|child| child.leaves).sum() }
     }
 
-    /// The row.
+    /// Encodes the node as a row value.
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         let present = |child: &&Summary| child.leaves > 0;
         let bitmap = self.0.iter().fold(0_u16, |bitmap, child| bitmap << 1 | u16::from(child.leaves > 0));
@@ -52,7 +52,7 @@ impl Node {
         bytes
     }
 
-    /// Reads a row.
+    /// Decodes a row value.
     pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (bitmap, children) = bytes.split_first_chunk()?;
         let bitmap = u16::from_be_bytes(*bitmap);
@@ -67,7 +67,7 @@ impl Node {
     }
 }
 
-/// The hash over neighbouring subtrees, a power of two of them: the root rule of core, upwards.
+/// Hashes adjacent subtrees using core's root rule. Their count must be a power of two.
 pub(crate) fn combined(children: &[Summary]) -> NodeHash {
     match children {
         [] => NodeHash::EMPTY,
@@ -89,7 +89,7 @@ fn combine(left: NodeHash, right: NodeHash) -> NodeHash {
     }
 }
 
-/// The hash of a leaf.
+/// Returns the hash of a leaf.
 pub(crate) fn leaf_hash(path: &Path, value: &[u8]) -> NodeHash {
     NodeHash::leaf(path, &ValueHash::of(value))
 }

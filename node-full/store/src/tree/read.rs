@@ -1,4 +1,4 @@
-//! Reading a stored tree, and one with staged changes on top.
+//! Read access to a stored tree, optionally with staged changes on top.
 
 use super::{
     cache::Hashed,
@@ -13,20 +13,20 @@ use std::sync::Arc;
 /// A leaf with its value.
 pub(crate) type LeafRow = (Path, Vec<u8>);
 
-/// Where nodes and leaves of one state of the tree are read.
+/// Read access to the nodes and leaves of one version of the tree.
 pub(crate) trait TreeRead: Sync {
-    /// The whole tree in short.
+    /// Returns the summary of the whole tree.
     fn root(&self) -> Summary;
 
-    /// The row of a subtree with more than 32 leaves.
+    /// Returns the node row of a subtree with more than 32 leaves.
     fn node(&self, key: &NodeKey) -> Result<Node, StoreError>;
 
-    /// As [`node`](Self::node), hashed and compared with what is said of it.
+    /// Like [`node`](Self::node), but hashes the node and verifies it against `expected`.
     fn hashed(&self, key: &NodeKey, expected: &Summary) -> Result<Arc<Hashed>, StoreError> {
         Hashed::new(self.node(key)?, key, expected).map(Arc::new)
     }
 
-    /// The leaves below a prefix, ascending.
+    /// Returns the leaves under a prefix, in ascending order.
     fn leaves(&self, key: &NodeKey) -> Result<Vec<LeafRow>, StoreError>;
 }
 

@@ -1,4 +1,4 @@
-//! The state after a block, computed without writing it.
+//! Computes the state after a block without writing it.
 
 use super::{
     BUCKET_LEAVES,
@@ -10,9 +10,9 @@ use crate::error::{BlockFault, StoreError};
 use medproof_core::state::{MAX_VALUE_BYTES, NodeHash, Path, complete_root};
 use std::{collections::BTreeMap, thread};
 
-/// Changes of leaves with what they do to the tree.
+/// Leaf changes and the tree updates that result from them.
 ///
-/// It names the state that it was computed from, and can be committed on no other.
+/// The changes record their base state and can only be committed on top of that state.
 #[derive(Clone, Debug)]
 pub struct Staged {
     pub(crate) base: Summary,
@@ -22,23 +22,23 @@ pub struct Staged {
 }
 
 impl Staged {
-    /// The state root after the changes.
+    /// Returns the state root after the changes.
     pub const fn state_root(&self) -> NodeHash {
         self.root.hash
     }
 
-    /// Number of leaves after the changes.
+    /// Returns the number of leaves after the changes.
     pub const fn leaf_count(&self) -> u64 {
         self.root.leaves
     }
 
-    /// The value that the changes give a leaf: `Some(None)` where they remove it.
+    /// Returns a leaf's new value: `Some(None)` if it is removed, or `None` if it is unchanged.
     pub fn change(&self, path: &Path) -> Option<Option<&[u8]>> {
         self.leaves.get(path).map(Option::as_deref)
     }
 }
 
-/// Computes the state that `changes` lead to from that of `tree`; `None` removes a leaf.
+/// Computes the state that results from applying `changes` to `tree`. A `None` value removes a leaf.
 pub(crate) fn stage(tree: &dyn TreeRead, changes: &BTreeMap<Path, Option<Vec<u8>>>) -> Result<Staged, StoreError> {
     let fits = |value: &Vec<u8>| (1..=MAX_VALUE_BYTES).contains(&value.len());
     if !changes.values().flatten().all(fits) {
@@ -50,7 +50,7 @@ pub(crate) fn stage(tree: &dyn TreeRead, changes: &BTreeMap<Path, Option<Vec<u8>
     Ok(Staged { base, root, leaves: changes.clone(), nodes: writes.into_iter().collect() })
 }
 
-/// As [`stage`], from the state of `tree` with `below` staged on it, the oldest first.
+/// Like [`stage`], but first applies the staged changes in `below` to `tree`, oldest first.
 pub(crate) fn stage_on(
     tree: &dyn TreeRead,
     below: &[&Staged],
@@ -66,7 +66,7 @@ pub(crate) fn stage_on(
 /// A leaf's path and its new value, if it has one.
 type Change<'a> = (&'a Path, Option<&'a [u8]>);
 
-/// Rows to be written, or removed.
+/// Node rows to write or remove.
 type Writes = Vec<(NodeKey, Option<Node>)>;
 
 #[derive(Clone, Copy)]
@@ -130,7 +130,7 @@ impl Update<'_> {
 /// The changes below one child.
 type Job<'a, 'b> = (u8, &'a [Change<'b>]);
 
-/// A child's nibble, what became of it, and the rows below.
+/// A child's nibble, its new summary and the row writes below it.
 type Done = (u8, Summary, Writes);
 
 fn jobs<'a, 'b>(key: NodeKey, changes: &'a [Change<'b>]) -> Vec<Job<'a, 'b>> {
@@ -139,7 +139,7 @@ fn jobs<'a, 'b>(key: NodeKey, changes: &'a [Change<'b>]) -> Vec<Job<'a, 'b>> {
     groups.filter_map(|group| Some((nibble(group.first()?), group))).collect()
 }
 
-/// A bucket's leaves after the changes, hashed.
+/// Applies the changes to a bucket's leaves and hashes the result.
 fn merged(leaves: &[LeafRow], changes: &[Change<'_>]) -> Vec<(Path, NodeHash)> {
     let mut out = Vec::with_capacity(leaves.len() + changes.len());
     let mut leaves = leaves.iter().peekable();
@@ -156,7 +156,7 @@ fn merged(leaves: &[LeafRow], changes: &[Change<'_>]) -> Vec<(Path, NodeHash)> {
     out
 }
 
-/// A subtree of exactly these leaves, with the rows that it needs.
+/// Builds a subtree from these leaves and returns its summary and node rows.
 fn grown(key: NodeKey, leaves: &[(Path, NodeHash)]) -> (Summary, Writes) {
     let count = leaves.len() as u64;
     if count <= BUCKET_LEAVES {
@@ -177,5 +177,5 @@ fn grown(key: NodeKey, leaves: &[(Path, NodeHash)]) -> (Summary, Writes) {
     (summary, writes)
 }
 
-/// From so many changes on, a second thread is worth its start.
+/// Minimum number of changes for which a second thread pays off.
 const PARALLEL_CHANGES: usize = 512;

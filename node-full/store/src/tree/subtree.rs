@@ -1,4 +1,4 @@
-//! The stored tree as core's prover walks it.
+//! Adapts the stored tree to core's prover.
 
 use super::{
     BUCKET_LEAVES,
@@ -13,7 +13,7 @@ use std::{ops::Range, sync::Arc};
 
 /// Part of a stored tree, with at least one leaf.
 pub(crate) enum Part<'a> {
-    /// Everything below a prefix of whole nibbles; nothing of it is read yet.
+    /// The whole subtree under a nibble-aligned prefix, not yet loaded.
     Below { tree: &'a dyn TreeRead, key: NodeKey, summary: Summary },
     /// Two, four or eight neighbouring children of a row.
     Children { tree: &'a dyn TreeRead, key: NodeKey, node: Arc<Hashed>, range: Range<u8> },
@@ -22,7 +22,7 @@ pub(crate) enum Part<'a> {
 }
 
 impl<'a> Part<'a> {
-    /// The whole tree; `None` if it has no leaf.
+    /// Returns the whole tree, or `None` if it is empty.
     pub(crate) fn whole(tree: &'a dyn TreeRead) -> Option<Self> {
         let summary = tree.root();
         (summary.leaves > 0).then_some(Self::Below { tree, key: NodeKey::ROOT, summary })
@@ -37,7 +37,7 @@ impl<'a> Part<'a> {
         Some(Self::Children { tree, key, node: Arc::clone(node), range })
     }
 
-    /// The first leaves of parts that follow each other.
+    /// Collects up to `limit` leaves from consecutive parts.
     fn first_leaves(parts: impl IntoIterator<Item = Self>, limit: usize) -> Result<Vec<LeafRow>, StoreError> {
         let mut leaves = Vec::new();
         for part in parts {
@@ -105,7 +105,7 @@ impl Subtree for Part<'_> {
     }
 }
 
-/// The halves of some leaves of a bucket; `None` for a single one.
+/// Splits a range of bucket leaves at bit `depth`. Returns `None` for a single leaf.
 fn split<'a>(leaves: &Arc<[LeafRow]>, range: Range<usize>, depth: usize) -> Option<Fork<Part<'a>>> {
     if range.len() < 2 {
         return None;

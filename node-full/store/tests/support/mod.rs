@@ -1,4 +1,4 @@
-//! A chain of one validator, with core's trees in memory beside the store.
+//! A single-validator test chain that mirrors the store in core's in-memory trees.
 
 #![allow(
     dead_code,
@@ -30,7 +30,7 @@ pub fn key() -> StoreKey {
     StoreKey::new([7; 32])
 }
 
-/// A seeded stream of numbers (SplitMix64).
+/// A seeded random number generator (SplitMix64).
 #[derive(Clone)]
 pub struct Rng(pub u64);
 
@@ -53,7 +53,7 @@ impl Rng {
         Path::new(bytes)
     }
 
-    /// A path of a product's pack: the first 32 bits are one of `products`.
+    /// Returns a random pack path whose first 32 bits identify one of `products` products.
     pub fn pack(&mut self, products: u64) -> Path {
         let mut bytes = *self.path().as_bytes();
         let product = sha256(&self.below(products).to_be_bytes());
@@ -67,7 +67,7 @@ impl Rng {
     }
 }
 
-/// A chain in memory that makes the blocks and knows what the store should answer.
+/// An in-memory chain that builds blocks and provides the expected results for the store.
 pub struct Chain {
     pub signer: SigningKey,
     pub set: ValidatorSet,
@@ -92,7 +92,7 @@ impl Chain {
         }
     }
 
-    /// The next block, taken into memory; `next` is the key that signs from the block after on.
+    /// Builds the next block and applies it in memory. `next` is the key that signs the following blocks.
     pub fn block(
         &mut self,
         store: &Store,
@@ -134,7 +134,7 @@ impl Chain {
         block
     }
 
-    /// The chain that a store holds.
+    /// Rebuilds the chain from a store.
     pub fn resume(view: &View) -> Self {
         let mut chain = Self::new();
         let leaves = view.leaves_from(&Path::new([0; 32]), usize::MAX).unwrap();
@@ -150,7 +150,7 @@ impl Chain {
         chain
     }
 
-    /// Makes and commits the next block.
+    /// Builds and commits the next block.
     pub fn commit(&mut self, store: &Store, changes: LeafChanges, events: u64) -> View {
         let block = self.block(store, changes, events, Vec::new(), None);
         store.commit(&block).unwrap()
@@ -172,7 +172,7 @@ pub fn certify(signer: &SigningKey, header: &Header) -> Certificate {
     Certificate::new(header.height(), 0, header.hash(), Signers::new(1, &[(0, signature)]).unwrap())
 }
 
-/// An event that says which it is, with its entry. Nobody checks its signature here.
+/// Builds a uniquely labelled event and its log entry. The signature is a dummy.
 pub fn logged(height: u64, number: u64) -> LoggedEvent {
     let body = format!("serial {height}.{number} {MARKER}").into_bytes();
     let head = EventHead {
@@ -193,7 +193,7 @@ pub fn logged(height: u64, number: u64) -> LoggedEvent {
     LoggedEvent { event: event.to_bytes(), entry: event.log_entry().to_wire() }
 }
 
-/// Some writes and, where there are leaves, some removals.
+/// Generates random writes, and removals of existing leaves.
 pub fn changes(rng: &mut Rng, known: &mut Vec<Path>, writes: u64, removals: u64) -> LeafChanges {
     let mut changes = LeafChanges::new();
     for _ in 0..removals.min(known.len() as u64) {
@@ -211,5 +211,5 @@ pub fn changes(rng: &mut Rng, known: &mut Vec<Path>, writes: u64, removals: u64)
     changes
 }
 
-/// Text that stands in every event, to be looked for on the disk.
+/// Text included in every event, so that tests can search the file for plaintext.
 pub const MARKER: &str = "plain as day";

@@ -1,4 +1,4 @@
-//! The verdict of a saved proof: `check ANCHOR PROOF CODE`.
+//! Prints the verdict of a saved proof: `check ANCHOR PROOF CODE`.
 
 use medproof_core::plain::{Client, Policy};
 use std::{env, error::Error, fs, time::SystemTime};

@@ -1,4 +1,4 @@
-//! One encoding per value: what is encoded is read again, and nothing else is read.
+//! Tests that every value round-trips and that only its canonical encoding is accepted.
 
 use super::*;
 use crate::engine::codec::{decode, encode};
@@ -98,7 +98,7 @@ fn peer() -> impl Strategy<Value = PeerId> {
         .prop_map(|key| PeerId::from_bytes(&[&[0, 36, 8, 1, 18, 32], &key[..]].concat()).expect("an identity hash"))
 }
 
-/// Reads again, and refuses one byte more, and every byte less.
+/// Checks that a value round-trips and that extended or truncated encodings are rejected.
 fn check<T: Encoded + PartialEq + std::fmt::Debug>(value: &T) {
     let bytes = encode(value);
     assert_eq!(decode::<T>(&bytes).as_ref(), Ok(value));
@@ -108,7 +108,7 @@ fn check<T: Encoded + PartialEq + std::fmt::Debug>(value: &T) {
     }
 }
 
-/// Whatever bytes are read are written so again.
+/// Checks that any bytes that decode are re-encoded identically.
 fn canonical<T: Encoded>(bytes: &[u8]) {
     if let Ok(value) = decode::<T>(bytes) {
         assert_eq!(&encode(&value)[..], bytes);
@@ -168,7 +168,7 @@ fn a_round_that_cores_messages_cannot_hold_is_refused() {
         assert_eq!(decode::<Round>(&round.to_be_bytes()), Err(DecodeError::Value));
     }
     assert_eq!(decode::<Round>(&(-1_i32).to_be_bytes()), Ok(Round::Nil));
-    // The engine's timeouts panic for a vote in no round.
+    // The engine's timeouts panic on a vote with a nil round.
     let vote = Vote {
         kind: VoteType::Prevote,
         height: BlockHeight(1),

@@ -10,7 +10,7 @@ use jsonwebtoken::{
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-/// The provider's published keys. Each is parsed by itself, so that one of an unknown kind does not hide the others.
+/// The provider's published keys. Each is parsed separately, so that an unknown key type does not hide the others.
 #[derive(Deserialize)]
 pub(super) struct KeySet {
     keys: Vec<Value>,
