@@ -34,12 +34,12 @@ fn main() -> io::Result<()> {
 }
 
 /// Collects the non-hidden files under `folder`, sorted by name.
-fn add(files: &mut Vec<(String, PathBuf)>, folder: &Path, below: &str) -> io::Result<()> {
+fn add(files: &mut Vec<(String, PathBuf)>, folder: &Path, prefix: &str) -> io::Result<()> {
     println!("cargo::rerun-if-changed={}", folder.display());
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
     entries.sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
-        let (path, name) = (entry.path(), format!("{below}{}", entry.file_name().to_string_lossy()));
+        let (path, name) = (entry.path(), format!("{prefix}{}", entry.file_name().to_string_lossy()));
         if entry.file_name().to_string_lossy().starts_with('.') {
             continue;
         }

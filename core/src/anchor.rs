@@ -114,7 +114,7 @@ impl Wire for Anchor {
         let set = ValidatorSet::read(reader);
         let trusting_period_ms = reader.number(8);
         reader.require(*header.chain_id() == chain_id, DecodeError::Value);
-        reader.sound(())?;
+        reader.check(())?;
         Self::new(name, demo, header, set, trusting_period_ms)
     }
 }
@@ -129,7 +129,7 @@ mod tests {
     use super::*;
     use crate::{
         header::HeaderFields,
-        sample::{fields, other, set},
+        sample::{fields, flip_bit, set},
     };
     use std::{string::ToString, vec::Vec};
 
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_come_back() {
+    fn round_trips() {
         let anchor = anchor("演示 chain", 1_000);
         let bytes = anchor.as_ref().map(Message::to_bytes);
         assert_eq!(bytes.as_deref().map(Anchor::from_bytes), Ok(anchor.clone()));
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_decoder_refuses_cannot_be_made() {
+    fn new_rejects_invalid_fields() {
         let long = "n".repeat(65);
         assert_eq!(anchor("", 1), Err(DecodeError::Bounds));
         assert_eq!(anchor(&long, 1), Err(DecodeError::Bounds));
@@ -175,11 +175,11 @@ mod tests {
     }
 
     #[test]
-    fn header_and_set_belong_together() {
+    fn rejects_mismatched_header_and_set() {
         let set = set(&[1, 2]);
         let fields = fields(&set);
         let make = |header: Header| Anchor::new("a", false, header, set.clone(), 1);
-        let next = HeaderFields { next_set_hash: other(fields.next_set_hash), ..fields.clone() };
+        let next = HeaderFields { next_set_hash: flip_bit(fields.next_set_hash), ..fields.clone() };
         assert_eq!(make(Header::from(&next)), Err(DecodeError::Value));
         let mut newer = fields.to_bytes();
         newer[5] = 1;

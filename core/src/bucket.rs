@@ -62,7 +62,7 @@ impl Wire for Bucket {
             certificate: Certificate::read(reader),
             state: BucketProof::read(reader),
         };
-        reader.sound(bucket)
+        reader.check(bucket)
     }
 }
 

@@ -59,7 +59,7 @@ impl Wire for Bundle {
         for _ in 0..count {
             chains.push((Path::new(reader.array()?), Chain::get(reader)?));
         }
-        reader.sound(Self { proof, product, issuer, chains })
+        reader.check(Self { proof, product, issuer, chains })
     }
 }
 
@@ -75,7 +75,7 @@ pub(crate) fn put_info<T: Message>(info: Option<&T>, out: &mut Vec<u8>) {
 
 pub(crate) fn get_info<T: Message>(reader: &mut Reader<'_>) -> Result<Option<T>, DecodeError> {
     let bytes = reader.vector(2, 0, MAX_INFO_BYTES);
-    reader.sound(())?;
+    reader.check(())?;
     if bytes.is_empty() { Ok(None) } else { T::from_bytes(bytes).map(Some) }
 }
 
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn lengths_are_bounded_and_paid_for() {
+    fn rejects_oversized_and_truncated_lengths() {
         let refused = |bytes: &[u8]| Bundle::from_wire(bytes).err();
         assert_eq!(refused(&[1, 0, 0, 1]), Some(DecodeError::Bounds));
         assert_eq!(refused(&[1, 0, 0, 0]), Some(DecodeError::Truncated));

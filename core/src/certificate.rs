@@ -132,13 +132,13 @@ impl Signers {
         if !(1..=MAX_VALIDATORS).contains(&usize::from(set_len)) {
             return Err(DecodeError::Bounds);
         }
-        if !signatures.is_sorted_by(|a, b| a.0 < b.0) || signatures.last().is_some_and(|(place, _)| *place >= set_len) {
+        if !signatures.is_sorted_by(|a, b| a.0 < b.0) || signatures.last().is_some_and(|(index, _)| *index >= set_len) {
             return Err(DecodeError::Order);
         }
         let mut bitmap = alloc::vec![0; usize::from(set_len).div_ceil(8)];
-        for (place, _) in signatures {
-            if let Some(byte) = bitmap.get_mut(usize::from(place / 8)) {
-                *byte |= 0x80 >> (place % 8);
+        for (index, _) in signatures {
+            if let Some(byte) = bitmap.get_mut(usize::from(index / 8)) {
+                *byte |= 0x80 >> (index % 8);
             }
         }
         Ok(Self { set_len, bitmap, signatures: signatures.iter().map(|(_, signature)| *signature).collect() })
@@ -155,7 +155,7 @@ impl Signers {
     /// Iterates over the signers' indices and signatures in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = (u16, &Signature)> {
         let is_set =
-            |place: &u16| self.bitmap.get(usize::from(place / 8)).is_some_and(|byte| byte & (0x80 >> (place % 8)) != 0);
+            |index: &u16| self.bitmap.get(usize::from(index / 8)).is_some_and(|byte| byte & (0x80 >> (index % 8)) != 0);
         (0..self.set_len).filter(is_set).zip(&self.signatures)
     }
 
@@ -164,7 +164,7 @@ impl Signers {
         if self.set_len != expected {
             return Err(CertificateError::SetLength { expected, found: self.set_len });
         }
-        let power = |(place, _): (u16, _)| set.validators().get(usize::from(place)).map_or(0, |v| u64::from(v.power));
+        let power = |(index, _): (u16, _)| set.validators().get(usize::from(index)).map_or(0, |v| u64::from(v.power));
         let found = self.iter().map(power).sum();
         if set.is_quorum(found) {
             Ok(())
@@ -174,10 +174,10 @@ impl Signers {
     }
 
     fn check_signatures(&self, set: &ValidatorSet, message: &[u8]) -> Result<(), CertificateError> {
-        for (place, signature) in self.iter() {
-            let signed = set.validators().get(usize::from(place)).is_some_and(|v| v.key.verify(message, signature));
+        for (index, signature) in self.iter() {
+            let signed = set.validators().get(usize::from(index)).is_some_and(|v| v.key.verify(message, signature));
             if !signed {
-                return Err(CertificateError::Signature { validator: place });
+                return Err(CertificateError::Signature { validator: index });
             }
         }
         Ok(())
@@ -230,7 +230,7 @@ impl Wire for Certificate {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -255,7 +255,7 @@ impl Wire for Signers {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -272,7 +272,7 @@ impl Field for Signers {
 mod tests {
     use super::*;
     use crate::{
-        sample::{certify, fields, other, sign, signing_keys, signing_set},
+        sample::{certify, fields, flip_bit, sign, signing_keys, signing_set},
         validators::Validator,
     };
     use std::vec;
@@ -286,10 +286,10 @@ mod tests {
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn a_quorum_certifies() {
         let (header, set) = case();
-        for places in [&[0, 1, 2, 3][..], &[0, 1, 2], &[1, 2, 3]] {
-            let certificate = certify(&header, 4, places);
-            assert_eq!(certificate.verify(&header, &set), Ok(()), "{places:?}");
-            assert_eq!(certificate.signers().iter().map(|(place, _)| place).collect::<Vec<_>>(), places);
+        for indices in [&[0, 1, 2, 3][..], &[0, 1, 2], &[1, 2, 3]] {
+            let certificate = certify(&header, 4, indices);
+            assert_eq!(certificate.verify(&header, &set), Ok(()), "{indices:?}");
+            assert_eq!(certificate.signers().iter().map(|(index, _)| index).collect::<Vec<_>>(), indices);
             assert_eq!(Certificate::from_wire(&certificate.to_wire()), Ok(certificate));
         }
         let short = certify(&header, 4, &[0, 3]).verify(&header, &set);
@@ -302,13 +302,13 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
-    fn each_part_must_be_the_headers() {
+    fn rejects_fields_that_differ_from_header() {
         let (header, set) = case();
         let good = certify(&header, 4, &[0, 1, 2]);
         let height = Certificate { height: Height(8), ..good.clone() };
         let expected = CertificateError::Height { expected: Height(7), found: Height(8) };
         assert_eq!(height.verify(&header, &set), Err(expected));
-        let hash = Certificate { header_hash: other(good.header_hash), ..good.clone() };
+        let hash = Certificate { header_hash: flip_bit(good.header_hash), ..good.clone() };
         assert_eq!(hash.verify(&header, &set), Err(CertificateError::HeaderHash));
         let round = Certificate { round: 1, ..good.clone() };
         assert_eq!(
@@ -355,7 +355,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
-    fn power_counts_and_not_heads() {
+    fn quorum_is_weighted_by_power() {
         let set = signing_set(&[7, 1, 1, 1]);
         let header = Header::from(&fields(&set));
         assert_eq!(certify(&header, 4, &[0]).verify(&header, &set), Ok(()));
@@ -364,19 +364,19 @@ mod tests {
     }
 
     #[test]
-    fn signers_are_places_that_ascend() {
+    fn signer_indices_must_ascend() {
         let signature = Signature([1; 64]);
         assert_eq!(Signers::new(0, &[]), Err(DecodeError::Bounds));
         assert_eq!(Signers::new(257, &[]), Err(DecodeError::Bounds));
         assert_eq!(Signers::new(4, &[(4, signature)]), Err(DecodeError::Order));
         assert_eq!(Signers::new(4, &[(1, signature), (1, signature)]), Err(DecodeError::Order));
         assert_eq!(Signers::new(4, &[(2, signature), (1, signature)]), Err(DecodeError::Order));
-        let all: Vec<_> = (0..256).map(|place| (place, signature)).collect();
+        let all: Vec<_> = (0..256).map(|index| (index, signature)).collect();
         assert_eq!(Signers::new(256, &all).map(|signers| signers.to_wire().len()), Ok(2 + 32 + 256 * 64));
     }
 
     #[test]
-    fn a_bitmap_has_one_spelling() {
+    fn bitmap_encoding_is_canonical() {
         assert_eq!(Signers::from_wire(&[0, 0]), Err(DecodeError::Bounds));
         assert_eq!(Signers::from_wire(&[1, 1]), Err(DecodeError::Bounds));
         assert_eq!(Signers::from_wire(&[0, 9, 0]), Err(DecodeError::Truncated));
@@ -388,7 +388,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
-    fn a_key_that_stands_in_no_set_cannot_sign() {
+    fn rejects_signers_outside_the_set() {
         let (header, _) = case();
         let strangers = ValidatorSet::new(
             (1..=4).map(|key| Validator { key: crate::keys::PublicKey([key; 32]), power: 1 }).collect(),

@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn every_part_of_a_step_counts() {
+    fn hash_covers_every_part_of_a_step() {
         let (path, unit) = (Path::new([5; 32]), Custody { events: 4, hash: Digest([6; 32]) });
         let start = Custody { events: 9, hash: Digest([7; 32]) };
         let base = start.after_unit(&path, &unit, &entry(1));
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn the_formulas_are_those_of_the_format() {
+    fn formulas_match_the_specification() {
         let (path, unit) = (Path::new([5; 32]), Custody { events: 4, hash: Digest([6; 32]) });
         let entry_hash = LogHash::leaf(&entry(1).to_wire());
         let own = tagged(Tag::Custody, &[&[&[0; 32][..], entry_hash.as_bytes()].concat()]);
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_is_bounded_and_its_steps_are_two() {
+    fn rejects_long_chains_and_unknown_steps() {
         assert_eq!(Chain::from_wire(&[0x27, 0x11]), Err(DecodeError::Bounds));
         assert_eq!(Chain::from_wire(&[0, 1, 0]), Err(DecodeError::Truncated));
         let mut other = vec![0, 1, 2];
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn a_holder_shows_only_with_its_salt() {
+    fn commitments_depend_on_salt_and_member() {
         let (path, other) = (Path::new([5; 32]), Path::new([6; 32]));
         let salt = holder_salt(&[1; 32], &path);
         assert_ne!(salt, holder_salt(&[1; 32], &other));

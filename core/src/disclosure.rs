@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_field_leads_elsewhere() {
+    fn changed_field_changes_the_commitment() {
         let (fields, expected) = record();
         let change = |place: usize, change: fn(&mut Field)| {
             let mut fields = fields.clone();
@@ -224,12 +224,12 @@ mod tests {
     }
 
     #[test]
-    fn name_and_value_cannot_flow_into_each_other() {
+    fn name_and_value_boundary_is_hashed() {
         assert_ne!(field_leaf(&[0; 32], "ab", b"c"), field_leaf(&[0; 32], "a", b"bc"));
     }
 
     #[test]
-    fn what_a_decoder_refuses_cannot_be_made() {
+    fn new_rejects_invalid_fields() {
         let (fields, _) = record();
         let make = |count, fields| Disclosure::new(ID, count, fields).map(drop);
         assert_eq!(make(3, vec![]), Err(DecodeError::Bounds));

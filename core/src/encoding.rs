@@ -188,7 +188,7 @@ pub fn put_prelude(out: &mut Vec<u8>, message: MessageType) {
 ///
 /// In wasm, returning a `Result` for every field generates five times as much code as reading the field.
 pub(crate) trait Field: Sized {
-    /// Reads one value. After an error the value is a placeholder, which [`Reader::sound`] discards.
+    /// Reads one value. After an error the value is a placeholder, which [`Reader::check`] discards.
     fn read(reader: &mut Reader<'_>) -> Self;
 }
 
@@ -198,13 +198,13 @@ pub(crate) trait Field: Sized {
 #[derive(Clone, Debug)]
 pub struct Reader<'a> {
     rest: &'a [u8],
-    fault: Option<DecodeError>,
+    error: Option<DecodeError>,
 }
 
 impl<'a> Reader<'a> {
     /// Creates a reader at the start of `bytes`.
     pub const fn new(bytes: &'a [u8]) -> Self {
-        Self { rest: bytes, fault: None }
+        Self { rest: bytes, error: None }
     }
 
     /// Returns the unread bytes.
@@ -214,8 +214,8 @@ impl<'a> Reader<'a> {
 
     /// Fails if a read has failed or if any bytes are left over.
     pub const fn finish(&self) -> Result<(), DecodeError> {
-        match self.fault {
-            Some(fault) => Err(fault),
+        match self.error {
+            Some(error) => Err(error),
             None if self.rest.is_empty() => Ok(()),
             None => Err(DecodeError::Trailing),
         }
@@ -224,68 +224,68 @@ impl<'a> Reader<'a> {
     /// Reads `len_bytes` bytes.
     pub fn take(&mut self, len_bytes: usize) -> Result<&'a [u8], DecodeError> {
         let bytes = self.next(len_bytes);
-        self.sound(bytes)
+        self.check(bytes)
     }
 
     /// Reads `N` bytes as an array.
     pub fn array<const N: usize>(&mut self) -> Result<[u8; N], DecodeError> {
         let mut array = [0; N];
         self.fill(&mut array);
-        self.sound(array)
+        self.check(array)
     }
 
     /// Reads one byte.
     pub fn u8(&mut self) -> Result<u8, DecodeError> {
         let value = self.number(1) as u8;
-        self.sound(value)
+        self.check(value)
     }
 
     /// Reads a 16-bit unsigned integer.
     pub fn u16(&mut self) -> Result<u16, DecodeError> {
         let value = self.number(2) as u16;
-        self.sound(value)
+        self.check(value)
     }
 
     /// Reads a 16-bit two's complement integer.
     pub fn i16(&mut self) -> Result<i16, DecodeError> {
         let value = self.number(2) as i16;
-        self.sound(value)
+        self.check(value)
     }
 
     /// Reads a 32-bit unsigned integer.
     pub fn u32(&mut self) -> Result<u32, DecodeError> {
         let value = self.number(4) as u32;
-        self.sound(value)
+        self.check(value)
     }
 
     /// Reads a 48-bit unsigned integer.
     pub fn u48(&mut self) -> Result<u64, DecodeError> {
         let value = self.number(6);
-        self.sound(value)
+        self.check(value)
     }
 
     /// Reads a 64-bit unsigned integer.
     pub fn u64(&mut self) -> Result<u64, DecodeError> {
         let value = self.number(8);
-        self.sound(value)
+        self.check(value)
     }
 
     /// Reads a flag, which must be 0 or 1.
     pub fn flag(&mut self) -> Result<bool, DecodeError> {
         let value = self.bit();
-        self.sound(value)
+        self.check(value)
     }
 
     /// Reads bytes with a one-byte length prefix. The length must be within `bound_bytes`.
     pub fn bytes8(&mut self, bound_bytes: core::ops::RangeInclusive<usize>) -> Result<&'a [u8], DecodeError> {
         let bytes = self.vector(1, *bound_bytes.start(), *bound_bytes.end());
-        self.sound(bytes)
+        self.check(bytes)
     }
 
     /// Reads bytes with a two-byte length prefix. The length must be within `bound_bytes`.
     pub fn bytes16(&mut self, bound_bytes: core::ops::RangeInclusive<usize>) -> Result<&'a [u8], DecodeError> {
         let bytes = self.vector(2, *bound_bytes.start(), *bound_bytes.end());
-        self.sound(bytes)
+        self.check(bytes)
     }
 
     /// Reads an entry count within `bound`. Each entry takes at least `entry_bytes` of input.
@@ -297,7 +297,7 @@ impl<'a> Reader<'a> {
         entry_bytes: usize,
     ) -> Result<usize, DecodeError> {
         let count = self.count(2, *bound.start(), *bound.end(), entry_bytes);
-        self.sound(count)
+        self.check(count)
     }
 
     /// Reads `count` consecutive values.
@@ -314,40 +314,40 @@ impl<'a> Reader<'a> {
     /// Reads UTF-8 text with a one-byte length prefix. Control characters are rejected.
     pub fn text8(&mut self, bound_bytes: core::ops::RangeInclusive<usize>) -> Result<String, DecodeError> {
         let text = String::from(self.text(*bound_bytes.start(), *bound_bytes.end()));
-        self.sound(text)
+        self.check(text)
     }
 
     /// Reads and checks the magic, type, version and suite of a message of type `expected`.
     pub fn prelude(&mut self, expected: MessageType) -> Result<(), DecodeError> {
         self.begin(expected);
-        self.sound(())
+        self.check(())
     }
 
     /// Returns `value`, or the stored error if a read has failed.
-    pub(crate) fn sound<T>(&self, value: T) -> Result<T, DecodeError> {
-        match self.fault {
+    pub(crate) fn check<T>(&self, value: T) -> Result<T, DecodeError> {
+        match self.error {
             None => Ok(value),
-            Some(fault) => Err(fault),
+            Some(error) => Err(error),
         }
     }
 
     /// Reads a field and returns it, or the stored error.
-    pub(crate) fn whole<T: Field>(&mut self) -> Result<T, DecodeError> {
+    pub(crate) fn read_checked<T: Field>(&mut self) -> Result<T, DecodeError> {
         let value = T::read(self);
-        self.sound(value)
+        self.check(value)
     }
 
     /// Records an error, unless one is already stored.
     #[inline(never)]
-    pub(crate) fn fail(&mut self, fault: DecodeError) {
+    pub(crate) fn fail(&mut self, error: DecodeError) {
         self.rest = &[];
-        self.fault = self.fault.or(Some(fault));
+        self.error = self.error.or(Some(error));
     }
 
     /// Records an error if the condition is false.
-    pub(crate) fn require(&mut self, holds: bool, fault: DecodeError) {
-        if !holds {
-            self.fail(fault);
+    pub(crate) fn require(&mut self, condition: bool, error: DecodeError) {
+        if !condition {
+            self.fail(error);
         }
     }
 
@@ -391,7 +391,7 @@ impl<'a> Reader<'a> {
         let count = self.number(len_bytes) as usize;
         self.require((min..=max).contains(&count), DecodeError::Bounds);
         self.require(count.saturating_mul(entry_bytes) <= self.rest.len(), DecodeError::Truncated);
-        if self.fault.is_none() { count } else { 0 }
+        if self.error.is_none() { count } else { 0 }
     }
 
     /// Reads bytes with a `len_bytes`-byte length prefix in `min..=max`. Returns an empty slice after an error.
@@ -420,10 +420,10 @@ impl<'a> Reader<'a> {
     /// Reads `count` fields, stopping at the first error. Has the same precondition as [`Self::list`].
     pub(crate) fn fields<T: Field>(&mut self, count: usize) -> Vec<T> {
         let mut values = Vec::new();
-        if self.fault.is_none() {
+        if self.error.is_none() {
             values.reserve_exact(count);
         }
-        while values.len() < count && self.fault.is_none() {
+        while values.len() < count && self.error.is_none() {
             values.push(T::read(self));
         }
         values
@@ -446,9 +446,9 @@ impl<'a> Reader<'a> {
 
     /// Reads one byte, which must equal `expected`.
     #[inline(never)]
-    pub(crate) fn expect(&mut self, expected: u8, fault: DecodeError) {
+    pub(crate) fn expect(&mut self, expected: u8, error: DecodeError) {
         let found = self.number(1);
-        self.require(found == u64::from(expected), fault);
+        self.require(found == u64::from(expected), error);
     }
 }
 
@@ -470,14 +470,14 @@ pub(crate) fn is_text(text: &str) -> bool {
 /// In wasm, each slice sort or ordered set would generate ten times as much code. Inserting in order is free; inserting
 /// 10,000 unordered entries moves about 600 MB.
 pub(crate) fn add_distinct(ascending: &mut Vec<Vec<u8>>, encoding: Vec<u8>) {
-    let place = place_among(ascending, &encoding);
-    if ascending.get(place) != Some(&encoding) {
-        ascending.insert(place, encoding);
+    let index = insertion_index(ascending, &encoding);
+    if ascending.get(index) != Some(&encoding) {
+        ascending.insert(index, encoding);
     }
 }
 
 /// Returns the index at which `encoding` belongs in the sorted list.
-pub(crate) fn place_among(ascending: &[Vec<u8>], encoding: &[u8]) -> usize {
+pub(crate) fn insertion_index(ascending: &[Vec<u8>], encoding: &[u8]) -> usize {
     ascending.partition_point(|before| before.as_slice() < encoding)
 }
 
@@ -555,7 +555,7 @@ mod tests {
     }
 
     #[test]
-    fn forty_eight_bits_are_written_as_read() {
+    fn u48_round_trips() {
         for value in [0, 1, 0x0102_0304_0506, (1 << 48) - 1] {
             let mut out = Vec::new();
             put_u48(&mut out, value);
@@ -564,7 +564,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_fault_nothing_is_left() {
+    fn first_error_is_sticky() {
         let mut reader = Reader::new(&[2, 1, 3]);
         assert_eq!(reader.flag(), Err(DecodeError::Value));
         assert_eq!(reader.rest(), []);
@@ -586,7 +586,7 @@ mod tests {
     }
 
     #[test]
-    fn lengths_keep_their_bounds() {
+    fn enforces_length_bounds() {
         assert_eq!(Reader::new(&[2, 7, 8]).bytes8(1..=2), Ok(&[7, 8][..]));
         assert_eq!(Reader::new(&[0]).bytes8(1..=2), Err(DecodeError::Bounds));
         assert_eq!(Reader::new(&[3, 7, 8, 9]).bytes8(1..=2), Err(DecodeError::Bounds));
@@ -596,7 +596,7 @@ mod tests {
     }
 
     #[test]
-    fn a_count_is_paid_for_by_the_input() {
+    fn count_must_fit_remaining_input() {
         assert_eq!(Reader::new(&[0, 2, 1, 1, 1, 1]).count16(0..=2, 2), Ok(2));
         assert_eq!(Reader::new(&[0, 2, 1, 1, 1]).count16(0..=2, 2), Err(DecodeError::Truncated));
         assert_eq!(Reader::new(&[0, 3, 1, 1, 1]).count16(0..=2, 1), Err(DecodeError::Bounds));
@@ -617,7 +617,7 @@ mod tests {
     }
 
     #[test]
-    fn writers_cut_what_their_length_cannot_say() {
+    fn writers_clamp_oversized_lengths() {
         let mut out = Vec::new();
         put_bytes8(&mut out, &[7; 300]);
         assert_eq!((out.len(), out.first()), (256, Some(&255)));
@@ -634,9 +634,9 @@ mod tests {
         let message = Pair(1, 2).to_bytes();
         assert_eq!(message, [b'M', b'P', b'R', b'F', 8, 0, 1, 1, 0, 2]);
         assert!(Pair::from_bytes(&message).is_ok_and(|Pair(a, b)| (a, b) == (1, 2)));
-        let changed = |place: usize| {
+        let changed = |index: usize| {
             let mut bytes = message.clone();
-            bytes.iter_mut().skip(place).take(1).for_each(|byte| *byte ^= 0x40);
+            bytes.iter_mut().skip(index).take(1).for_each(|byte| *byte ^= 0x40);
             Pair::from_bytes(&bytes).err()
         };
         assert_eq!([0, 1, 2, 3].map(changed), [Some(DecodeError::Magic); 4]);

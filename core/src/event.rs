@@ -98,7 +98,7 @@ impl Wire for EventHead {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -298,7 +298,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "hashing a megabyte takes minutes in an interpreter")]
-    fn a_body_belongs_to_its_head() {
+    fn body_must_match_head() {
         assert_eq!(Event::new(head(b"a"), b"b".to_vec(), Signature([0; 64])), Err(DecodeError::Value));
         let long = vec![0; MAX_BODY_BYTES + 1];
         assert_eq!(Event::new(head(&long), long, Signature([0; 64])), Err(DecodeError::Bounds));

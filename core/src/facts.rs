@@ -122,7 +122,7 @@ pub struct Facts {
     /// Product codes from pack keys that are not on the ledger.
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
-    pub(crate) names_several: bool,
+    pub(crate) has_conflicting_products: bool,
     /// A leaf or state code is newer than this client.
     pub(crate) newer: bool,
 }
@@ -166,8 +166,8 @@ pub fn derive<'a>(paths: &Paths<'_>, keys: &[Key], source: &mut dyn Source<'a>) 
             Key::Lot(code, lot) => derivation.lot_scan(code, lot)?,
             Key::Pack(pack) => derivation.pack_scan(pack)?,
             Key::Unit(sscc) => derivation.unit_scan(*sscc)?,
-            Key::Record(id) => derivation.alone(paths.record(id), leaf::RECORD)?,
-            Key::Member(member) => derivation.alone(paths.member(*member), leaf::MEMBER)?,
+            Key::Record(id) => derivation.standalone(paths.record(id), leaf::RECORD)?,
+            Key::Member(member) => derivation.standalone(paths.member(*member), leaf::MEMBER)?,
         }
     }
     Ok(derivation.facts)
@@ -197,12 +197,12 @@ struct Derivation<'d, 'a> {
     /// Whether the last leaf looked up needs a newer client.
     unread: bool,
     /// The product of the first pack key.
-    named: Option<ProductCode>,
+    first_product: Option<ProductCode>,
 }
 
 impl<'d, 'a> Derivation<'d, 'a> {
     fn new(paths: &'d Paths<'d>, source: &'d mut dyn Source<'a>) -> Self {
-        Self { paths, source, facts: Facts::default(), unread: false, named: None }
+        Self { paths, source, facts: Facts::default(), unread: false, first_product: None }
     }
 
     /// Returns the leaf at `path`, or `None` if it is absent or needs a newer client.
@@ -220,20 +220,20 @@ impl<'d, 'a> Derivation<'d, 'a> {
     }
 
     /// Returns a leaf that another leaf refers to, or `None` if it needs a newer client.
-    fn named(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
+    fn referenced(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
         let leaf = self.at(path)?;
         if leaf.is_none() && !self.unread { Err(ProofGap::Dangling) } else { Ok(leaf) }
     }
 
     /// Returns an optional leaf of the given type, or `None` if it is absent or needs a newer client.
-    fn asked(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
+    fn optional(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
         let leaf = self.at(path)?;
         if leaf.as_ref().is_some_and(|leaf| leaf.leaf_type() != wanted) { Err(ProofGap::LeafType) } else { Ok(leaf) }
     }
 
-    /// Like [`Self::asked`], but fails if the leaf is absent.
+    /// Like [`Self::optional`], but fails if the leaf is absent.
     fn required(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
-        let leaf = self.asked(path, wanted)?;
+        let leaf = self.optional(path, wanted)?;
         if leaf.is_none() && !self.unread { Err(ProofGap::Dangling) } else { Ok(leaf) }
     }
 
@@ -272,16 +272,16 @@ impl<'d, 'a> Derivation<'d, 'a> {
         let Some(product) = canonical else { return Ok(()) };
         let under_canonical = PackId { product, serial: pack.serial.clone() };
         if under_canonical.product == pack.product || !self.pack(&under_canonical)? {
-            self.names(&under_canonical.product);
+            self.record_product(&under_canonical.product);
         }
         Ok(())
     }
 
     /// Records the product a pack key resolves to: the pack's product or, if there is no pack, the code's.
-    fn names(&mut self, product: &ProductCode) {
-        match &self.named {
-            Some(first) => self.facts.names_several |= first != product,
-            None => self.named = Some(product.clone()),
+    fn record_product(&mut self, product: &ProductCode) {
+        match &self.first_product {
+            Some(first) => self.facts.has_conflicting_products |= first != product,
+            None => self.first_product = Some(product.clone()),
         }
     }
 
@@ -293,11 +293,11 @@ impl<'d, 'a> Derivation<'d, 'a> {
             None => self.add_pack(path, PackLeaf::Unread),
             Some(Leaf::PackAlias(canonical)) => {
                 self.canonical_pack(&canonical)?;
-                self.names(&canonical.product);
+                self.record_product(&canonical.product);
             }
             Some(leaf) => {
                 self.pack_leaf(path, leaf)?;
-                self.names(&pack.product);
+                self.record_product(&pack.product);
             }
         }
         Ok(true)
@@ -306,7 +306,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
     fn canonical_pack(&mut self, pack: &PackId) -> Result<(), ProofGap> {
         self.canonical_product(&pack.product)?;
         let path = self.paths.pack(pack);
-        match self.named(&path)? {
+        match self.referenced(&path)? {
             Some(leaf) => self.pack_leaf(path, leaf),
             None => {
                 self.add_pack(path, PackLeaf::Unread);
@@ -346,7 +346,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
 
     fn lot_scan(&mut self, code: &ProductCode, lot: &crate::identity::Lot) -> Result<(), ProofGap> {
         let Some(product) = self.product(code)? else { return Ok(()) };
-        match self.asked(&self.paths.lot(&product, lot), leaf::LOT)? {
+        match self.optional(&self.paths.lot(&product, lot), leaf::LOT)? {
             Some(Leaf::Lot(lot)) => self.issuer(lot, None),
             _ => Ok(()),
         }
@@ -360,7 +360,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
     }
 
     fn unit_scan(&mut self, sscc: Sscc) -> Result<(), ProofGap> {
-        match self.asked(&self.paths.unit_head(sscc), leaf::UNIT_HEAD)? {
+        match self.optional(&self.paths.unit_head(sscc), leaf::UNIT_HEAD)? {
             Some(Leaf::UnitHead(generation)) => self.units(Parent { sscc, generation }),
             _ => Ok(()),
         }
@@ -408,8 +408,8 @@ impl<'d, 'a> Derivation<'d, 'a> {
     }
 
     /// Requires a leaf without adding it to the facts. The caller reads it from the proof.
-    fn alone(&mut self, path: Path, wanted: u8) -> Result<(), ProofGap> {
-        self.asked(&path, wanted)?;
+    fn standalone(&mut self, path: Path, wanted: u8) -> Result<(), ProofGap> {
+        self.optional(&path, wanted)?;
         Ok(())
     }
 }

@@ -72,7 +72,7 @@ impl Wire for Fork {
         let set = ValidatorSet::read(reader);
         let mut side = || (Header::read(reader), Certificate::read(reader));
         let sides = [side(), side()];
-        reader.sound(())?;
+        reader.check(())?;
         let [(a, _), (b, _)] = &sides;
         if a.hash() > b.hash() {
             return Err(DecodeError::Order);
@@ -90,13 +90,13 @@ mod tests {
     use super::*;
     use crate::{
         header::HeaderFields,
-        sample::{certify, fields, other, set, signing_set},
+        sample::{certify, fields, flip_bit, set, signing_set},
     };
 
     /// Returns two headers at the same height with different parents.
     fn headers(set: &ValidatorSet) -> [HeaderFields; 2] {
         let a = fields(set);
-        let b = HeaderFields { parent_hash: other(a.parent_hash), ..a.clone() };
+        let b = HeaderFields { parent_hash: flip_bit(a.parent_hash), ..a.clone() };
         [a, b]
     }
 
@@ -128,21 +128,21 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
-    fn without_two_quorums_nobody_is_accused() {
+    fn evidence_needs_two_quorums() {
         let set = signing_set(&[1; 4]);
         let short = fork(set.clone(), headers(&set), &[0, 1]);
         assert_eq!(short.map(|fork| fork.verify()), Ok(Err(CertificateError::PowerShort { total: 4, found: 2 })));
     }
 
     #[test]
-    fn both_sides_are_of_one_place_and_set() {
+    fn sides_must_share_height_chain_and_set() {
         let [a, b] = headers(&set(&[1; 4]));
         assert_eq!(unsigned([a.clone(), a.clone()]), Err(DecodeError::Order));
         let height = HeaderFields { height: Height(8), ..b.clone() };
         assert_eq!(unsigned([a.clone(), height]), Err(DecodeError::Value));
-        let chain = HeaderFields { chain_id: other(b.chain_id), ..b.clone() };
+        let chain = HeaderFields { chain_id: flip_bit(b.chain_id), ..b.clone() };
         assert_eq!(unsigned([a.clone(), chain]), Err(DecodeError::Value));
-        let set = HeaderFields { set_hash: other(b.set_hash), ..b };
+        let set = HeaderFields { set_hash: flip_bit(b.set_hash), ..b };
         assert_eq!(unsigned([a, set]), Err(DecodeError::Value));
     }
 

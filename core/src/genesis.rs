@@ -212,7 +212,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
-    fn the_chain_id_is_over_every_byte() {
+    fn chain_id_covers_every_byte() {
         let bytes = genesis().to_bytes();
         assert_eq!(Genesis::from_bytes(&bytes), Ok(genesis()));
         assert_eq!(genesis().chain_id(), tagged(Tag::ChainId, &[&bytes]));
@@ -239,7 +239,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
-    fn parameters_and_name_keep_their_bounds() {
+    fn enforces_parameter_and_name_bounds() {
         assert_eq!(refused(|genesis| genesis.parameters.trusting_period_ms = 0), Some(DecodeError::Bounds));
         let too_long = MAX_TRUSTING_PERIOD_MS + 1;
         assert_eq!(refused(|genesis| genesis.parameters.trusting_period_ms = too_long), Some(DecodeError::Bounds));
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_state_holds_members_keys_and_the_machine() {
+    fn initial_state_has_members_keys_and_parameters() {
         let genesis = unsigned();
         let chain_id = genesis.chain_id();
         let (paths, leaves) = (Paths::new(&chain_id), genesis.leaves());

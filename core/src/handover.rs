@@ -38,7 +38,7 @@ impl Wire for HandOver {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 

@@ -27,7 +27,7 @@ impl Wire for Digest {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -173,7 +173,7 @@ mod tests {
     ];
 
     #[test]
-    fn no_domain_can_be_taken_for_another() {
+    fn no_tag_is_a_prefix_of_another() {
         for (number, tag) in TAGS.iter().enumerate() {
             let prefix = tag.prefix();
             assert!((12..=255).contains(&tag.bytes().len()), "RFC 6962 begins its hashes with 0 or 1: {tag:?}");
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn plain_sha256_is_that_of_fips_180() {
+    fn sha256_matches_fips_180_vector() {
         let hex: alloc::string::String = sha256(b"abc").0.iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(hex, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
     }

@@ -77,11 +77,11 @@ impl HeaderFields {
 
 /// A decoded header: the raw bytes, the fields common to all versions, and the rest if the version is known.
 #[derive(Clone, Debug, Eq)]
-pub struct Header(Arc<Parts>);
+pub struct Header(Arc<HeaderInner>);
 
 /// The contents of a header. They live on the heap because each 200-byte move adds to the code size.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Parts {
+struct HeaderInner {
     raw: Vec<u8>,
     fixed: FixedFields,
     rest: Option<(TreeSize, LogHash, NodeHash)>,
@@ -103,8 +103,8 @@ impl Header {
             return Err(DecodeError::Bounds);
         }
         let mut reader = Reader::new(bytes);
-        let header = Self::of(bytes, &mut reader);
-        reader.sound(header)
+        let header = Self::parse(bytes, &mut reader);
+        reader.check(header)
     }
 
     /// Returns the raw bytes that the certificate covers.
@@ -176,7 +176,7 @@ impl Header {
 
 impl Header {
     /// Parses a header from `reader`, which must be reading `raw`.
-    fn of(raw: &[u8], reader: &mut Reader<'_>) -> Self {
+    fn parse(raw: &[u8], reader: &mut Reader<'_>) -> Self {
         reader.magic();
         reader.expect(MessageType::Header as u8, DecodeError::Type);
         let understood = reader.number(2) == u64::from(u16::from_be_bytes([FORMAT_VERSION, SUITE]));
@@ -188,7 +188,7 @@ impl Header {
             next_set_hash: Digest::read(reader),
         };
         let rest = understood.then(|| read_rest(reader));
-        Self(Arc::new(Parts { raw: raw.to_vec(), fixed, rest }))
+        Self(Arc::new(HeaderInner { raw: raw.to_vec(), fixed, rest }))
     }
 }
 
@@ -201,7 +201,7 @@ impl PartialEq for Header {
 
 impl From<&HeaderFields> for Header {
     fn from(fields: &HeaderFields) -> Self {
-        Self(Arc::new(Parts {
+        Self(Arc::new(HeaderInner {
             raw: fields.to_bytes(),
             fixed: FixedFields {
                 chain_id: fields.chain_id,
@@ -221,7 +221,7 @@ impl Wire for Header {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -229,9 +229,9 @@ impl Field for Header {
     fn read(reader: &mut Reader<'_>) -> Self {
         let raw = reader.vector(2, 0, HEADER_MAX_BYTES);
         let mut inner = Reader::new(raw);
-        let header = Self::of(raw, &mut inner);
-        if let Err(fault) = inner.sound(()) {
-            reader.fail(fault);
+        let header = Self::parse(raw, &mut inner);
+        if let Err(error) = inner.check(()) {
+            reader.fail(error);
         }
         header
     }
@@ -261,7 +261,7 @@ mod tests {
     use std::vec;
 
     #[test]
-    fn all_fields_come_back() {
+    fn round_trips() {
         let fields = fields(&set(&[1]));
         let bytes = fields.to_bytes();
         assert_eq!(bytes.len(), HEADER_LEN_BYTES);
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_newer_version_the_fixed_fields_are_understood() {
+    fn decodes_fixed_fields_of_newer_versions() {
         let fields = fields(&set(&[1]));
         for place in [5, 6] {
             let mut bytes = fields.to_bytes();

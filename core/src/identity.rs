@@ -111,7 +111,7 @@ impl Wire for ProductCode {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -157,7 +157,7 @@ macro_rules! opaque_text {
             }
 
             fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-                reader.whole()
+                reader.read_checked()
             }
         }
 
@@ -196,7 +196,7 @@ impl Wire for PackId {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -236,7 +236,7 @@ impl Wire for Sscc {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -396,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn each_scheme_refuses_what_is_not_its_own() {
+    fn each_scheme_rejects_invalid_codes() {
         use IdentityError::{Character, CheckDigit, Length};
         for (scheme, code, error) in [
             (Scheme::Gtin, "0950400005910", Length),
@@ -425,7 +425,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_are_refused_with_the_code_of_their_fault() {
+    fn decoding_reports_specific_errors() {
         let get = |scheme: u8, code: &str| {
             let mut bytes = std::vec![scheme];
             put_bytes8(&mut bytes, code.as_bytes());
@@ -484,7 +484,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(miri, ignore = "two hundred years take minutes in an interpreter")]
-    fn days_are_those_of_the_calendar() {
+    fn days_match_the_calendar() {
         assert_eq!(Day::from_date(1970, 1, 1), Some(Day(0)));
         assert_eq!(Day::from_date(2000, 2, 29), Some(Day(11_016)));
         assert_eq!(Day::from_date(2026, 1, 1), Some(Day(20_454)));

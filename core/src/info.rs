@@ -80,7 +80,7 @@ impl Wire for ProductInfo {
             atc: text()?,
             limits: get_limits(reader),
         };
-        reader.sound(info)
+        reader.check(info)
     }
 }
 
@@ -203,8 +203,8 @@ mod tests {
             let bytes = ProductInfo { name_en: name, ..info() }.to_bytes();
             assert_eq!(ProductInfo::from_bytes(&bytes), Err(error));
         }
-        let turned = StorageLimits { min_decicelsius: 251, max_decicelsius: 250, cumulative_minutes: 0 };
-        let bytes = ProductInfo { limits: Some(turned), ..info() }.to_bytes();
+        let inverted = StorageLimits { min_decicelsius: 251, max_decicelsius: 250, cumulative_minutes: 0 };
+        let bytes = ProductInfo { limits: Some(inverted), ..info() }.to_bytes();
         assert_eq!(ProductInfo::from_bytes(&bytes), Err(DecodeError::Value));
     }
 

@@ -129,7 +129,7 @@ impl Wire for PublicKey {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -145,7 +145,7 @@ impl Wire for Signature {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_that_are_no_point_verify_nothing() {
+    fn rejects_keys_off_the_curve() {
         let mut no_point = [0; 32];
         no_point[0] = 2;
         assert_eq!(PublicKey(no_point).check_registrable(), Err(KeyError::NotOnCurve));
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn the_identity_is_of_small_order_in_one_encoding_and_not_canonical_in_another() {
+    fn rejects_both_encodings_of_the_identity_point() {
         let mut identity = [0; 32];
         identity[0] = 1;
         assert_eq!(PublicKey(identity).check_registrable(), Err(KeyError::SmallOrder));
@@ -221,7 +221,7 @@ mod tests {
     /// Keys with a torsion component can sign with any small-order point. Strict verification rejects this.
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
-    fn the_rule_is_the_strict_one_where_the_signature_is_weak() {
+    fn rejects_weak_signatures_like_verify_strict() {
         use curve25519_dalek::{constants::EIGHT_TORSION, edwards::EdwardsPoint, scalar::Scalar};
         use sha2::{Digest as _, Sha512};
         let secret = Scalar::from(0x5eed_u64);

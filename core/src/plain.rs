@@ -531,7 +531,7 @@ impl From<&client::Contents> for Contents {
 
 impl From<&scan::Reading> for Reading {
     fn from(reading: &scan::Reading) -> Self {
-        let names = Names::of(&reading.target);
+        let names = ScanIdentifiers::of(&reading.target);
         Self {
             level: names.level.name(),
             products: names.products,
@@ -547,7 +547,7 @@ impl From<&scan::Reading> for Reading {
 }
 
 /// The identifiers in a scan, as text.
-struct Names<'a> {
+struct ScanIdentifiers<'a> {
     level: Level,
     /// Formatted as scheme number ‖ `:` ‖ code.
     products: Vec<String>,
@@ -555,7 +555,7 @@ struct Names<'a> {
     sscc: Option<String>,
 }
 
-impl<'a> Names<'a> {
+impl<'a> ScanIdentifiers<'a> {
     fn of(target: &'a scan::Target) -> Self {
         let mut names = Self { level: Level::Pack, products: Vec::new(), serial: None, sscc: None };
         match target {

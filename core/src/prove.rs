@@ -15,7 +15,7 @@ use crate::{
     proof::{Key, Proof},
     scan::Reading,
     state::{MemoryTree, Path, Prefix},
-    verdict::{AsOf, Checked, Policy, Verdict, judge},
+    verdict::{AsOf, Policy, Verdict, VerifiedFacts, judge},
 };
 use alloc::{collections::BTreeSet, vec::Vec};
 
@@ -48,7 +48,7 @@ impl core::error::Error for ProveError {}
 /// Computes a verdict directly from the ledger state at `header`. A node needs no proof of its own state.
 pub fn judge_own(reading: &Reading, facts: Facts, header: &Header, policy: &Policy) -> Verdict {
     let as_of = AsOf { height: header.height(), time: header.time() };
-    let checked = Checked { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
+    let checked = VerifiedFacts { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
     judge(reading, &checked, as_of.time, policy)
 }
 
@@ -58,9 +58,9 @@ pub fn required_paths(
     tree: &MemoryTree,
     questions: &[Vec<Key>],
 ) -> Result<BTreeSet<Path>, ProofGap> {
-    let mut asked = Asked { tree, paths: BTreeSet::new() };
-    questions.iter().try_for_each(|keys| derive(paths, keys, &mut asked).map(|_| ()))?;
-    Ok(asked.paths)
+    let mut required = RecordingSource { tree, paths: BTreeSet::new() };
+    questions.iter().try_for_each(|keys| derive(paths, keys, &mut required).map(|_| ()))?;
+    Ok(required.paths)
 }
 
 /// Builds a proof against `header`, whose state is `tree`. `questions` holds the keys of each scan.
@@ -72,9 +72,9 @@ pub fn prove(
     certificate: &Certificate,
 ) -> Result<Proof, ProveError> {
     let paths = Paths::new(header.chain_id());
-    let asked = required_paths(&paths, tree, questions).map_err(ProveError::Leaves)?;
-    let asked: Vec<Path> = asked.into_iter().collect();
-    let state = tree.prove(&asked).ok_or(ProveError::TooMany)?;
+    let required = required_paths(&paths, tree, questions).map_err(ProveError::Leaves)?;
+    let required: Vec<Path> = required.into_iter().collect();
+    let state = tree.prove(&required).ok_or(ProveError::TooMany)?;
     let keys: BTreeSet<Key> = questions.iter().flatten().cloned().collect();
     let keys = keys.into_iter().collect();
     Proof::new(keys, hand_overs, header.clone(), certificate.clone(), state).map_err(ProveError::Parts)
@@ -89,30 +89,30 @@ pub fn prove_bucket(
     certificate: &Certificate,
 ) -> Result<Bucket, ProveError> {
     let paths = Paths::new(header.chain_id());
-    let mut asked = Asked { tree, paths: BTreeSet::new() };
-    derive(&paths, &[Key::Product(product.clone())], &mut asked).map_err(ProveError::Leaves)?;
+    let mut required = RecordingSource { tree, paths: BTreeSet::new() };
+    derive(&paths, &[Key::Product(product.clone())], &mut required).map_err(ProveError::Leaves)?;
     let whole = tree.prove_bucket(&prefix, &[]).ok_or(ProveError::TooMany)?;
     for (path, value) in whole.as_state_proof().leaves().filter(|(path, _)| prefix.contains(path)) {
         let value = tree.get(&path).unwrap_or(value);
-        derive_pack(&paths, &path, value, &mut asked).map_err(ProveError::Leaves)?;
+        derive_pack(&paths, &path, value, &mut required).map_err(ProveError::Leaves)?;
     }
-    let asked: Vec<Path> = asked.paths.into_iter().collect();
+    let required: Vec<Path> = required.paths.into_iter().collect();
     Ok(Bucket {
         product: product.clone(),
         prefix,
         hand_overs: Vec::new(),
         header: header.clone(),
         certificate: certificate.clone(),
-        state: tree.prove_bucket(&prefix, &asked).ok_or(ProveError::TooMany)?,
+        state: tree.prove_bucket(&prefix, &required).ok_or(ProveError::TooMany)?,
     })
 }
 
-struct Asked<'a> {
+struct RecordingSource<'a> {
     tree: &'a MemoryTree,
     paths: BTreeSet<Path>,
 }
 
-impl<'a> Source<'a> for Asked<'a> {
+impl<'a> Source<'a> for RecordingSource<'a> {
     fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
         self.paths.insert(*path);
         Ok(self.tree.get(path))

@@ -59,18 +59,18 @@ pub(crate) fn fields(set: &ValidatorSet) -> HeaderFields {
     }
 }
 
-/// Builds a certificate signed by the validators at `places` in a set of `count` keys.
-pub(crate) fn certify(header: &Header, count: u8, places: &[u16]) -> Certificate {
-    let keys = if places.is_empty() { Vec::new() } else { signing_keys(count) };
+/// Builds a certificate signed by the validators at `indices` in a set of `count` keys.
+pub(crate) fn certify(header: &Header, count: u8, indices: &[u16]) -> Certificate {
+    let keys = if indices.is_empty() { Vec::new() } else { signing_keys(count) };
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
-    let signed = |place: &u16| Some((*place, sign(keys.get(usize::from(*place))?, &message)));
-    let signatures: Vec<_> = places.iter().filter_map(signed).collect();
+    let signed = |index: &u16| Some((*index, sign(keys.get(usize::from(*index))?, &message)));
+    let signatures: Vec<_> = indices.iter().filter_map(signed).collect();
     let signers = Signers::new(count.into(), &signatures).expect("ascending places");
     Certificate::new(header.height(), 0, header.hash(), signers)
 }
 
 /// Returns `digest` with one bit flipped.
-pub(crate) fn other(digest: Digest) -> Digest {
+pub(crate) fn flip_bit(digest: Digest) -> Digest {
     let mut bytes = digest.0;
     bytes[31] ^= 1;
     Digest(bytes)

@@ -54,13 +54,13 @@ pub fn from_fragment(fragment: &str) -> Option<Vec<u8>> {
 }
 
 /// Decodes groups of `group_len` digits. A group of n digits yields n − 1 bytes, and the last group may have as few as
-/// two. `place` returns the index in a group of the i-th most significant digit.
-fn decode(digits: &str, group_len: usize, alphabet: &[u8], place: fn(&[u8], usize) -> usize) -> Option<Vec<u8>> {
+/// two. `digit_index` returns the index in a group of the i-th most significant digit.
+fn decode(digits: &str, group_len: usize, alphabet: &[u8], digit_index: fn(&[u8], usize) -> usize) -> Option<Vec<u8>> {
     let mut message = Vec::with_capacity(digits.len());
     for group in digits.as_bytes().chunks(group_len) {
         let mut value = 0;
         for at in 0..group.len() {
-            let digit = group.get(place(group, at))?;
+            let digit = group.get(digit_index(group, at))?;
             value = value * alphabet.len() + alphabet.iter().position(|known| known == digit)?;
         }
         let len_bytes = group.len() - 1;
@@ -85,7 +85,7 @@ mod tests {
     use std::string::ToString;
 
     #[test]
-    fn base45_is_that_of_rfc_9285() {
+    fn base45_matches_rfc_9285() {
         for (bytes, text) in [
             ("AB", "MP1:BB8"),
             ("Hello!!", "MP1:%69 VD92EX0"),
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn base64url_is_that_of_rfc_4648() {
+    fn base64url_matches_rfc_4648() {
         for (bytes, text) in
             [("", "mp1="), ("f", "mp1=Zg"), ("fo", "mp1=Zm8"), ("foo", "mp1=Zm9v"), ("foob", "mp1=Zm9vYg")]
         {
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn other_spellings_are_refused() {
+    fn rejects_non_canonical_text() {
         for text in ["MP1:GGX", "MP1:A", "MP1:::", "MP1:bb8", "mp1:BB8", "BB8", "MP1:::::"] {
             assert_eq!(from_qr_text(text), None, "{text}");
         }

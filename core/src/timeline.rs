@@ -31,8 +31,8 @@ pub(crate) fn unfold(
     above: &[(Path, Custody)],
 ) -> Option<Vec<LogEntry>> {
     let chains = chains.iter().map(|(path, chain)| (path, chain.0.as_slice(), chain.heads())).collect();
-    let mut unfolding = Unfolding { chains, above, entries: Vec::new() };
-    unfolding.stretch(item, 0, head, MAX_UNIT_DEPTH)?;
+    let mut unfolding = TimelineBuilder { chains, above, entries: Vec::new() };
+    unfolding.add_segment(item, 0, head, MAX_UNIT_DEPTH)?;
     let mut entries = unfolding.entries;
     // The day is the only ordering between a pack's events and those of its unit.
     entries.sort_by_key(|entry| entry.day);
@@ -40,20 +40,20 @@ pub(crate) fn unfold(
 }
 
 /// A chain with its head after each step.
-type Replayed<'a> = (&'a Path, &'a [Step], Vec<Custody>);
+type ReplayedChain<'a> = (&'a Path, &'a [Step], Vec<Custody>);
 
-struct Unfolding<'a> {
-    chains: Vec<Replayed<'a>>,
+struct TimelineBuilder<'a> {
+    chains: Vec<ReplayedChain<'a>>,
     above: &'a [(Path, Custody)],
     entries: Vec<LogEntry>,
 }
 
-impl Unfolding<'_> {
+impl TimelineBuilder<'_> {
     /// Adds the events of the item at `path`, skipping the first `from` and stopping at `head`. Units may nest `depth`
     /// deep.
-    fn stretch(&mut self, path: &Path, from: u32, head: Custody, depth: usize) -> Option<()> {
-        let place = self.chains.iter().position(|(of, ..)| *of == path)?;
-        let (_, steps, heads) = self.chains.get(place)?;
+    fn add_segment(&mut self, path: &Path, from: u32, head: Custody, depth: usize) -> Option<()> {
+        let index = self.chains.iter().position(|(of, ..)| *of == path)?;
+        let (_, steps, heads) = self.chains.get(index)?;
         let steps = *steps;
         let len = head.events as usize;
         if heads.get(len) != Some(&head) {
@@ -72,7 +72,7 @@ impl Unfolding<'_> {
                             return None;
                         }
                         if before >= from {
-                            self.stretch(unit, since, *left, depth.checked_sub(1)?)?;
+                            self.add_segment(unit, since, *left, depth.checked_sub(1)?)?;
                         }
                         self.add(before >= from, entry);
                     }
@@ -85,12 +85,12 @@ impl Unfolding<'_> {
         }
         let Some((unit, since)) = inside else { return Some(()) };
         let (_, now) = self.above.iter().find(|(of, _)| *of == unit)?;
-        self.stretch(&unit, since, *now, depth.checked_sub(1)?)
+        self.add_segment(&unit, since, *now, depth.checked_sub(1)?)
     }
 
     /// Adds an entry, skipping the duplicate that arises because joining and leaving appear in both chains.
-    fn add(&mut self, is_asked: bool, entry: &LogEntry) {
-        if is_asked && self.entries.last() != Some(entry) {
+    fn add(&mut self, is_in_range: bool, entry: &LogEntry) {
+        if is_in_range && self.entries.last() != Some(entry) {
             self.entries.push(*entry);
         }
     }
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn what_happened_to_units_happened_to_the_pack() {
+    fn timeline_includes_unit_events() {
         let (chains, head, _) = journey();
         assert_eq!(kinds(unfold(&chains, &PACK, head, &[])), Some(vec![1, 2, 3, 4, 5, 6, 7]));
         // Every chain and every step is required.
@@ -155,10 +155,10 @@ mod tests {
     }
 
     #[test]
-    fn a_pack_in_a_unit_has_what_happens_there_now() {
+    fn timeline_includes_events_of_current_units() {
         let (chains, _, inside) = journey();
-        let at = |place: usize, count: usize| {
-            let (path, chain) = &chains[place];
+        let at = |index: usize, count: usize| {
+            let (path, chain) = &chains[index];
             (*path, Chain(chain.0[..count].to_vec()).replay())
         };
         let above = [at(1, 2), at(2, 3)];
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pack_of_a_dissolved_unit_is_touched_later() {
+    fn timeline_continues_after_unit_is_dissolved() {
         // Event 4 dissolves the case. Event 5 then updates the pack, using the case's final head.
         let case = vec![Step::Own(entry(2)), Step::Own(entry(4))];
         let joined = Chain(case[..1].to_vec()).replay();
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn units_do_not_nest_without_end() {
+    fn rejects_cyclic_units() {
         // A unit inside itself must be rejected without looping forever.
         let first = Step::Own(entry(1));
         let head = Chain(vec![first]).replay();

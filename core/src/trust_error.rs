@@ -151,15 +151,15 @@ impl core::fmt::Display for TrustError {
 impl core::error::Error for TrustError {}
 
 /// A boxed [`TrustError`], so that propagating it moves one word instead of six.
-pub(crate) type Refusal = Box<TrustError>;
+pub(crate) type BoxedTrustError = Box<TrustError>;
 
-impl From<DecodeError> for Refusal {
+impl From<DecodeError> for BoxedTrustError {
     fn from(error: DecodeError) -> Self {
         TrustError::from(error).into()
     }
 }
 
-impl From<ProofGap> for Refusal {
+impl From<ProofGap> for BoxedTrustError {
     fn from(gap: ProofGap) -> Self {
         TrustError::from(gap).into()
     }
@@ -237,13 +237,13 @@ mod tests {
         assert_eq!(certificate(CertificateError::Height { expected: HIGH, found: LOW }), Some((9, 3)));
         assert_eq!(certificate(CertificateError::SetLength { expected: 9, found: 3 }), Some((9, 3)));
         // The expected value is the smallest power above two thirds.
-        for (total, least) in [(3, 3), (4, 3), (6, 5), (10, 7)] {
-            assert_eq!(certificate(CertificateError::PowerShort { total, found: 0 }), Some((least, 0)));
+        for (total, min_quorum) in [(3, 3), (4, 3), (6, 5), (10, 7)] {
+            assert_eq!(certificate(CertificateError::PowerShort { total, found: 0 }), Some((min_quorum, 0)));
         }
     }
 
     #[test]
-    fn gaps_are_named_by_their_kind() {
+    fn proof_gaps_map_to_their_codes() {
         assert_eq!(TrustError::from(ProofGap::Malformed(DecodeError::Value)), TrustError::Decode(DecodeError::Value));
         assert_eq!(TrustError::from(ProofGap::State(StateError::Forged)), TrustError::State(StateError::Forged));
         let gaps = [

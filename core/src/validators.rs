@@ -80,7 +80,7 @@ impl Wire for Validator {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -96,7 +96,7 @@ impl Wire for ValidatorSet {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -104,8 +104,8 @@ impl Field for ValidatorSet {
     fn read(reader: &mut Reader<'_>) -> Self {
         let count = reader.count(2, 1, MAX_VALIDATORS, ENTRY_LEN_BYTES);
         let validators = reader.fields(count);
-        Self::new(validators).unwrap_or_else(|fault| {
-            reader.fail(fault);
+        Self::new(validators).unwrap_or_else(|error| {
+            reader.fail(error);
             Self { validators: Arc::default(), hash: Digest::ZERO }
         })
     }
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_set_ascends_and_everyone_counts() {
+    fn requires_sorted_keys_and_nonzero_power() {
         assert_eq!(ValidatorSet::new(vec![]), Err(DecodeError::Bounds));
         assert_eq!(ValidatorSet::new(vec![validator(1, 1); 257]), Err(DecodeError::Bounds));
         assert_eq!(ValidatorSet::new(vec![validator(1, 0)]), Err(DecodeError::Value));
@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn more_than_two_thirds_are_a_quorum() {
-        for (powers, least) in [
+        for (powers, min_quorum) in [
             (&[1][..], 1),
             (&[1, 1], 2),
             (&[1; 3], 3),
@@ -159,7 +159,7 @@ mod tests {
         ] {
             let set = set(powers);
             let found = (0..=set.total_power()).find(|power| set.is_quorum(*power));
-            assert_eq!(found, Some(least), "{powers:?}");
+            assert_eq!(found, Some(min_quorum), "{powers:?}");
         }
     }
 

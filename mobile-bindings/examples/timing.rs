@@ -31,20 +31,20 @@ fn main() -> Result<(), Box<dyn Error>> {
         clock_tolerance_ms: None,
     };
     let client = || Client::new(&anchor).map_err(|problem| problem.code);
-    let answer = |client: &mut Client, pack: &(&str, Vec<u8>)| {
+    let verify = |client: &mut Client, pack: &(&str, Vec<u8>)| {
         let overall = client.verify(pack.0, &pack.1, now_ms, &policy).map(|verdict| verdict.overall);
         if overall == Ok("ok") { Ok(()) } else { Err(format!("not ok: {overall:?}")) }
     };
     let mut firsts = Vec::new();
     for _ in 0..FIRST {
         let mut fresh = client()?;
-        firsts.push(timed(|| answer(&mut fresh, &first))?);
+        firsts.push(timed(|| verify(&mut fresh, &first))?);
     }
     let mut known = client()?;
-    answer(&mut known, &first)?;
+    verify(&mut known, &first)?;
     let mut nexts = Vec::new();
-    for turn in 0..NEXT {
-        nexts.push(timed(|| answer(&mut known, if turn % 2 == 0 { &second } else { &first }))?);
+    for round in 0..NEXT {
+        nexts.push(timed(|| verify(&mut known, if round % 2 == 0 { &second } else { &first }))?);
     }
     println!("native: first verdict {:.0} µs, next {:.0} µs (medians)", median(firsts), median(nexts));
     Ok(())

@@ -15,13 +15,13 @@ impl Client {
     /// Creates a client that trusts only the anchor.
     #[uniffi::constructor]
     pub fn new(anchor: Vec<u8>) -> Result<Arc<Self>, ClientError> {
-        Ok(Self::holding(plain::Client::new(&anchor)?))
+        Ok(Self::wrap(plain::Client::new(&anchor)?))
     }
 
     /// Restores the saved state if it belongs to the anchor. Otherwise starts afresh from the anchor.
     #[uniffi::constructor]
     pub fn resume(anchor: Vec<u8>, memory: Vec<u8>) -> Result<Arc<Self>, ClientError> {
-        Ok(Self::holding(plain::Client::resume(&anchor, &memory)?))
+        Ok(Self::wrap(plain::Client::resume(&anchor, &memory)?))
     }
 
     /// Returns the state to save before showing a result, so that a restart cannot roll back to older trusted state.
@@ -145,7 +145,7 @@ impl Client {
 }
 
 impl Client {
-    fn holding(client: plain::Client) -> Arc<Self> {
+    fn wrap(client: plain::Client) -> Arc<Self> {
         Arc::new(Self(Mutex::new(client)))
     }
 

@@ -1,8 +1,8 @@
 //! FFI records that match core's records field by field, using types available in every language.
 
 /// Conversion of a core value to its FFI type.
-pub(crate) trait Mirror<Image> {
-    fn mirror(self) -> Image;
+pub(crate) trait IntoFfi<Image> {
+    fn into_ffi(self) -> Image;
 }
 
 /// Declares the FFI counterpart of core's record with the same name. The core record is destructured exhaustively, so
@@ -19,12 +19,12 @@ macro_rules! record {
         impl From<medproof_core::plain::$name> for $name {
             fn from(record: medproof_core::plain::$name) -> Self {
                 let medproof_core::plain::$name { $($field),* } = record;
-                Self { $($field: $crate::record::Mirror::mirror($field)),* }
+                Self { $($field: $crate::record::IntoFfi::into_ffi($field)),* }
             }
         }
 
-        impl $crate::record::Mirror<$name> for medproof_core::plain::$name {
-            fn mirror(self) -> $name {
+        impl $crate::record::IntoFfi<$name> for medproof_core::plain::$name {
+            fn into_ffi(self) -> $name {
                 self.into()
             }
         }
@@ -159,8 +159,8 @@ record! {
 /// Implements the identity conversion for types that are already FFI-compatible.
 macro_rules! same {
     ($($type:ty)*) => {
-        $(impl Mirror<Self> for $type {
-            fn mirror(self) -> Self {
+        $(impl IntoFfi<Self> for $type {
+            fn into_ffi(self) -> Self {
                 self
             }
         })*
@@ -168,20 +168,20 @@ macro_rules! same {
 }
 same!(bool i16 u8 u16 u32 u64 String);
 
-impl Mirror<String> for &'static str {
-    fn mirror(self) -> String {
+impl IntoFfi<String> for &'static str {
+    fn into_ffi(self) -> String {
         self.to_owned()
     }
 }
 
-impl<Value: Mirror<Image>, Image> Mirror<Option<Image>> for Option<Value> {
-    fn mirror(self) -> Option<Image> {
-        self.map(Mirror::mirror)
+impl<Value: IntoFfi<Image>, Image> IntoFfi<Option<Image>> for Option<Value> {
+    fn into_ffi(self) -> Option<Image> {
+        self.map(IntoFfi::into_ffi)
     }
 }
 
-impl<Value: Mirror<Image>, Image> Mirror<Vec<Image>> for Vec<Value> {
-    fn mirror(self) -> Vec<Image> {
-        self.into_iter().map(Mirror::mirror).collect()
+impl<Value: IntoFfi<Image>, Image> IntoFfi<Vec<Image>> for Vec<Value> {
+    fn into_ffi(self) -> Vec<Image> {
+        self.into_iter().map(IntoFfi::into_ffi).collect()
     }
 }

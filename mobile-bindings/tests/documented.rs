@@ -19,7 +19,7 @@ const SOURCES: [(&str, &[&str]); 3] = [
 ];
 
 #[test]
-fn the_pages_show_code_that_is_compiled() {
+fn doc_samples_match_compiled_code() {
     for page in ["mobile.en.md", "mobile.zh.md"] {
         let page_text = fs::read_to_string(Path::new("../docs").join(page)).unwrap();
         for (language, files) in SOURCES {
@@ -29,7 +29,7 @@ fn the_pages_show_code_that_is_compiled() {
             assert!(!blocks.is_empty(), "{page} shows no {language}");
             for block in blocks {
                 assert!(
-                    sources.iter().any(|source| holds(source, &block)),
+                    sources.iter().any(|source| contains_block(source, &block)),
                     "{page} shows other {language}: {block:#?}"
                 );
             }
@@ -46,12 +46,12 @@ fn blocks(page: &str, language: &str) -> Vec<Vec<String>> {
 
 /// Normalizes code by dropping indentation, comments, blank lines and imports, and by setting the locale to English.
 fn lines(code: &str) -> Vec<String> {
-    let kept = code.lines().map(|line| line.split("   //").next().unwrap().trim());
-    let kept = kept.filter(|line| !line.is_empty() && !line.starts_with("import ") && !line.starts_with("from "));
-    kept.map(|line| line.replace("\"zh-Hans\"", "\"en\"")).collect()
+    let trimmed = code.lines().map(|line| line.split("   //").next().unwrap().trim());
+    let trimmed = trimmed.filter(|line| !line.is_empty() && !line.starts_with("import ") && !line.starts_with("from "));
+    trimmed.map(|line| line.replace("\"zh-Hans\"", "\"en\"")).collect()
 }
 
 /// Returns true if consecutive source lines end with the block's lines.
-fn holds(source: &[String], block: &[String]) -> bool {
+fn contains_block(source: &[String], block: &[String]) -> bool {
     source.windows(block.len()).any(|part| part.iter().zip(block).all(|(line, shown)| line.ends_with(shown.as_str())))
 }

@@ -35,7 +35,7 @@ fn plain() -> String {
 
 /// The compiler catches renames in core. This test catches additions.
 #[test]
-fn everything_public_in_core_plain_has_its_image() {
+fn exposes_every_public_item_of_core_plain() {
     let has = |start: &str, name: &str| SOURCES.iter().any(|source| source.contains(&format!("{start}{name}")));
     let plain = plain();
     let functions: Vec<&str> = names(&plain, "pub fn ").filter(|name| !has("pub fn ", &format!("{name}("))).collect();
@@ -63,7 +63,7 @@ fn core_knows_each_purpose_and_mode() {
 }
 
 #[test]
-fn a_refusal_says_whether_the_bytes_or_what_they_say_was_refused() {
+fn errors_distinguish_malformed_from_untrusted() {
     let code = |code: &str| code.to_owned();
     let cut = check_fork(vec![b'M']).unwrap_err();
     assert_eq!(cut, ClientError::Malformed { code: code("trust.message.truncated") });

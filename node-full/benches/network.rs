@@ -32,23 +32,23 @@ fn main() -> ExitCode {
     // Use a new chain for each case, because a larger ledger makes each pack slower.
     for (case, up) in [("one down", 3), ("four validators", 4)] {
         let mut net = Testnet::start(0, None);
-        net.settle();
+        net.wait_until_healthy();
         if up == 3 {
-            net.order("kill 4");
+            net.send_command("kill 4");
         }
         let nodes = &net.nodes[..up];
         met.push(latency(case, nodes));
-        let (calls_per_s, is_met) = throughput(case, nodes);
+        let (requests_per_s, is_met) = throughput(case, nodes);
         met.push(is_met);
         if up == 4 {
-            met.extend(overload(nodes, 10.0 * calls_per_s));
+            met.extend(overload(nodes, 10.0 * requests_per_s));
         }
     }
     if met.contains(&false) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
 }
 
-fn figure(name: &str, value: &str, aim: &str, is_met: bool) -> bool {
-    println!("{name:<58} {value:<48} aim: {aim}{}", if is_met { "" } else { "  MISSED" });
+fn report(name: &str, value: &str, target: &str, is_met: bool) -> bool {
+    println!("{name:<58} {value:<48} aim: {target}{}", if is_met { "" } else { "  MISSED" });
     is_met
 }
 
@@ -63,10 +63,10 @@ fn dispense(node: &Member, other: &Member) -> Duration {
     node.record("/v1/packs/register", &serials[0], &node.packs(&serials));
     let (scan, start) = (node.scan(&serials[0]), Instant::now());
     let height = loop {
-        let (status, answer) = node.post("/v1/packs/dispense", &scan, &json!([scan])).unwrap();
-        let answer: Value = serde_json::from_slice(&answer).unwrap();
+        let (status, response) = node.post("/v1/packs/dispense", &scan, &json!([scan])).unwrap();
+        let response: Value = serde_json::from_slice(&response).unwrap();
         if status != 202 || start.elapsed() > OVERLOAD {
-            break answer["height"].as_u64().unwrap_or_else(|| panic!("{answer}"));
+            break response["height"].as_u64().unwrap_or_else(|| panic!("{response}"));
         }
         sleep(Duration::from_millis(10));
     };
@@ -80,17 +80,17 @@ fn dispense(node: &Member, other: &Member) -> Duration {
 }
 
 fn latency(case: &str, nodes: &[Member]) -> bool {
-    let timed = |turn: usize| {
+    let timed = |round: usize| {
         // Add an extra block periodically, so that dispenses are spread over all proposers.
-        if turn.is_multiple_of(5) {
+        if round.is_multiple_of(5) {
             register(&nodes[0], 1);
         }
-        dispense(&nodes[turn % nodes.len()], &nodes[(turn + 1) % nodes.len()]).as_millis()
+        dispense(&nodes[round % nodes.len()], &nodes[(round + 1) % nodes.len()]).as_millis()
     };
     let mut times: Vec<u128> = (0..200).map(timed).collect();
     times.sort_unstable();
     let value = format!("median {} ms, p95 {} ms, most {} ms", times[100], times[189], times[199]);
-    figure(&format!("{case}: from a dispense to a proof elsewhere"), &value, "p95 100 ms", times[189] <= 100)
+    report(&format!("{case}: from a dispense to a proof elsewhere"), &value, "p95 100 ms", times[189] <= 100)
 }
 
 fn register(node: &Member, packs: usize) -> u16 {
@@ -110,16 +110,17 @@ fn throughput(case: &str, nodes: &[Member]) -> (f64, bool) {
     });
     let rate = done as f64 / start.elapsed().as_secs_f64();
     let packs = rate * PACKS as f64;
-    (rate, figure(&format!("{case}: packs registered a second"), &format!("{packs:.0}"), "5000", packs >= 5_000.0))
+    (rate, report(&format!("{case}: packs registered a second"), &format!("{packs:.0}"), "5000", packs >= 5_000.0))
 }
 
 /// Sends requests at a fixed rate, regardless of how slowly the nodes respond.
-fn overload(nodes: &[Member], calls_per_s: f64) -> [bool; 3] {
+fn overload(nodes: &[Member], requests_per_s: f64) -> [bool; 3] {
     let (start, mut peaks_mib, mut statuses) = (Instant::now(), [0; 4], Statuses::new());
     let recovery = thread::scope(|scope| {
         let mut callers = Vec::new();
-        for (number, node) in nodes.iter().cycle().take((calls_per_s * OVERLOAD.as_secs_f64()) as usize).enumerate() {
-            let due = Duration::from_secs_f64(number as f64 / calls_per_s);
+        for (number, node) in nodes.iter().cycle().take((requests_per_s * OVERLOAD.as_secs_f64()) as usize).enumerate()
+        {
+            let due = Duration::from_secs_f64(number as f64 / requests_per_s);
             sleep(due.saturating_sub(start.elapsed()));
             callers.push(scope.spawn(move || register(node, PACKS)));
             let peak = &mut peaks_mib[(4.0 * due.div_duration_f64(OVERLOAD)) as usize];
@@ -136,19 +137,19 @@ fn overload(nodes: &[Member], calls_per_s: f64) -> [bool; 3] {
     });
     let is_orderly = statuses.keys().all(|status| [200, 201, 202, 429, 503].contains(status));
     [
-        figure(
-            &format!("{calls_per_s:.0} calls a second for 60 s: statuses"),
+        report(
+            &format!("{requests_per_s:.0} calls a second for 60 s: statuses"),
             &format!("{statuses:?}"),
             "2xx, 429, 503",
             is_orderly,
         ),
-        figure(
+        report(
             "  the largest node in each quarter",
             &format!("{peaks_mib:?} MiB"),
             "the last within 20 % of the second",
             5 * peaks_mib[3] <= 6 * peaks_mib[1],
         ),
-        figure(
+        report(
             "  until a dispense takes 100 ms again",
             &format!("{recovery:.1?}"),
             "5 s",

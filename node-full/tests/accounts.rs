@@ -1,6 +1,6 @@
 //! Tests staff accounts and logins over HTTP.
 
-use crate::http_alone::{Alone, Answer};
+use crate::test_node::{TestNode, TestResponse};
 use axum::http::StatusCode;
 use medproof_node::{
     http::limits::Quotas,
@@ -8,18 +8,18 @@ use medproof_node::{
 };
 use serde_json::{Value, json};
 
-pub(crate) async fn post(alone: &Alone, path: &str, token: Option<&str>, body: Value) -> Answer {
+pub(crate) async fn post(alone: &TestNode, path: &str, token: Option<&str>, body: Value) -> TestResponse {
     alone.call("POST", path, token, &body.to_string()).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_nurse_logs_in_and_works_until_the_account_is_closed() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
     let new = json!({ "name": "Ada", "staff": ["nurse"] });
-    let made = post(&alone, "/v1/accounts", Some(&admin), new).await;
-    assert_eq!(made.status, StatusCode::CREATED, "{}", made.text());
-    let first = made.json()["password"].as_str().expect("a password").to_owned();
+    let created = post(&alone, "/v1/accounts", Some(&admin), new).await;
+    assert_eq!(created.status, StatusCode::CREATED, "{}", created.text());
+    let first = created.json()["password"].as_str().expect("a password").to_owned();
     let wrong = post(&alone, "/v1/login", None, json!({ "name": "Ada", "password": "guess" })).await;
     assert_eq!((wrong.status, wrong.code().as_str()), (StatusCode::FORBIDDEN, "access.login"));
     let chosen = json!({ "name": "Ada", "password": first, "new": "three quiet words" });
@@ -49,10 +49,10 @@ async fn a_nurse_logs_in_and_works_until_the_account_is_closed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn accounts_outlast_a_restart_and_sessions_do_not() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
-    let made = post(&alone, "/v1/accounts", Some(&admin), json!({ "name": "Ada", "staff": ["qa"] })).await.json();
-    let login = json!({ "name": "Ada", "password": made["password"] });
+    let created = post(&alone, "/v1/accounts", Some(&admin), json!({ "name": "Ada", "staff": ["qa"] })).await.json();
+    let login = json!({ "name": "Ada", "password": created["password"] });
     let session = post(&alone, "/v1/login", None, login.clone()).await.json();
     let alone = alone.restarted().await;
     let renewed = post(&alone, "/v1/login/renew", None, json!({ "renewal": session["renewal"] })).await;
@@ -61,8 +61,8 @@ async fn accounts_outlast_a_restart_and_sessions_do_not() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_goes_on_guessing_is_told_how_long_to_wait() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn repeated_wrong_passwords_return_retry_after() {
+    let alone = TestNode::new(&Quotas::default()).await;
     let guess = || post(&alone, "/v1/login", None, json!({ "name": "Ada", "password": "guess" }));
     for _ in 0..5 {
         assert_eq!(guess().await.code(), "access.login");

@@ -1,6 +1,6 @@
 //! A chain that outlives its first anchor.
 
-use crate::http_alone::{Alone, GTIN};
+use crate::test_node::{GTIN, TestNode};
 use axum::http::StatusCode;
 use medproof_core::{
     anchor::Anchor,
@@ -22,17 +22,17 @@ use std::fs;
 const DAY_MS: u64 = 86_400_000;
 
 /// A node whose chain started 2,000 days ago, with its clock set to that time.
-struct Old(Alone);
+struct OldChain(TestNode);
 
-impl Old {
+impl OldChain {
     async fn new() -> Self {
-        let alone = Alone::made_before(2_000 * 24).await;
+        let alone = TestNode::created_hours_ago(2_000 * 24).await;
         alone.stock(GTIN, 1).await;
         Self(alone)
     }
 
     /// Makes a block on the given day of the chain.
-    async fn reach(&self, day: u64) {
+    async fn advance_to_day(&self, day: u64) {
         let node = &self.0.node;
         node.clock().set(UnixMillis(node.genesis().time.0 + day * DAY_MS));
         let lot = json!({ "product": GTIN, "lot": format!("D{day}"), "expiry": calendar::expiry_date() });
@@ -42,9 +42,9 @@ impl Old {
 
     async fn post(&self, uri: &str, body: &Value) -> Value {
         let token = self.0.token(&[Staff::Admin, Staff::Machine, Staff::Pharmacist], Purpose::Hoperat);
-        let answer = self.0.call("POST", uri, Some(&token), &body.to_string()).await;
-        assert!(answer.status.is_success(), "{uri}: {}", answer.text());
-        answer.json()
+        let response = self.0.call("POST", uri, Some(&token), &body.to_string()).await;
+        assert!(response.status.is_success(), "{uri}: {}", response.text());
+        response.json()
     }
 
     async fn approve(&self, uri: &str, body: &Value) {
@@ -84,8 +84,8 @@ impl Old {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_clients_and_the_node_itself_get_verdicts_year_after_year() {
-    let old = Old::new().await;
-    let node = &old.0.node;
+    let chain = OldChain::new().await;
+    let node = &chain.0.node;
     for (day, in_use, newest) in [
         (182, 0, 0),
         (183, 0, 0),
@@ -99,40 +99,40 @@ async fn new_clients_and_the_node_itself_get_verdicts_year_after_year() {
         // The node was offline for longer than any anchor lasts.
         (1_500, 1_500, 1_500),
     ] {
-        old.reach(day).await;
-        assert_eq!(old.days().await, [(in_use, 365), (newest, 365)], "day {day}");
-        let [in_use, newest] = old.anchors().await;
-        assert_eq!(old.get::<Anchor>("/anchor.mpanchor").await, in_use, "day {day}");
+        chain.advance_to_day(day).await;
+        assert_eq!(chain.days().await, [(in_use, 365), (newest, 365)], "day {day}");
+        let [in_use, newest] = chain.anchors().await;
+        assert_eq!(chain.get::<Anchor>("/anchor.mpanchor").await, in_use, "day {day}");
         assert_eq!(anchors::stored(node.folder()).expect("a file"), in_use, "day {day}");
-        assert_eq!([old.begin_with(in_use).await, old.begin_with(newest).await], [Ok(()), Ok(())], "day {day}");
-        assert_eq!(old.begin_with(node.anchor().clone()).await.is_ok(), day <= 365, "day {day}");
-        let verdicts = old.post("/v1/packs/verify", &json!([format!("]d201{GTIN}21S00000")])).await;
+        assert_eq!([chain.begin_with(in_use).await, chain.begin_with(newest).await], [Ok(()), Ok(())], "day {day}");
+        assert_eq!(chain.begin_with(node.anchor().clone()).await.is_ok(), day <= 365, "day {day}");
+        let verdicts = chain.post("/v1/packs/verify", &json!([format!("]d201{GTIN}21S00000")])).await;
         assert_eq!(verdicts["verdicts"][0]["overall"], "ok", "day {day}: {verdicts}");
-        old.hand_over(day).await;
+        chain.hand_over(day).await;
     }
     let first = node.folder().path().join(format!("anchor-{}.mpanchor", node.anchor().fingerprint()));
     assert_eq!(fs::read(first).expect("kept"), node.anchor().to_bytes());
-    assert_eq!(old.0.call("GET", "/v1/anchor?newest=please", None, "").await.status, StatusCode::BAD_REQUEST);
+    assert_eq!(chain.0.call("GET", "/v1/anchor?newest=please", None, "").await.status, StatusCode::BAD_REQUEST);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_anchor_has_the_trusting_period_of_its_own_day_on_every_node() {
-    let mut old = Old::new().await;
+    let mut chain = OldChain::new().await;
     for (day, period_ms) in [(10, 50 * DAY_MS), (20, 400 * DAY_MS), (183, 1), (384, 90 * DAY_MS)] {
-        old.reach(day).await;
-        old.approve("/v1/parameters", &json!({ "trusting_period_ms": period_ms })).await;
+        chain.advance_to_day(day).await;
+        chain.approve("/v1/parameters", &json!({ "trusting_period_ms": period_ms })).await;
     }
-    old.reach(395).await;
-    assert_eq!(old.days().await, [(183, 400), (395, 90)]);
-    let expected = old.anchors().await;
-    old.0.stop_consensus().await;
+    chain.advance_to_day(395).await;
+    assert_eq!(chain.days().await, [(183, 400), (395, 90)]);
+    let expected = chain.anchors().await;
+    chain.0.stop_consensus().await;
     // Cases: a restarted node, a node that joined today, a damaged file, and another chain's file.
-    let foreign = Alone::stocked(1).await.node.anchor().to_bytes();
-    for file in [expected[0].to_bytes(), old.0.node.anchor().to_bytes(), b"damaged".to_vec(), foreign] {
-        fs::write(old.0.node.folder().anchor(), file).expect("written");
-        old = Old(old.0.reopened().await);
-        old.0.node.anchors().renew(&old.0.node.view()).expect("renewed");
-        assert_eq!(old.anchors().await, expected);
-        assert_eq!(anchors::stored(old.0.node.folder()).expect("a file"), expected[0]);
+    let foreign = TestNode::stocked(1).await.node.anchor().to_bytes();
+    for file in [expected[0].to_bytes(), chain.0.node.anchor().to_bytes(), b"damaged".to_vec(), foreign] {
+        fs::write(chain.0.node.folder().anchor(), file).expect("written");
+        chain = OldChain(chain.0.reopened().await);
+        chain.0.node.anchors().renew(&chain.0.node.view()).expect("renewed");
+        assert_eq!(chain.anchors().await, expected);
+        assert_eq!(anchors::stored(chain.0.node.folder()).expect("a file"), expected[0]);
     }
 }

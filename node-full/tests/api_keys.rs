@@ -2,8 +2,8 @@
 
 use crate::{
     accounts::post,
-    http_alone::{Alone, Answer, GTIN},
-    place::Place,
+    cli_fixture::CliFixture,
+    test_node::{GTIN, TestNode, TestResponse},
 };
 use medproof_core::identity::MemberId;
 use medproof_node::{
@@ -13,7 +13,7 @@ use medproof_node::{
 };
 use serde_json::json;
 
-async fn create(alone: &Alone, admin: &str, name: &str) -> String {
+async fn create(alone: &TestNode, admin: &str, name: &str) -> String {
     let new = json!({ "name": name, "staff": ["machine"], "purpose": "TREAT" }).to_string();
     let key = format!("{name} {}", alone.app.audit.head().count);
     let created =
@@ -21,13 +21,13 @@ async fn create(alone: &Alone, admin: &str, name: &str) -> String {
     format!("Bearer {}", created.json()["secret"].as_str().expect("a secret"))
 }
 
-async fn get(alone: &Alone, path: &str, token: &str) -> Answer {
+async fn get(alone: &TestNode, path: &str, token: &str) -> TestResponse {
     alone.call("GET", path, Some(token), "").await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_works_across_restarts_until_it_is_revoked() {
-    let alone = Alone::stocked(1).await;
+    let alone = TestNode::stocked(1).await;
     let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
     let (his, other) = (create(&alone, &admin, "his").await, create(&alone, &admin, "other").await);
     let alone = alone.restarted().await;
@@ -57,7 +57,7 @@ async fn a_key_works_across_restarts_until_it_is_revoked() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_secret_is_neither_stored_nor_listed() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
     let key = create(&alone, &admin, "his").await;
     let secret = key.trim_start_matches("Bearer mpk_");
@@ -72,7 +72,7 @@ async fn the_secret_is_neither_stored_nor_listed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bad_names_roles_and_purposes_are_refused() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
     create(&alone, &admin, "his").await;
     for (new, code) in [
@@ -91,7 +91,7 @@ async fn bad_names_roles_and_purposes_are_refused() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_sees_and_revokes_only_its_own_keys() {
-    let alone = Alone::region(&Quotas::default()).await;
+    let alone = TestNode::region(&Quotas::default()).await;
     let [own, other] = [HOSPITAL, MemberId(14)].map(|member| alone.token_of(member, &[Staff::Admin], Purpose::Hoperat));
     let key = create(&alone, &own, "his").await;
     assert_eq!(get(&alone, "/v1/api-keys", &other).await.json()["keys"], json!([]));
@@ -101,7 +101,7 @@ async fn a_member_sees_and_revokes_only_its_own_keys() {
 
 #[test]
 fn keys_are_managed_on_the_command_line() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let node = place.run();
     let printed =
         String::from_utf8(place.call(&["api-key", "add", "药房 HIS", "--purpose", "TREAT"]).stdout).expect("text");

@@ -3,11 +3,11 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::http_alone::{Alone, Answer};
+use crate::test_node::{TestNode, TestResponse};
 use axum::http::StatusCode;
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_node::{
-    api::fault,
+    api::error,
     demo::HOSPITAL,
     http::limits::Quotas,
     ledger::node::validator_key,
@@ -23,39 +23,39 @@ const OTHER_HOSPITAL: MemberId = MemberId(14);
 const DAY_MS: u64 = 86_400_000;
 
 /// A region whose only validator is the node under test.
-struct Region(Alone);
+struct Region(TestNode);
 
 impl Region {
     async fn new() -> Self {
-        Self(Alone::region(&Quotas::default()).await)
+        Self(TestNode::region(&Quotas::default()).await)
     }
 
-    async fn call(&self, member: MemberId, uri: &str, body: &Value) -> Answer {
+    async fn call(&self, member: MemberId, uri: &str, body: &Value) -> TestResponse {
         let staff = if member == REGULATOR { Staff::Regulator } else { Staff::Admin };
         let token = self.0.token_of(member, &[staff], Purpose::Hoperat);
         self.0.call("POST", uri, Some(&token), &body.to_string()).await
     }
 
     /// Calls an endpoint and parses the approval request that it returns.
-    async fn ask(&self, member: MemberId, uri: &str, body: Value) -> Request {
-        let answer = self.call(member, uri, &body).await;
-        assert_eq!(answer.status, StatusCode::OK, "{uri} {}", answer.text());
-        serde_json::from_slice(&answer.body).expect("a request")
+    async fn request_approval(&self, member: MemberId, uri: &str, body: Value) -> Request {
+        let response = self.call(member, uri, &body).await;
+        assert_eq!(response.status, StatusCode::OK, "{uri} {}", response.text());
+        serde_json::from_slice(&response.body).expect("a request")
     }
 
-    fn sign(&self, request: &mut Request, now_ms: u64) -> fault::Result {
+    fn sign(&self, request: &mut Request, now_ms: u64) -> error::Result {
         let read = request.read(&self.0.node.genesis().chain_id()).expect("for this chain");
         let key = validator_key(self.0.node.folder()).expect("a key").key;
         request.sign(&read, &key, UnixMillis(now_ms))
     }
 
     async fn approved(&self, member: MemberId, uri: &str, body: Value) -> Request {
-        let mut request = self.ask(member, uri, body).await;
+        let mut request = self.request_approval(member, uri, body).await;
         self.sign(&mut request, self.0.now_ms()).expect("signed");
         request
     }
 
-    async fn send(&self, member: MemberId, request: &Request) -> Answer {
+    async fn send(&self, member: MemberId, request: &Request) -> TestResponse {
         self.call(member, "/v1/approvals", &json!(request)).await
     }
 }
@@ -63,7 +63,7 @@ impl Region {
 /// A stolen regulator key is used to suspend other members. One of them submits the approval that suspends the
 /// regulator.
 #[tokio::test(flavor = "multi_thread")]
-async fn who_is_suspended_asks_the_validators_and_sends_what_they_approve() {
+async fn suspended_member_can_request_and_send_an_approval() {
     let region = Region::new().await;
     let suspend = json!({ "change": "suspend", "reason": 3 });
     for member in ["/v1/members/13", "/v1/members/14"] {
@@ -86,7 +86,7 @@ async fn who_is_suspended_asks_the_validators_and_sends_what_they_approve() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_wrong_besides_is_told_before_anybody_signs() {
+async fn other_errors_are_reported_before_signing() {
     let region = Region::new().await;
     let key = "11".repeat(32);
     let signature = "22".repeat(64);
@@ -104,31 +104,31 @@ async fn what_is_wrong_besides_is_told_before_anybody_signs() {
         ("/v1/members/99", &json!({ "change": "exclude" }), "rules.member.absent"),
         ("/v1/members/14", &json!({ "change": "suspend" }), "approval.not-needed"),
     ] {
-        let told = region.call(REGULATOR, &format!("{uri}?approval=request"), change).await;
-        assert_eq!(told.code(), code, "{uri} {change}");
+        let response = region.call(REGULATOR, &format!("{uri}?approval=request"), change).await;
+        assert_eq!(response.code(), code, "{uri} {change}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_request_counts_for_a_week_and_once() {
+async fn request_expires_after_a_week_and_is_used_once() {
     let region = Region::new().await;
     let days = |days: u8| json!({ "undo_days": days });
     let first = region.approved(HOSPITAL, "/v1/parameters", days(9)).await;
     let second = region.approved(HOSPITAL, "/v1/parameters", days(8)).await;
     assert_eq!(region.send(HOSPITAL, &first).await.status, StatusCode::CREATED);
-    let told = region.send(HOSPITAL, &second).await;
-    assert_eq!((told.status, told.code().as_str()), (StatusCode::CONFLICT, "approval.outdated"));
+    let response = region.send(HOSPITAL, &second).await;
+    assert_eq!((response.status, response.code().as_str()), (StatusCode::CONFLICT, "approval.outdated"));
 
     let exclude = json!({ "change": "exclude", "reason": 4 });
     let uri = format!("/v1/members/{}?approval=request", OTHER_HOSPITAL.0);
     let mut held_back = region.approved(REGULATOR, &uri, exclude).await;
     let now_ms = region.0.now_ms();
     // Otherwise the sender could hold it back until the week before it expires.
-    let early = region.sign(&mut held_back, now_ms - DAY_MS).map_err(|fault| fault.code().as_str());
+    let early = region.sign(&mut held_back, now_ms - DAY_MS).map_err(|error| error.code().as_str());
     assert_eq!(early, Err("approval.unreadable"));
     region.0.node.clock().set(UnixMillis(now_ms + 7 * DAY_MS));
     assert_eq!(region.send(REGULATOR, &held_back).await.code(), "approval.late");
-    let late = region.sign(&mut held_back, region.0.now_ms()).map_err(|fault| fault.code().as_str());
+    let late = region.sign(&mut held_back, region.0.now_ms()).map_err(|error| error.code().as_str());
     assert_eq!(late, Err("approval.late"));
     assert_eq!(region.send(HOSPITAL, &first).await.status, StatusCode::CREATED, "it is there already");
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     accounts::post,
-    http_alone::{Alone, GTIN},
+    test_node::{GTIN, TestNode},
 };
 use medproof_core::identity::MemberId;
 use medproof_node::{
@@ -19,18 +19,18 @@ use serde_json::json;
 
 const NEIGHBOUR: MemberId = MemberId(14);
 
-async fn read(alone: &Alone, member: MemberId, path: &str) -> String {
-    let answer = alone.call("GET", path, Some(&alone.token_of(member, &Staff::ALL, Purpose::Hoperat)), "").await;
-    assert_eq!(answer.status, 200, "{path}");
-    answer.text()
+async fn read(alone: &TestNode, member: MemberId, path: &str) -> String {
+    let response = alone.call("GET", path, Some(&alone.token_of(member, &Staff::ALL, Purpose::Hoperat)), "").await;
+    assert_eq!(response.status, 200, "{path}");
+    response.text()
 }
 
 /// Creates an account, mistypes its password, logs in and makes a forbidden request. Returns the token.
-async fn work_as(alone: &Alone, member: MemberId, name: &str) -> String {
+async fn work_as(alone: &TestNode, member: MemberId, name: &str) -> String {
     let admin = alone.token_of(member, &[Staff::Admin], Purpose::Hoperat);
-    let made = post(alone, "/v1/accounts", Some(&admin), json!({ "name": name, "staff": ["qa"] })).await.json();
+    let created = post(alone, "/v1/accounts", Some(&admin), json!({ "name": name, "staff": ["qa"] })).await.json();
     post(alone, "/v1/login", None, json!({ "name": name, "password": "mistyped" })).await;
-    let session = post(alone, "/v1/login", None, json!({ "name": name, "password": made["password"] })).await.json();
+    let session = post(alone, "/v1/login", None, json!({ "name": name, "password": created["password"] })).await.json();
     let token = format!("Bearer {}", session["token"].as_str().expect("a token"));
     assert_eq!(alone.call("GET", "/v1/accounts", Some(&token), "").await.status, 403);
     alone.app.audit.flush(alone.node.clock().now()).expect("written");
@@ -39,7 +39,7 @@ async fn work_as(alone: &Alone, member: MemberId, name: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_audit_log_shows_each_member_its_own_staff_and_the_operator_all() {
-    let alone = Alone::region(&Quotas::default()).await;
+    let alone = TestNode::region(&Quotas::default()).await;
     // This name must not be mistaken for one of the neighbour's.
     work_as(&alone, HOSPITAL, "anna@14").await;
     work_as(&alone, NEIGHBOUR, "boris").await;
@@ -62,7 +62,7 @@ async fn the_audit_log_shows_each_member_its_own_staff_and_the_operator_all() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_shared_alert_names_only_the_readers_own_staff() {
-    let alone = Alone::region(&Quotas::default()).await;
+    let alone = TestNode::region(&Quotas::default()).await;
     let (anna, boris) = (work_as(&alone, HOSPITAL, "anna").await, work_as(&alone, NEIGHBOUR, "boris").await);
     let report = post(&alone, "/v1/reports", None, json!({ "code": format!("]d201{GTIN}21S1") })).await;
     let path = format!("/v1/alerts/{}", report.json()["id"].as_str().unwrap_or_else(|| panic!("{}", report.text())));

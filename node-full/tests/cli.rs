@@ -3,7 +3,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::place::{GTIN, Place};
+use crate::cli_fixture::{CliFixture, GTIN};
 use medproof_tests::suites;
 use serde_json::Value;
 use std::{
@@ -24,8 +24,8 @@ fn code(output: &Output) -> Option<i32> {
 
 /// Follows a patient's record from dispensing to the offline verification of selected fields.
 #[test]
-fn a_pack_is_given_out_to_a_patient_who_shows_a_part_of_the_record() {
-    let place = Place::new();
+fn dispensed_record_is_disclosed_and_verified_offline() {
+    let place = CliFixture::new();
     let config = fs::read_to_string(place.data().join("config.toml")).expect("read");
     let records = "[records]\nwindow_minutes = 0\nkeep_days = 0\n";
     fs::write(place.data().join("config.toml"), config + records).expect("written");
@@ -84,13 +84,13 @@ fn a_pack_is_given_out_to_a_patient_who_shows_a_part_of_the_record() {
 /// Acceptance test 1 for the node: from an empty folder to a proof that is verified offline.
 #[test]
 fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let node = place.run();
     place.add_medicine();
     let serials = place.file("serials");
-    let made =
+    let created =
         place.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "--count", "10000", "--out", &serials]);
-    assert_eq!(made["count"], 10_000);
+    assert_eq!(created["count"], 10_000);
     let serials: Vec<String> = fs::read_to_string(&serials).expect("serials").lines().map(scan).collect();
     assert_eq!(serials.len(), 10_000);
     let (first, shipped) = (serials[0].as_str(), place.file("shipped"));
@@ -126,18 +126,18 @@ fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
     // The proof is about another pack.
     assert_eq!(verify(&after, &serials[1], "holder"), Some(6));
     let bytes = fs::read(&after).expect("a proof");
-    for place_of_bit in [bytes.len() / 3, bytes.len() / 2, bytes.len() - 1] {
+    for offset in [bytes.len() / 3, bytes.len() / 2, bytes.len() - 1] {
         let mut changed = bytes.clone();
-        changed[place_of_bit] ^= 1;
+        changed[offset] ^= 1;
         let changed_file = place.file("changed.mproof");
         fs::write(&changed_file, changed).expect("written");
-        assert_eq!(verify(&changed_file, first, "holder"), Some(6), "byte {place_of_bit}");
+        assert_eq!(verify(&changed_file, first, "holder"), Some(6), "byte {offset}");
     }
 }
 
 #[test]
-fn what_is_refused_is_listed_and_the_rest_is_done() {
-    let place = Place::new();
+fn rejected_items_are_listed_and_the_rest_are_recorded() {
+    let place = CliFixture::new();
     let node = place.run();
     place.add_medicine();
     let mut register = place.command(&["pack", "register", "--product", GTIN, "--lot", "L1", "--file", "-"]);
@@ -171,8 +171,8 @@ fn what_is_refused_is_listed_and_the_rest_is_done() {
 
 /// Our own and third-party EPCIS documents are stored, anchored and provable. Invalid ones store nothing.
 #[test]
-fn documents_are_captured_and_what_became_of_each_event_is_told() {
-    let place = Place::new();
+fn capture_reports_the_outcome_of_each_event() {
+    let place = CliFixture::new();
     let node = place.run();
     place.add_medicine();
     let event = |serial: &str, step: &str, disposition: &str, action: &str| {
@@ -190,12 +190,12 @@ fn documents_are_captured_and_what_became_of_each_event_is_told() {
         fs::write(place.file(name), document.to_string()).expect("written");
         place.file(name)
     };
-    let mut made = event("A1", "commissioning", "active", "ADD");
-    made["ilmd"] = serde_json::json!({ "cbvmda:lotNumber": "L1" });
-    let good = write("good.json", &[made, event("nobody", "dispensing", "dispensed", "OBSERVE")]);
-    let told = place.call(&["capture", &good]);
-    let text = String::from_utf8_lossy(&told.stdout).into_owned();
-    assert_eq!(code(&told), Some(0), "{text}{}", String::from_utf8_lossy(&told.stderr));
+    let mut created = event("A1", "commissioning", "active", "ADD");
+    created["ilmd"] = serde_json::json!({ "cbvmda:lotNumber": "L1" });
+    let good = write("good.json", &[created, event("nobody", "dispensing", "dispensed", "OBSERVE")]);
+    let output = place.call(&["capture", &good]);
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    assert_eq!(code(&output), Some(0), "{text}{}", String::from_utf8_lossy(&output.stderr));
     assert!(text.contains("2 of 2 events of 1 documents are stored."), "{text}");
     assert!(text.contains("/eventList/0: 600 pack-register"), "{text}");
     assert!(text.contains("/eventList/1: Stored only: "), "{text}");
@@ -224,18 +224,21 @@ fn documents_are_captured_and_what_became_of_each_event_is_told() {
     let anchor = place.data().join("anchor.mpanchor").display().to_string();
     let verify = |proof: &str| place.call(&["verify", "--anchor", &anchor, "--event", "--proof", proof]);
     for proof in &proofs {
-        let told = verify(proof);
-        assert!(code(&told) == Some(0) && String::from_utf8_lossy(&told.stdout).contains("is anchored"), "{told:?}");
+        let output = verify(proof);
+        assert!(
+            code(&output) == Some(0) && String::from_utf8_lossy(&output.stdout).contains("is anchored"),
+            "{output:?}"
+        );
     }
     let text = fs::read_to_string(&proofs[1]).expect("a proof");
     fs::write(&proofs[1], text.replace("nobody", "n0body")).expect("written");
-    let told = verify(&proofs[1]);
-    let text = String::from_utf8_lossy(&told.stderr).into_owned();
-    assert!(code(&told) == Some(1) && text.starts_with("The ledger does not have this event"), "{told:?}");
+    let output = verify(&proofs[1]);
+    let text = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(code(&output) == Some(1) && text.starts_with("The ledger does not have this event"), "{output:?}");
 }
 
 /// Captures each of the standard's example files, if present.
-fn capture_suite(place: &Place) {
+fn capture_suite(place: &CliFixture) {
     for folder in ["json-documents", "json-events"] {
         let Some(folder) = suites::find(&format!("epcis/capture/{folder}")) else { continue };
         let entries = fs::read_dir(folder).expect("a folder");
@@ -251,7 +254,7 @@ fn capture_suite(place: &Place) {
 
 #[test]
 fn a_backup_is_restored_and_damage_is_found() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let node = place.run();
     place.add_medicine();
     let hot = place.file("hot");
@@ -290,15 +293,15 @@ fn a_backup_is_restored_and_damage_is_found() {
 }
 
 #[test]
-fn a_ledger_of_an_older_program_is_brought_up_and_one_of_a_newer_is_refused() {
-    let place = Place::new();
+fn older_ledger_is_migrated_and_newer_ledger_is_rejected() {
+    let place = CliFixture::new();
     let node = place.run();
     place.add_medicine();
     node.stop();
     let ledger = place.data().join("ledger.redb");
     let folder = medproof_node::ledger::folder::Folder::new(place.data());
     let key = medproof_node::ledger::node::store_key(&folder).expect("a key");
-    medproof_store::turn_back(&ledger, &key).expect("an older ledger");
+    medproof_store::downgrade_store(&ledger, &key).expect("an older ledger");
     let (mut refused, mut text) = (place.call(&["run"]), String::new());
     for _ in 0..1_200 {
         text = String::from_utf8_lossy(&refused.stderr).into_owned();
@@ -342,13 +345,14 @@ fn set_version(path: &Path, version: u16) {
 }
 
 #[test]
-fn members_keys_trades_and_recalls_go_over_the_command_line() {
-    let place = Place::new();
+fn members_keys_trades_and_recalls_are_managed_on_the_command_line() {
+    let place = CliFixture::new();
     let node = place.run();
     place.add_medicine();
     place.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1", "A2", "A3"]);
-    let made = place.json(&["keys", "new", "--member", "2"]);
-    let (key, signature) = (made["public"].as_str().expect("a key"), made["signature"].as_str().expect("a signature"));
+    let created = place.json(&["keys", "new", "--member", "2"]);
+    let (key, signature) =
+        (created["public"].as_str().expect("a key"), created["signature"].as_str().expect("a signature"));
     let names = ["--name-zh", "批发", "--name-en", "Wholesale"];
     let add = ["member", "add", "2", "--role", "wholesaler", "--key", key, "--signature", signature];
     place.json(&[&add[..], &names].concat());
@@ -387,12 +391,12 @@ fn members_keys_trades_and_recalls_go_over_the_command_line() {
     let an_hour_ago = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1)).to_string();
     place.json(&[&marked[..], &[&an_hour_ago]].concat());
     // A time more than a week ago, which covers everything signed with the key, needs approval.
-    let (long_ago, asked) = ([&marked[..], &["2026-01-31T12:00:00Z"]].concat(), place.file("marked.json"));
+    let (long_ago, request_file) = ([&marked[..], &["2026-01-31T12:00:00Z"]].concat(), place.file("marked.json"));
     let refused = place.call(&long_ago);
     assert!(String::from_utf8_lossy(&refused.stderr).contains("--for-approval"), "{refused:?}");
-    place.json(&[&long_ago[..], &["--for-approval", &asked]].concat());
-    assert_eq!(place.json(&["approval", "sign", &asked])["complete"], true);
-    place.json(&["approval", "send", &asked]);
+    place.json(&[&long_ago[..], &["--for-approval", &request_file]].concat());
+    assert_eq!(place.json(&["approval", "sign", &request_file])["complete"], true);
+    place.json(&["approval", "send", &request_file]);
     let key = place.json(&["member", "list"])["members"][0]["keys"][0].clone();
     assert_eq!(key["compromised_since_ms"], 1_769_860_800_000_u64);
     assert_eq!(code(&place.call(&["keys", "revoke", "1"])), Some(1));
@@ -410,15 +414,15 @@ fn members_keys_trades_and_recalls_go_over_the_command_line() {
 /// Uses two nodes, of which the first has a quorum by itself. Irreversible changes need the validators' manual
 /// approval.
 #[test]
-fn validators_are_taken_in_and_approve_what_is_final() {
-    let (first, second) = (Place::new(), Place { folder: tempfile::tempdir().expect("a folder") });
+fn validators_are_added_and_approve_irreversible_changes() {
+    let (first, second) = (CliFixture::new(), CliFixture { folder: tempfile::tempdir().expect("a folder") });
     let genesis = first.data().join("genesis.toml").display().to_string();
     second.json(&["init", "--genesis", &genesis]);
     let text = |value: &Value| value.as_str().expect("a text").to_owned();
     // Hold both listeners until both ports are chosen, so that they differ.
     let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
     let places = listeners.map(|listener| listener.local_addr().expect("an address"));
-    let configure = |place: &Place, listen: SocketAddr, peers: &str| {
+    let configure = |place: &CliFixture, listen: SocketAddr, peers: &str| {
         let config =
             format!("[api]\nlisten = \"127.0.0.1:0\"\n[consensus]\nlisten = \"{listen}\"\npeers = [{peers}]\n");
         fs::write(place.data().join("config.toml"), config).expect("written");
@@ -430,27 +434,27 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     let (mine, theirs) = (text(&own[0]["key"]), text(&own[1]["key"]));
     let (node, other) = (first.run(), second.run());
 
-    let (asked, copy) = (first.file("set.json"), first.file("copy.json"));
+    let (request_file, copy) = (first.file("set.json"), first.file("copy.json"));
     let (mine_with, theirs_with) = (format!("{mine}=3"), format!("{theirs}=1"));
-    let change = ["validator", "change", "--add", &mine_with, "--add", &theirs_with, "--for-approval", &asked];
+    let change = ["validator", "change", "--add", &mine_with, "--add", &theirs_with, "--for-approval", &request_file];
     first.json(&change);
     assert_eq!(code(&first.call(&change)), Some(1), "what others may have signed is not written over");
-    fs::copy(&asked, &copy).expect("copied");
-    let shown = first.json(&["approval", "show", &asked]);
+    fs::copy(&request_file, &copy).expect("copied");
+    let shown = first.json(&["approval", "show", &request_file]);
     assert_eq!(
         (&shown["says"]["validators"][0]["power"], &shown["complete"]),
         (&if mine < theirs { 3 } else { 1 }.into(), &false.into())
     );
-    let signed = first.json(&["approval", "sign", &asked]);
+    let signed = first.json(&["approval", "sign", &request_file]);
     assert_eq!(
         (&signed["signed_power"], &signed["new_missing"], &signed["complete"]),
         (&1.into(), &1.into(), &false.into())
     );
-    assert_eq!(code(&first.call(&["approval", "send", &asked])), Some(1), "the new validator has not signed");
+    assert_eq!(code(&first.call(&["approval", "send", &request_file])), Some(1), "the new validator has not signed");
     assert_eq!(second.json(&["approval", "sign", &copy])["signed_power"], 0);
-    let sent = first.json(&["approval", "send", &asked, &copy]);
-    assert_eq!(first.json(&["approval", "send", &asked, &copy]), sent, "sent again it is there already");
-    let powers = |place: &Place| {
+    let sent = first.json(&["approval", "send", &request_file, &copy]);
+    assert_eq!(first.json(&["approval", "send", &request_file, &copy]), sent, "sent again it is there already");
+    let powers = |place: &CliFixture| {
         let found = place.json(&["validator", "list"]);
         let validators = found["validators"].as_array().expect("validators").clone();
         validators.iter().map(|validator| (text(&validator["key"]), validator["power"].as_u64())).collect::<Vec<_>>()
@@ -460,8 +464,8 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     assert_eq!(powers(&first), expected);
 
     // Add another member. The regulator makes reversible changes alone, but needs approval for irreversible ones.
-    let made = first.json(&["keys", "new", "--member", "2"]);
-    let (key, signature) = (text(&made["public"]), text(&made["signature"]));
+    let created = first.json(&["keys", "new", "--member", "2"]);
+    let (key, signature) = (text(&created["public"]), text(&created["signature"]));
     let add = ["member", "add", "2", "--role", "wholesaler", "--key", &key, "--signature", &signature];
     first.json(&[&add[..], &["--name-zh", "批发", "--name-en", "Wholesale"]].concat());
     for (number, change) in
@@ -471,34 +475,34 @@ fn validators_are_taken_in_and_approve_what_is_final() {
         let refused = first.call(&change);
         assert_eq!(code(&refused), Some(1));
         assert!(String::from_utf8_lossy(&refused.stderr).contains("--for-approval"), "{refused:?}");
-        let asked = first.file(&format!("final-{number}.json"));
-        first.json(&[&change[..], &["--for-approval", &asked]].concat());
-        assert_eq!(first.json(&["approval", "sign", &asked])["complete"], true);
-        first.json(&["approval", "send", &asked]);
+        let request_file = first.file(&format!("final-{number}.json"));
+        first.json(&[&change[..], &["--for-approval", &request_file]].concat());
+        assert_eq!(first.json(&["approval", "sign", &request_file])["complete"], true);
+        first.json(&["approval", "send", &request_file]);
     }
     // The first regulator admits and then suspends a second one.
-    let made = first.json(&["keys", "new", "--member", "3"]);
-    let (key, signature) = (text(&made["public"]), text(&made["signature"]));
+    let created = first.json(&["keys", "new", "--member", "3"]);
+    let (key, signature) = (text(&created["public"]), text(&created["signature"]));
     let add = ["member", "add", "3", "--role", "regulator", "--key", &key, "--signature", &signature];
     let add = [&add[..], &["--name-zh", "监管", "--name-en", "Regulator"]].concat();
     for (change, state) in [(&add[..], "admitted"), (&["member", "suspend", "3"], "suspended")] {
-        let asked = first.file(&format!("{state}.json"));
-        first.json(&[change, &["--for-approval", &asked]].concat());
-        first.json(&["approval", "sign", &asked]);
-        first.json(&["approval", "send", &asked]);
+        let request_file = first.file(&format!("{state}.json"));
+        first.json(&[change, &["--for-approval", &request_file]].concat());
+        first.json(&["approval", "sign", &request_file]);
+        first.json(&["approval", "send", &request_file]);
         assert_eq!(first.json(&["member", "list"])["members"][2]["state"], state);
     }
-    let (asked, change) = (first.file("parameters.json"), ["parameters", "change", "--undo-days"]);
-    assert_eq!(code(&first.call(&[&change[..], &["31", "--for-approval", &asked]].concat())), Some(1));
-    first.json(&[&change[..], &["9", "--for-approval", &asked]].concat());
-    assert_eq!(first.json(&["approval", "sign", &asked])["says"]["undo_days"], 9);
-    first.json(&["approval", "send", &asked]);
+    let (request_file, change) = (first.file("parameters.json"), ["parameters", "change", "--undo-days"]);
+    assert_eq!(code(&first.call(&[&change[..], &["31", "--for-approval", &request_file]].concat())), Some(1));
+    first.json(&[&change[..], &["9", "--for-approval", &request_file]].concat());
+    assert_eq!(first.json(&["approval", "sign", &request_file])["says"]["undo_days"], 9);
+    first.json(&["approval", "send", &request_file]);
     assert_eq!(first.json(&["parameters", "show"])["undo_days"], 9);
     let member = first.json(&["member", "list"])["members"][1].clone();
     assert!(member["state"] == "excluded" && member["keys"][0]["revoked_at_ms"].is_u64(), "{member}");
 
     // The second node loses its signing state. Its key stops signing and is replaced by a new one.
-    let new_key = |place: &Place| {
+    let new_key = |place: &CliFixture| {
         let refused = place.call(&["validator", "new"]);
         assert_eq!(code(&refused), Some(1));
         String::from_utf8_lossy(&refused.stderr).lines().next().unwrap_or_default().to_owned()
@@ -516,13 +520,13 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     // The next key also loses its state before it is added. Adding it would create a validator that never votes.
     let lost = format!("{}=1", text(&second.json(&["validator", "new"])["key"]));
     lose();
-    let asked = first.file("lost.json");
-    first.json(&["validator", "change", "--add", &lost, "--remove", &theirs, "--for-approval", &asked]);
+    let request_file = first.file("lost.json");
+    first.json(&["validator", "change", "--add", &lost, "--remove", &theirs, "--for-approval", &request_file]);
     let refused_for = || {
-        let refused = second.call(&["approval", "sign", &asked, "--json"]);
-        let told: Value = serde_json::from_slice(&refused.stderr).expect("JSON");
-        assert!(code(&refused) == Some(1) && text(&told["next"]).contains("validator new"), "{told}");
-        text(&told["type"])
+        let refused = second.call(&["approval", "sign", &request_file, "--json"]);
+        let output: Value = serde_json::from_slice(&refused.stderr).expect("JSON");
+        assert!(code(&refused) == Some(1) && text(&output["next"]).contains("validator new"), "{output}");
+        text(&output["type"])
     };
     assert_eq!(refused_for(), "node.signing.lost");
     let other = second.run();
@@ -530,11 +534,11 @@ fn validators_are_taken_in_and_approve_what_is_final() {
     other.stop();
     let new = text(&second.json(&["validator", "new"])["key"]);
     let other = second.run();
-    let (asked, new_with) = (first.file("replaced.json"), format!("{new}=1"));
-    first.json(&["validator", "change", "--add", &new_with, "--remove", &theirs, "--for-approval", &asked]);
-    first.json(&["approval", "sign", &asked]);
-    assert_eq!(second.json(&["approval", "sign", &asked])["complete"], true);
-    first.json(&["approval", "send", &asked]);
+    let (request_file, new_with) = (first.file("replaced.json"), format!("{new}=1"));
+    first.json(&["validator", "change", "--add", &new_with, "--remove", &theirs, "--for-approval", &request_file]);
+    first.json(&["approval", "sign", &request_file]);
+    assert_eq!(second.json(&["approval", "sign", &request_file])["complete"], true);
+    first.json(&["approval", "send", &request_file]);
     first.add_medicine();
     first.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1"]);
     assert!(powers(&first).contains(&(new, Some(1))));
@@ -553,16 +557,16 @@ fn damage(path: &Path) {
 }
 
 #[test]
-fn the_program_says_what_is_missing_in_both_languages() {
-    let place = Place::new();
+fn errors_are_reported_in_both_languages() {
+    let place = CliFixture::new();
     let stopped = place.call(&["medicine", "list"]);
     assert_eq!(code(&stopped), Some(1));
     assert!(String::from_utf8_lossy(&stopped.stderr).starts_with("No node is running on this folder\n"));
     let chinese = place.command(&["medicine", "list"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
     assert!(String::from_utf8_lossy(&chinese.stderr).starts_with("此目录上没有正在运行的节点"));
     let json = place.call(&["medicine", "list", "--json"]);
-    let told: Value = serde_json::from_slice(&json.stderr).expect("JSON");
-    assert_eq!(told["type"], "cli.not-running");
+    let output: Value = serde_json::from_slice(&json.stderr).expect("JSON");
+    assert_eq!(output["type"], "cli.not-running");
     assert_eq!(code(&place.call(&["init"])), Some(1));
     assert_eq!(code(&place.call(&["nonsense"])), Some(2));
     let token = place.json(&["token", "--subject", "li", "--staff", "pharmacist", "--purpose", "TREAT"]);
@@ -589,12 +593,12 @@ fn the_program_says_what_is_missing_in_both_languages() {
 }
 
 #[test]
-fn commands_reach_a_node_that_speaks_tls_to_others() {
-    let place = Place::new();
-    let made = rcgen::generate_simple_self_signed(vec!["hospital.example".into()]).expect("made");
+fn commands_work_when_the_api_uses_tls() {
+    let place = CliFixture::new();
+    let created = rcgen::generate_simple_self_signed(vec!["hospital.example".into()]).expect("made");
     let (certificate, key) = (place.file("certificate.pem"), place.file("key.pem"));
-    fs::write(&certificate, made.cert.pem()).expect("written");
-    medproof_node::ledger::folder::write_private(Path::new(&key), made.key_pair.serialize_pem().as_bytes())
+    fs::write(&certificate, created.cert.pem()).expect("written");
+    medproof_node::ledger::folder::write_private(Path::new(&key), created.key_pair.serialize_pem().as_bytes())
         .expect("written");
     let tls = format!("tls_certificate = \"{certificate}\"\ntls_key = \"{key}\"\n");
     let config = format!("[api]\nlisten = \"0.0.0.0:0\"\n{tls}[consensus]\nlisten = \"127.0.0.1:0\"\n");

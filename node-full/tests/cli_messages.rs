@@ -1,6 +1,6 @@
 //! Command-line output says what happened and names the thing at fault, in English and Chinese.
 
-use crate::place::{GTIN, Place};
+use crate::cli_fixture::{CliFixture, GTIN};
 use medproof_node::api::{account::Login, json, messages::Language, packs::PackItem};
 use serde_json::Value;
 use std::{
@@ -11,7 +11,7 @@ use std::{
 };
 
 /// Runs a command whose arguments have no spaces. Checks its exit code, and returns both output streams.
-fn run(place: &Place, line: &str, exit: i32) -> String {
+fn run(place: &CliFixture, line: &str, exit: i32) -> String {
     let output = place.command(&line.split(' ').collect::<Vec<_>>()).current_dir(place.folder.path()).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(exit), "{line}: {text}");
@@ -19,13 +19,13 @@ fn run(place: &Place, line: &str, exit: i32) -> String {
 }
 
 #[track_caller]
-fn prints(place: &Place, line: &str, exit: i32, expected: &str) {
+fn prints(place: &CliFixture, line: &str, exit: i32, expected: &str) {
     let text = run(place, line, exit);
     assert!(text.contains(expected), "{line}: expected `{expected}` in:\n{text}");
 }
 
 /// Runs a command on a pseudo-terminal, types `reply`, and returns the exit code and the screen.
-fn run_on_terminal(place: &Place, line: &str, reply: &str) -> (Option<i32>, String) {
+fn run_on_terminal(place: &CliFixture, line: &str, reply: &str) -> (Option<i32>, String) {
     const SCRIPT: &str = "import os, pty, subprocess, sys
 user, terminal = pty.openpty()
 os.write(user, sys.argv[1].encode() + b'\\n')
@@ -42,7 +42,7 @@ sys.exit(code)";
     (output.status.code(), String::from_utf8(output.stdout).unwrap())
 }
 
-fn add_wholesaler(place: &Place) {
+fn add_wholesaler(place: &CliFixture) {
     let key = place.json(&["keys", "new", "--member", "3"]);
     let [key, signature] = ["public", "signature"].map(|name| key[name].as_str().unwrap().to_owned());
     let line = format!(
@@ -53,7 +53,7 @@ fn add_wholesaler(place: &Place) {
 
 #[test]
 fn changes_say_what_was_done_and_to_what() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let _node = place.run();
     place.add_medicine();
     add_wholesaler(&place);
@@ -77,7 +77,7 @@ fn changes_say_what_was_done_and_to_what() {
 
 #[test]
 fn drastic_changes_ask_first_on_a_terminal() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let _node = place.run();
     place.add_medicine();
     add_wholesaler(&place);
@@ -106,7 +106,7 @@ fn drastic_changes_ask_first_on_a_terminal() {
 
 #[test]
 fn an_invalid_parameter_says_why() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let _node = place.run();
     let lot =
         |product: &str, lot: &str, expiry: &str| format!("lot add --product {product} --lot {lot} --expiry {expiry}");
@@ -155,7 +155,7 @@ fn invalid_json_names_the_item_and_the_field() {
 
 #[test]
 fn reasons_have_names_and_numbers() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let _node = place.run();
     add_wholesaler(&place);
     for reason in ["key-incident", "3"] {
@@ -176,7 +176,7 @@ fn reasons_have_names_and_numbers() {
 
 #[test]
 fn file_errors_name_the_path() {
-    let place = Place::new();
+    let place = CliFixture::new();
     run(&place, "backup copy", 0);
     prints(&place, "backup copy", 1, "/copy already exists");
     prints(&place, "backup copy --language zh", 1, "/copy 已存在");
@@ -196,7 +196,7 @@ fn file_errors_name_the_path() {
 
 #[test]
 fn tables_have_headings() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let _node = place.run();
     place.add_medicine();
     for (line, english, chinese) in [
@@ -219,10 +219,10 @@ fn tables_have_headings() {
 
 #[test]
 fn an_approval_request_is_described_in_words() {
-    let place = Place::new();
+    let place = CliFixture::new();
     let node = place.run();
     let [own, other] =
-        [&place, &Place::new()].map(|place| place.json(&["validator", "own"])["key"].as_str().unwrap().to_owned());
+        [&place, &CliFixture::new()].map(|place| place.json(&["validator", "own"])["key"].as_str().unwrap().to_owned());
     run(&place, &format!("validator change --add {other}=2 --remove {own} --for-approval change.json"), 0);
     let removal = format!("Removes the validator of Hospital (member 1), key {own}");
     prints(&place, "approval show change.json", 0, &removal);

@@ -3,7 +3,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::http_alone::Alone;
+use crate::test_node::TestNode;
 use axum::http::StatusCode;
 use medproof_core::{
     identity::Sscc,
@@ -26,39 +26,41 @@ const HOUR_MS: u64 = 3_600_000;
 const MINUTE_MS: u64 = 60_000;
 
 /// A chain with a pallet of three vaccine packs, stored at 2 to 8 °C with at most ten hours outside that range.
-struct Cold {
-    alone: Alone,
+struct ColdChain {
+    alone: TestNode,
     product: String,
     begin_ms: u64,
 }
 
 /// A unit's state and its recorded temperature exposure.
-type Standing = (StateCode, Option<Exposure>);
+type UnitStatus = (StateCode, Option<Exposure>);
 
-impl Cold {
+impl ColdChain {
     async fn new() -> Self {
-        let alone = Alone::new(&Quotas::default()).await;
+        let alone = TestNode::new(&Quotas::default()).await;
         let (product, begin_ms) = (gtin(800), alone.now_ms() - 30 * HOUR_MS);
-        let cold = Self { alone, product, begin_ms };
+        let chain = Self { alone, product, begin_ms };
         let medicine = json!({
-            "product": cold.product, "name_zh": "流感疫苗", "name_en": "Influenza vaccine", "holder": "Maker",
+            "product": chain.product, "name_zh": "流感疫苗", "name_en": "Influenza vaccine", "holder": "Maker",
             "form": "injection", "strength": "0.5 ml", "pack_size": "1",
             "limits": { "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 600 },
         });
-        cold.post("/v1/medicines", medicine).await;
-        cold.post("/v1/lots", json!({ "product": cold.product, "lot": "V1", "expiry": calendar::expiry_date() })).await;
-        let serials = json!({ "product": cold.product, "lot": "V1", "serials": SERIALS });
-        cold.post("/v1/packs/register", serials).await;
-        let items: Vec<String> = SERIALS.iter().map(|serial| cold.scan(serial)).collect();
-        cold.post("/v1/units/pack", json!({ "sscc": SSCC, "items": items })).await;
-        cold
+        chain.post("/v1/medicines", medicine).await;
+        chain
+            .post("/v1/lots", json!({ "product": chain.product, "lot": "V1", "expiry": calendar::expiry_date() }))
+            .await;
+        let serials = json!({ "product": chain.product, "lot": "V1", "serials": SERIALS });
+        chain.post("/v1/packs/register", serials).await;
+        let items: Vec<String> = SERIALS.iter().map(|serial| chain.scan(serial)).collect();
+        chain.post("/v1/units/pack", json!({ "sscc": SSCC, "items": items })).await;
+        chain
     }
 
     async fn post(&self, uri: &str, body: Value) -> Value {
         let token = self.alone.token(&[Staff::Machine, Staff::Pharmacist], Purpose::Treat);
-        let answer = self.alone.call("POST", uri, Some(&token), &body.to_string()).await;
-        assert!(answer.status.is_success(), "{uri} {}", answer.text());
-        answer.json()
+        let response = self.alone.call("POST", uri, Some(&token), &body.to_string()).await;
+        assert!(response.status.is_success(), "{uri} {}", response.text());
+        response.json()
     }
 
     fn scan(&self, serial: &str) -> String {
@@ -90,24 +92,24 @@ impl Cold {
     }
 
     /// Captures a data logger's document and returns the pallet's status afterwards.
-    async fn read(&self, (from_minute, to_minute): (u64, u64), device: &str) -> Standing {
+    async fn capture_reading(&self, (from_minute, to_minute): (u64, u64), device: &str) -> UnitStatus {
         let token = self.alone.token(&[Staff::Machine], Purpose::Hoperat);
         let document = self.document(from_minute, to_minute, device).to_string();
-        let answer = self.alone.call("POST", "/epcis/capture", Some(&token), &document).await;
-        assert_eq!(answer.status, StatusCode::ACCEPTED, "{}", answer.text());
-        let place = answer.headers["location"].to_str().expect("text").to_owned();
+        let response = self.alone.call("POST", "/epcis/capture", Some(&token), &document).await;
+        assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text());
+        let location = response.headers["location"].to_str().expect("text").to_owned();
         for _ in 0..6_000 {
-            let job = self.alone.call("GET", &place, Some(&token), "").await.json();
+            let job = self.alone.call("GET", &location, Some(&token), "").await.json();
             if job["running"] == false {
                 assert_eq!(job["success"], true, "{job}");
-                return self.standing();
+                return self.unit_status();
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         panic!("the job does not end");
     }
 
-    fn standing(&self) -> Standing {
+    fn unit_status(&self) -> UnitStatus {
         let view = self.alone.node.view();
         let index = Index::new(&view);
         let unit = index.unit(Sscc::new(SSCC).expect("an SSCC")).expect("read").expect("a unit");
@@ -145,31 +147,31 @@ impl Cold {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn ten_hours_and_a_minute_hold_back_everything_in_the_unit_until_quality_assurance_lets_go() {
-    let cold = Cold::new().await;
-    let (state, exposure) = cold.read((0, 9 * 60), "a").await;
+async fn exceeding_the_exposure_limit_quarantines_the_unit_until_qa_releases_it() {
+    let chain = ColdChain::new().await;
+    let (state, exposure) = chain.capture_reading((0, 9 * 60), "a").await;
     assert_eq!(
         (state, exposure.is_some()),
         (medproof_core::leaf::State::Active.into(), true),
         "nine hours are allowed"
     );
     for serial in SERIALS {
-        assert_eq!(cold.verdict(&cold.scan(serial), "dispenser").await.overall, "ok");
+        assert_eq!(chain.verdict(&chain.scan(serial), "dispenser").await.overall, "ok");
     }
-    let (state, _) = cold.read((9 * 60, 10 * 60 + 1), "a").await;
+    let (state, _) = chain.capture_reading((9 * 60, 10 * 60 + 1), "a").await;
     assert_eq!(state, medproof_core::leaf::State::Quarantined.into());
     // Every pack reports the quarantine and its cause in the same block as the reading.
     for serial in SERIALS {
-        let verdict = cold.verdict(&cold.scan(serial), "dispenser").await;
+        let verdict = chain.verdict(&chain.scan(serial), "dispenser").await;
         assert_eq!(verdict.overall, "do-not-use");
         assert!(verdict.reasons.contains(&"state.excursion"), "{:?}", verdict.reasons);
         assert!(verdict.reasons.contains(&"state.quarantined-unit"), "{:?}", verdict.reasons);
-        assert_eq!(verdict.axes.height, Some(cold.reading_height()));
+        assert_eq!(verdict.axes.height, Some(chain.reading_height()));
     }
     let release = |staff: Staff| {
-        let (cold, token) = (&cold, cold.alone.token(&[staff], Purpose::Hoperat));
+        let (chain, token) = (&chain, chain.alone.token(&[staff], Purpose::Hoperat));
         let body = json!([format!("]C100{SSCC}")]).to_string();
-        async move { cold.alone.call("POST", "/v1/packs/release?capacity=holder", Some(&token), &body).await }
+        async move { chain.alone.call("POST", "/v1/packs/release?capacity=holder", Some(&token), &body).await }
     };
     for staff in [Staff::Nurse, Staff::Pharmacist, Staff::GoodsIn, Staff::Machine] {
         let refused = release(staff).await;
@@ -179,11 +181,11 @@ async fn ten_hours_and_a_minute_hold_back_everything_in_the_unit_until_quality_a
             "{staff:?}"
         );
     }
-    assert_eq!(cold.verdict(&cold.scan("C1"), "dispenser").await.overall, "do-not-use");
+    assert_eq!(chain.verdict(&chain.scan("C1"), "dispenser").await.overall, "do-not-use");
     let released = release(Staff::Qa).await;
     assert_eq!(released.status, StatusCode::OK, "{}", released.text());
     for serial in SERIALS {
-        assert_eq!(cold.verdict(&cold.scan(serial), "dispenser").await.overall, "ok");
+        assert_eq!(chain.verdict(&chain.scan(serial), "dispenser").await.overall, "ok");
     }
 }
 
@@ -198,27 +200,27 @@ async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
     ];
     let mut ends = Vec::new();
     for order in orders {
-        let cold = Cold::new().await;
+        let chain = ColdChain::new().await;
         for (number, span) in order.iter().enumerate() {
-            cold.read(*span, &format!("logger-{}", number % 2)).await;
+            chain.capture_reading(*span, &format!("logger-{}", number % 2)).await;
         }
-        let (state, exposure) = cold.standing();
+        let (state, exposure) = chain.unit_status();
         let spans: Vec<(u64, u64)> = exposure
             .iter()
             .flat_map(|exposure| exposure.intervals().to_vec())
-            .map(|interval| (interval.start.0 - cold.begin_ms, interval.end.0 - cold.begin_ms))
+            .map(|interval| (interval.start.0 - chain.begin_ms, interval.end.0 - chain.begin_ms))
             .collect();
         ends.push((state, spans));
         // A repeated reading changes neither the exposure, the unit nor its custody chain.
         let leaves = || {
-            let view = cold.alone.node.view();
+            let view = chain.alone.node.view();
             let index = Index::new(&view);
             let unit = index.unit(Sscc::new(SSCC).expect("an SSCC")).expect("read").expect("a unit");
             let paths = [index.paths().unit(unit), index.paths().exposure(unit)];
             paths.map(|path| view.leaf(&path).expect("read"))
         };
         let before = leaves();
-        cold.read((0, 601), "again").await;
+        chain.capture_reading((0, 601), "again").await;
         assert_eq!(leaves(), before);
     }
     let expected = (medproof_core::leaf::State::Quarantined.into(), vec![(0, 601 * MINUTE_MS)]);
@@ -226,28 +228,28 @@ async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_dispensed_under_one_code_is_dispensed_under_the_other() {
-    let cold = Cold::new().await;
+async fn dispensing_under_one_code_applies_to_its_alias() {
+    let chain = ColdChain::new().await;
     let alias = gtin(801);
-    cold.post("/v1/medicines/alias", json!({ "product": cold.product, "alias": alias })).await;
-    let more = json!({ "product": cold.product, "lot": "V1", "serials": ["D1", "D2"] });
-    cold.post("/v1/packs/register", more).await;
+    chain.post("/v1/medicines/alias", json!({ "product": chain.product, "alias": alias })).await;
+    let more = json!({ "product": chain.product, "lot": "V1", "serials": ["D1", "D2"] });
+    chain.post("/v1/packs/register", more).await;
     let other = |serial: &str| format!("]d201{alias}21{serial}");
-    let pair = |serial: &str| json!({ "alias": other(serial), "pack": cold.scan(serial) });
-    cold.post("/v1/packs/alias", json!({ "aliases": [pair("D1"), pair("D2")] })).await;
+    let pair = |serial: &str| json!({ "alias": other(serial), "pack": chain.scan(serial) });
+    chain.post("/v1/packs/alias", json!({ "aliases": [pair("D1"), pair("D2")] })).await;
     for serial in ["D1", "D2"] {
-        assert_eq!(cold.verdict(&other(serial), "dispenser").await.overall, "ok");
+        assert_eq!(chain.verdict(&other(serial), "dispenser").await.overall, "ok");
     }
     // Dispense one pack under its own code and the other under its alias.
-    cold.post("/v1/packs/dispense", json!([cold.scan("D1"), other("D2")])).await;
-    for scan in [cold.scan("D1"), other("D1"), cold.scan("D2"), other("D2")] {
-        let verdict = cold.verdict(&scan, "buyer").await;
+    chain.post("/v1/packs/dispense", json!([chain.scan("D1"), other("D2")])).await;
+    for scan in [chain.scan("D1"), other("D1"), chain.scan("D2"), other("D2")] {
+        let verdict = chain.verdict(&scan, "buyer").await;
         assert_eq!(verdict.overall, "do-not-use", "{scan}");
         assert!(verdict.reasons.contains(&"state.dispensed-pack"), "{scan} {:?}", verdict.reasons);
     }
-    let token = cold.alone.token(&[Staff::Nurse], Purpose::Treat);
-    for scan in [other("D1"), cold.scan("D2")] {
-        let twice = cold.alone.call("POST", "/v1/packs/dispense", Some(&token), &json!([scan]).to_string()).await;
+    let token = chain.alone.token(&[Staff::Nurse], Purpose::Treat);
+    for scan in [other("D1"), chain.scan("D2")] {
+        let twice = chain.alone.call("POST", "/v1/packs/dispense", Some(&token), &json!([scan]).to_string()).await;
         assert_eq!(twice.code(), "rules.state.dispensed-pack", "{scan}");
     }
 }

@@ -12,7 +12,7 @@ use medproof_core::{
     state::Path,
 };
 use medproof_node::{
-    api::fault::Fault,
+    api::error::NodeError,
     demo::{
         self,
         outcomes::{outcomes, verdict},
@@ -34,12 +34,12 @@ use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
 use tower::ServiceExt;
 
 /// Fetches the proof for a scan from the public API.
-async fn served(router: &Router, scan: &str) -> Vec<u8> {
+async fn fetch_proof(router: &Router, scan: &str) -> Vec<u8> {
     let code: String = scan.bytes().map(|byte| format!("%{byte:02X}")).collect();
-    asked(router, &format!("/v1/proofs?code={code}&have=0")).await
+    get(router, &format!("/v1/proofs?code={code}&have=0")).await
 }
 
-async fn asked(router: &Router, path: &str) -> Vec<u8> {
+async fn get(router: &Router, path: &str) -> Vec<u8> {
     let mut request = Request::get(path).body(Body::empty()).expect("a request");
     request.extensions_mut().insert(ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 40_000))));
     let response = router.clone().oneshot(request).await.expect("an answer");
@@ -72,7 +72,7 @@ fn standing(state: StateCode, prior: Option<Prior>) -> Standing {
 }
 
 /// Counts the stock pack by pack over the whole state.
-fn counted(view: &View) -> StockCount {
+fn count_stock(view: &View) -> StockCount {
     let (index, mut stock) = (Index::new(view), StockCount::new());
     for (path, value) in view.leaves_from(&Path::new([0; 32]), usize::MAX).expect("read") {
         let Ok(Leaf::Pack(pack)) = Leaf::from_value(&value) else { continue };
@@ -92,22 +92,22 @@ fn counted(view: &View) -> StockCount {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_outcome_is_what_the_story_says() {
-    let place = tempfile::tempdir().expect("a folder");
-    let folder = Folder::new(place.path().join("data"));
+async fn every_demo_scan_has_its_expected_verdict() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let folder = Folder::new(dir.path().join("data"));
     let mut config = Config::default();
     config.consensus.listen.set_port(0);
     demo::create(&folder, config.clone()).expect("made");
     config.member.number = demo::HOSPITAL.0;
     let node = demo::open(folder, config).expect("opened");
     let mut consensus = node.start().await.expect("started");
-    let story = async {
+    let scenario = async {
         let year = Year::begin(Arc::clone(&node), Scale::SMALL).await?;
         year.pass(&|_, _| {}).await?;
-        Ok::<_, Fault>(year)
+        Ok::<_, NodeError>(year)
     };
     let year = tokio::select! {
-        year = story => year.expect("a year"),
+        year = scenario => year.expect("a year"),
         end = consensus.ended() => panic!("consensus ended: {end:?}"),
     };
     let found = outcomes(&node, &year).expect("as expected");
@@ -120,7 +120,7 @@ async fn every_outcome_is_what_the_story_says() {
     let rows = Index::new(&view).stock(None, None).expect("read").into_iter();
     let stock: StockCount = rows.map(|row| ((row.product, row.lot, row.member, row.standing), row.packs)).collect();
     assert!(stock.len() > 50);
-    assert_eq!(stock, counted(&view), "who has what, as the index adds it up");
+    assert_eq!(stock, count_stock(&view), "who has what, as the index adds it up");
     // Seven lots are sold to four customers each, and each shipment is linked to its trade.
     let index = Index::new(&view);
     let count = |kind| index.of_kind(kind).expect("read").len();
@@ -138,7 +138,7 @@ async fn every_outcome_is_what_the_story_says() {
     let router = AppState::new(Arc::clone(&node)).expect("a state").router();
     let mut client = Client::new(&node.anchor().to_bytes()).expect("an anchor");
     for (name, outcome) in &found {
-        let proof = served(&router, &outcome.scan).await;
+        let proof = fetch_proof(&router, &outcome.scan).await;
         let verdict = client.verify(&outcome.scan, &proof, node.clock().now().0, &policy(&outcome.purpose));
         let verdict = verdict.expect("a policy");
         assert_eq!(verdict.overall.to_string(), outcome.overall, "{name}");
@@ -150,7 +150,7 @@ async fn every_outcome_is_what_the_story_says() {
     assert_eq!(pharmacies.len(), 8);
     for (member, info) in pharmacies {
         let domain = &info.domains[0];
-        let bundle = asked(&router, &format!("/v1/bundles?seller={domain}&have=0")).await;
+        let bundle = get(&router, &format!("/v1/bundles?seller={domain}&have=0")).await;
         let seller = client.verify_seller(domain, &bundle, node.clock().now().0, &policy("buyer")).expect("a policy");
         assert_eq!((seller.proved, seller.reason, seller.member), (true, None, Some(member.0)), "{domain}");
         assert_eq!(seller.info.map(|info| info.name_zh).as_ref(), Some(&info.name_zh));

@@ -1,6 +1,6 @@
 //! Tests dispensing to a patient, undoing it and retrying requests over HTTP.
 
-use crate::http_alone::{Alone, Answer, GTIN, ME};
+use crate::test_node::{GTIN, ME, TestNode, TestResponse};
 use axum::http::StatusCode;
 use medproof_core::{
     hash::Digest,
@@ -16,13 +16,13 @@ use medproof_node::{
 };
 use medproof_rules::{
     RULES_VERSION,
-    body::{Act, AtSite, Body, Capacity, DispensePartly, Portion, Site},
+    body::{Act, Body, Capacity, DispensePartly, ItemsAtSite, Portion, Site},
 };
 use serde_json::{Value, json};
 use std::num::NonZeroU16;
 
 /// A node with the boxes A, B and C of ten tablets each.
-struct Ward(Alone);
+struct Ward(TestNode);
 
 fn scan(serial: &str) -> String {
     format!("(01){GTIN}(21){serial}")
@@ -30,7 +30,7 @@ fn scan(serial: &str) -> String {
 
 impl Ward {
     async fn new(rules_version: u32) -> Self {
-        let ward = Self(Alone::under_rules(rules_version).await);
+        let ward = Self(TestNode::with_rules_version(rules_version).await);
         ward.0.stock(GTIN, 1).await;
         let packs = json!({ "product": GTIN, "lot": "L1", "quantity": 10, "serials": ["A", "B", "C"] });
         assert_eq!(ward.post("qa", "/v1/packs/register", packs).await.status, StatusCode::CREATED);
@@ -47,11 +47,11 @@ impl Ward {
         self.0.token_named(name, &[staff], Purpose::Treat)
     }
 
-    async fn post(&self, name: &str, path: &str, body: Value) -> Answer {
+    async fn post(&self, name: &str, path: &str, body: Value) -> TestResponse {
         self.0.call("POST", path, Some(&self.token(name)), &body.to_string()).await
     }
 
-    async fn keyed(&self, path: &str, body: &Value, more: &[(&str, &str)]) -> Answer {
+    async fn post_with_key(&self, path: &str, body: &Value, more: &[(&str, &str)]) -> TestResponse {
         let token = self.token("anna");
         let headers = [&[("authorization", token.as_str()), ("idempotency-key", "one")], more].concat();
         self.0.call_with("POST", path, &headers, &body.to_string()).await
@@ -70,12 +70,12 @@ impl Ward {
 
     async fn dispense(&self, name: &str, patient: &str, amount: u16) -> Value {
         let request = json!({ "code": scan("A"), "patient": patient, "amount": amount });
-        let answer = self.post(name, "/v1/dispensings", request).await;
-        assert_eq!(answer.status, StatusCode::CREATED, "{}", answer.text());
-        answer.json()
+        let response = self.post(name, "/v1/dispensings", request).await;
+        assert_eq!(response.status, StatusCode::CREATED, "{}", response.text());
+        response.json()
     }
 
-    async fn undo(&self, dispensing: &Value, amount: Option<u16>) -> Answer {
+    async fn undo(&self, dispensing: &Value, amount: Option<u16>) -> TestResponse {
         let request = json!({ "code": scan("A"), "dispensing": dispensing["id"], "amount": amount });
         self.post("anna", "/v1/dispensings/undo", request).await
     }
@@ -98,17 +98,17 @@ impl Ward {
     }
 
     /// Builds a body that dispenses `amount` tablets from box A, or all of them, with `request` as its request ID.
-    fn taking(&self, request: u8, amount: Option<u16>) -> Body {
+    fn dispense_body(&self, request: u8, amount: Option<u16>) -> Body {
         let pack = PackId { product: ProductCode::from_gtin14(GTIN).unwrap(), serial: Serial::new("A").unwrap() };
         let view = self.0.node.view();
-        let items = items::name(&Index::new(&view), Capacity::Holder, &[Subject::Pack(pack.clone())]).unwrap().items;
+        let items = items::resolve(&Index::new(&view), Capacity::Holder, &[Subject::Pack(pack.clone())]).unwrap().items;
         let site = Site(self.0.node.config().member.site);
         let act = match amount.and_then(NonZeroU16::new) {
             Some(amount) => {
                 let portions = vec![Portion { pack, salt: items.packs[0].salt.unwrap(), amount }];
                 Act::DispensePartly(DispensePartly { site, portions })
             }
-            None => Act::Dispense(AtSite { site, items }),
+            None => Act::Dispense(ItemsAtSite { site, items }),
         };
         Body::new(Digest([request; 32]), act)
     }
@@ -119,9 +119,9 @@ async fn one_request_dispenses_and_writes_the_record_that_a_recall_finds() {
     let ward = Ward::new(RULES_VERSION).await;
     let patient = ward.patient().await;
     let request = json!({ "code": scan("A"), "patient": patient, "amount": 5 });
-    let first = ward.keyed("/v1/dispensings", &request, &[]).await;
+    let first = ward.post_with_key("/v1/dispensings", &request, &[]).await;
     // By the time of the retry, this amount is all that is left in the box.
-    let again = ward.keyed("/v1/dispensings", &request, &[]).await;
+    let again = ward.post_with_key("/v1/dispensings", &request, &[]).await;
     assert_eq!((first.status, first.json()), (StatusCode::CREATED, again.json()));
     assert_eq!((ward.left("A").await, ward.recorded(&patient).await), (5, vec![5]));
     let found =
@@ -174,15 +174,15 @@ async fn an_undo_reverses_the_callers_dispensing_and_no_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_part_comes_back_but_never_more_than_was_dispensed() {
+async fn partial_returns_cannot_exceed_the_dispensed_amount() {
     let ward = Ward::new(RULES_VERSION).await;
     let patient = ward.patient().await;
     let six = ward.dispense("anna", &patient, 6).await;
     let rest = ward.dispense("bo", &ward.patient().await, 4).await;
-    let given = async || ward.get("pharmacist", "/v1/stock/given").await["months"][0]["packs"].clone();
-    assert_eq!(given().await, 1);
+    let dispensed = async || ward.get("pharmacist", "/v1/stock/given").await["months"][0]["packs"].clone();
+    assert_eq!(dispensed().await, 1);
     assert_eq!(ward.undo(&six, Some(2)).await.json()["returned"], 2);
-    assert_eq!((ward.left("A").await, ward.recorded(&patient).await, given().await), (2, vec![4], json!(0)));
+    assert_eq!((ward.left("A").await, ward.recorded(&patient).await, dispensed().await), (2, vec![4], json!(0)));
     assert_eq!(ward.get("anna", "/v1/packs/opened").await["opened"][0]["left"], 2);
     assert_eq!(ward.undo(&six, Some(5)).await.code(), "rules.quantity.over");
     assert_eq!(ward.undo(&json!({ "id": "07".repeat(32) }), None).await.code(), "node.undo.unknown");
@@ -221,7 +221,7 @@ async fn older_rules_refuse_an_undo_that_would_not_be_exact() {
 async fn an_undo_does_not_guess_among_dispensings_of_unknown_staff() {
     let ward = Ward::new(RULES_VERSION).await;
     for (request, amount) in [(1, 2), (2, 5)] {
-        ward.0.node.act(ME, Role::Hospital, &ward.taking(request, Some(amount))).await.unwrap();
+        ward.0.node.act(ME, Role::Hospital, &ward.dispense_body(request, Some(amount))).await.unwrap();
     }
     assert_eq!(ward.post("anna", "/v1/packs/undo?kind=1001", json!([scan("A")])).await.code(), "node.undo.ambiguous");
     assert_eq!(ward.undo(&json!({ "id": "01".repeat(32) }), None).await.status, StatusCode::OK);
@@ -232,13 +232,13 @@ async fn an_undo_does_not_guess_among_dispensings_of_unknown_staff() {
 async fn a_request_that_was_signed_twice_counts_once() {
     let ward = Ward::new(RULES_VERSION).await;
     let node = &ward.0.node;
-    let sign = |amount| node.sign(ME, Role::Hospital, &ward.taking(1, amount)).unwrap();
+    let sign = |amount| node.sign(ME, Role::Hospital, &ward.dispense_body(1, amount)).unwrap();
     let (first, same, rest) = (sign(Some(5)), sign(Some(5)), sign(None));
     let (first, same) = tokio::join!(node.submit(first), node.submit(same));
     assert!(first.is_ok());
-    assert_eq!(same.map_err(|fault| fault.code()), Err(Code::RequestKeyReused));
+    assert_eq!(same.map_err(|error| error.code()), Err(Code::RequestKeyReused));
     let refusal = node.ledger().refusal(&Bundle::new(vec![rest])).unwrap();
-    assert_eq!((refusal.map(|(_, fault)| fault.code()), ward.left("A").await), (Some(Code::RequestKeyReused), 5));
+    assert_eq!((refusal.map(|(_, error)| error.code()), ward.left("A").await), (Some(Code::RequestKeyReused), 5));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -247,18 +247,23 @@ async fn the_record_is_written_without_a_quorum_and_follows_an_undo_from_elsewhe
     let patient = ward.patient().await;
     ward.0.stop_consensus().await;
     let request = json!({ "code": scan("A"), "patient": patient, "amount": 3 });
-    let waiting = ward.keyed("/v1/dispensings", &request, &[]).await;
+    let waiting = ward.post_with_key("/v1/dispensings", &request, &[]).await;
     assert_eq!((waiting.status, ward.recorded(&patient).await), (StatusCode::ACCEPTED, vec![3]));
     assert_eq!(ward.undo(&waiting.json(), None).await.code(), "node.outbox.waiting");
     ward.0.start_consensus().await;
     while !ward.0.app.outbox.of_member(ME).unwrap().is_empty() {
-        assert!(ward.0.app.outbox.tend(|_, _| Ok(Vec::new())).await.unwrap().is_empty());
+        assert!(ward.0.app.outbox.retry_all(|_, _| Ok(Vec::new())).await.unwrap().is_empty());
     }
-    assert_eq!(ward.keyed("/v1/dispensings", &request, &[]).await.json()["record"], waiting.json()["record"]);
+    assert_eq!(ward.post_with_key("/v1/dispensings", &request, &[]).await.json()["record"], waiting.json()["record"]);
     let pack = PackId { product: ProductCode::from_gtin14(GTIN).unwrap(), serial: Serial::new("A").unwrap() };
-    let items = items::name(&Index::new(&ward.0.node.view()), Capacity::Shipper, &[Subject::Pack(pack)]).unwrap().items;
+    let items =
+        items::resolve(&Index::new(&ward.0.node.view()), Capacity::Shipper, &[Subject::Pack(pack)]).unwrap().items;
     let (undone, site) = (medproof_rules::body::number::DISPENSE_PARTLY, Site(ward.0.node.config().member.site));
-    ward.0.node.deed(ME, Role::Hospital, Act::Undo(medproof_rules::body::Undo { undone, site, items })).await.unwrap();
+    ward.0
+        .node
+        .submit_act(ME, Role::Hospital, Act::Undo(medproof_rules::body::Undo { undone, site, items }))
+        .await
+        .unwrap();
     sync::catch_up(&ward.0.app).unwrap();
     assert_eq!((ward.left("A").await, ward.recorded(&patient).await), (10, vec![0]));
 }
@@ -290,9 +295,9 @@ async fn a_repeated_request_does_not_bring_an_erased_patient_back() {
     let prefer = ("prefer", "return=representation");
     let patient = json!({ "resourceType": "Patient", "identifier": [{ "system": "urn:x", "value": "7" }] });
     let erase = async |id: &str| ward.post("clerk", &format!("/fhir/Patient/{id}/$erase"), json!({})).await.status;
-    let created = ward.keyed("/fhir/Patient", &patient, &[prefer]).await.json();
+    let created = ward.post_with_key("/fhir/Patient", &patient, &[prefer]).await.json();
     assert_eq!(erase(created["id"].as_str().unwrap()).await, StatusCode::NO_CONTENT);
-    assert_eq!(ward.keyed("/fhir/Patient", &patient, &[prefer]).await.status, StatusCode::GONE);
+    assert_eq!(ward.post_with_key("/fhir/Patient", &patient, &[prefer]).await.status, StatusCode::GONE);
     // The same for a conditional create that found the patient.
     ward.post("clerk", "/fhir/Patient", patient.clone()).await;
     let token = ward.token("clerk");
@@ -329,7 +334,7 @@ async fn an_erasure_removes_the_patients_links_and_keeps_the_others() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_cannot_lock_itself_out_by_any_route() {
     use medproof_core::keys::KeyNumber;
-    let alone = Alone::under_rules(RULES_VERSION).await;
+    let alone = TestNode::with_rules_version(RULES_VERSION).await;
     let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
     let change = async |query: &str, body: Value| {
         alone.call("POST", &format!("/v1/members/1/keys{query}"), Some(&admin), &body.to_string()).await
@@ -339,7 +344,7 @@ async fn a_member_cannot_lock_itself_out_by_any_route() {
     let compromised = json!({ "change": "compromised", "number": 1, "since_ms": alone.now_ms() });
     assert_eq!(change("", compromised).await.code(), "request.last-key", "no other member could bring a new key");
     let signed = Act::KeyRevoke(medproof_rules::body::KeyRevoke { member: ME, number: KeyNumber(1), approval: None });
-    let refused = alone.node.deed(ME, Role::Hospital, signed).await;
-    assert_eq!(refused.map_err(|fault| fault.code().as_str()), Err("rules.key.last"));
+    let refused = alone.node.submit_act(ME, Role::Hospital, signed).await;
+    assert_eq!(refused.map_err(|error| error.code().as_str()), Err("rules.key.last"));
     assert!(change("?approval=request", revoke).await.status.is_success());
 }

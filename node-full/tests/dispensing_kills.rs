@@ -4,8 +4,8 @@
 //! all agree with it. `MEDPROOF_NODE_KILLS` sets the number of kills (default 5).
 
 use crate::{
-    chance::{Chance, figure, setting},
-    place::{GTIN, Place},
+    cli_fixture::{CliFixture, GTIN},
+    rng::{SeededRng, env_or, report_count},
 };
 use serde_json::{Value, json};
 use std::{
@@ -29,38 +29,38 @@ const TIMEOUT: Duration = Duration::from_secs(180);
 
 #[test]
 fn ledger_stock_and_records_agree_after_every_kill() {
-    let (kills, mut chance) = (setting("MEDPROOF_NODE_KILLS", 5), Chance::new("dispensing"));
+    let (kills, mut rng) = (env_or("MEDPROOF_NODE_KILLS", 5), SeededRng::new("dispensing"));
     let mut totals = BTreeMap::<&str, u64>::new();
     for first in (0..kills).step_by(KILLS_PER_CHAIN as usize) {
-        let place = Place::new();
+        let place = CliFixture::new();
         let mut running = place.run();
         let ward = Ward::new(&place);
         for _ in first..kills.min(first + KILLS_PER_CHAIN) {
             let stop = AtomicBool::new(false);
             running = thread::scope(|scope| {
                 for staff in 0..STAFF.len() {
-                    let (ward, stop, mut chance) = (&ward, &stop, Chance(chance.below(u64::MAX)));
+                    let (ward, stop, mut rng) = (&ward, &stop, SeededRng(rng.below(u64::MAX)));
                     scope.spawn(move || {
                         while !stop.load(Ordering::SeqCst) {
-                            ward.act(staff, &mut chance);
+                            ward.act(staff, &mut rng);
                         }
                     });
                 }
                 // Count responses and not time, so that a slow machine tests as much as a fast one.
-                let enough = ward.count("responses") + 3 + chance.below(25);
+                let enough = ward.count("responses") + 3 + rng.below(25);
                 let _ = eventually(|| (ward.count("responses") >= enough).then_some(()).ok_or_else(String::new));
-                thread::sleep(Duration::from_micros(chance.below(30_000)));
+                thread::sleep(Duration::from_micros(rng.below(30_000)));
                 drop(running);
                 stop.store(true, Ordering::SeqCst);
                 ward.restart(&place)
             });
             eventually(|| ward.compare()).unwrap_or_else(|difference| panic!("{difference}"));
         }
-        ward.model.lock().unwrap().counts.iter().for_each(|(what, count)| *totals.entry(what).or_default() += count);
+        ward.model.lock().unwrap().counts.iter().for_each(|(label, count)| *totals.entry(label).or_default() += count);
     }
     assert!(totals.contains_key("dispensings"), "{totals:?}");
-    figure("dispensing", "kill -9 under load", kills);
-    totals.iter().for_each(|(what, count)| figure("dispensing", what, count));
+    report_count("dispensing", "kill -9 under load", kills);
+    totals.iter().for_each(|(label, count)| report_count("dispensing", label, count));
 }
 
 #[derive(Clone)]
@@ -103,7 +103,7 @@ struct Ward {
 }
 
 impl Ward {
-    fn new(place: &Place) -> Self {
+    fn new(place: &CliFixture) -> Self {
         place.add_medicine();
         let serials: Vec<_> = (0..BOXES).map(|serial| format!("B{serial}")).collect();
         let quantity = TABLETS.to_string();
@@ -123,37 +123,37 @@ impl Ward {
         }
     }
 
-    fn restart(&self, place: &Place) -> crate::place::Running {
+    fn restart(&self, place: &CliFixture) -> crate::cli_fixture::RunningNode {
         *self.api.lock().unwrap() = None;
         let running = place.run();
         *self.api.lock().unwrap() = Some(address(place));
         running
     }
 
-    fn act(&self, staff: usize, chance: &mut Chance) {
+    fn act(&self, staff: usize, rng: &mut SeededRng) {
         let model = self.model.lock().unwrap();
         let open: Vec<_> = model.dispensings.iter().filter(|one| !one.is_undone && one.returned < one.amount).collect();
-        let target = open.get(chance.below(open.len().max(1) as u64) as usize).map(|one| (*one).clone());
-        let earlier = model.confirmed.get(chance.below(model.confirmed.len().max(1) as u64) as usize).cloned();
+        let target = open.get(rng.below(open.len().max(1) as u64) as usize).map(|one| (*one).clone());
+        let earlier = model.confirmed.get(rng.below(model.confirmed.len().max(1) as u64) as usize).cloned();
         drop(model);
-        match (chance.below(10), target, earlier) {
-            (0..=2, Some(target), _) => self.undo_by_id(staff, &target, chance),
-            (3, Some(target), _) => self.undo_newest(staff, target.serial, chance),
+        match (rng.below(10), target, earlier) {
+            (0..=2, Some(target), _) => self.undo_by_id(staff, &target, rng),
+            (3, Some(target), _) => self.undo_newest(staff, target.serial, rng),
             (4, _, Some(earlier)) => {
-                assert!(self.until_answered(&earlier).is_some(), "a repeat is refused: {}", earlier.body);
+                assert!(self.send_until_final(&earlier).is_some(), "a repeat is refused: {}", earlier.body);
                 self.note("repeats");
             }
-            _ => self.dispense(staff, chance),
+            _ => self.dispense(staff, rng),
         }
         self.note("responses");
     }
 
-    fn dispense(&self, staff: usize, chance: &mut Chance) {
-        let (serial, amount) = (chance.below(BOXES), 1 + chance.below(4));
+    fn dispense(&self, staff: usize, rng: &mut SeededRng) {
+        let (serial, amount) = (rng.below(BOXES), 1 + rng.below(4));
         let body = json!({ "code": scan(serial), "patient": self.patients[staff], "amount": amount });
-        let request = Request::new(staff, "/v1/dispensings", body, chance);
+        let request = Request::new(staff, "/v1/dispensings", body, rng);
         // Some callers reload the page instead of sending the request again.
-        let response = if chance.below(3) == 0 { self.send(&request) } else { Ok(self.until_answered(&request)) };
+        let response = if rng.below(3) == 0 { self.send(&request) } else { Ok(self.send_until_final(&request)) };
         let mut model = self.model.lock().unwrap();
         match response {
             Ok(Some(done)) => {
@@ -170,25 +170,25 @@ impl Ward {
         }
     }
 
-    fn undo_by_id(&self, staff: usize, target: &Expected, chance: &mut Chance) {
-        let amount = Some(chance.below(3)).filter(|amount| *amount > 0);
+    fn undo_by_id(&self, staff: usize, target: &Expected, rng: &mut SeededRng) {
+        let amount = Some(rng.below(3)).filter(|amount| *amount > 0);
         let body = json!({ "code": scan(target.serial), "dispensing": target.id, "amount": amount });
-        self.undo(Request::new(staff, "/v1/dispensings/undo", body, chance), &target.id, amount);
+        self.undo(Request::new(staff, "/v1/dispensings/undo", body, rng), &target.id, amount);
     }
 
     /// Undoes through the route that names no dispensing.
-    fn undo_newest(&self, staff: usize, serial: u64, chance: &mut Chance) {
+    fn undo_newest(&self, staff: usize, serial: u64, rng: &mut SeededRng) {
         let model = self.model.lock().unwrap();
         let newest = model.dispensings.iter().rfind(|one| (one.staff, one.serial) == (staff, serial)).cloned();
         let is_known = !model.abandoned.iter().any(|one| (one.0, one.1) == (staff, serial));
         drop(model);
         if let Some(newest) = newest.filter(|_| is_known) {
-            self.undo(Request::new(staff, "/v1/packs/undo?kind=1001", json!([scan(serial)]), chance), &newest.id, None);
+            self.undo(Request::new(staff, "/v1/packs/undo?kind=1001", json!([scan(serial)]), rng), &newest.id, None);
         }
     }
 
     fn undo(&self, request: Request, id: &str, amount: Option<u64>) {
-        if self.until_answered(&request).is_some() {
+        if self.send_until_final(&request).is_some() {
             let mut model = self.model.lock().unwrap();
             let target = model.dispensings.iter_mut().find(|one| one.id == id).unwrap();
             target.returned += amount.unwrap_or(0);
@@ -198,7 +198,7 @@ impl Ward {
     }
 
     /// Sends a request with the same key until the node confirms or refuses it.
-    fn until_answered(&self, request: &Request) -> Option<Value> {
+    fn send_until_final(&self, request: &Request) -> Option<Value> {
         let first = self.send(request);
         if first.is_err() {
             self.note("requests sent again");
@@ -240,7 +240,7 @@ impl Ward {
                 if let Some(at) = expected.iter().position(|one| found["id"] == *one.id) {
                     let one = expected.swap_remove(at);
                     let wanted = (one.staff, one.amount, if one.is_undone { one.amount } else { one.returned });
-                    same("a dispensing", (staff, amount, returned), wanted)?;
+                    check_equal("a dispensing", (staff, amount, returned), wanted)?;
                 } else {
                     let at = abandoned.iter().position(|one| *one == (staff, serial, amount) && returned == 0);
                     abandoned.swap_remove(at.ok_or(format!("nobody asked for {found}"))?);
@@ -248,11 +248,11 @@ impl Ward {
                 left -= (amount - returned) as i64;
                 records.insert(found["record"].as_str().unwrap_or("missing").to_owned(), (staff, amount - returned));
             }
-            same("confirmed dispensings that the ledger lacks", expected.len(), 0)?;
-            same("tablets on the ledger", listed["left"].as_i64(), Some(left))?;
+            check_equal("confirmed dispensings that the ledger lacks", expected.len(), 0)?;
+            check_equal("tablets on the ledger", listed["left"].as_i64(), Some(left))?;
             emptied += u64::from(left == 0);
         }
-        same("records", self.records()?, records)?;
+        check_equal("records", self.records()?, records)?;
         let packs = |rows: &Value, is_counted: &dyn Fn(&Value) -> bool| -> u64 {
             rows.as_array()
                 .unwrap()
@@ -261,12 +261,12 @@ impl Ward {
                 .map(|row| row["packs"].as_u64().unwrap())
                 .sum()
         };
-        same(
+        check_equal(
             "boxes in stock",
             packs(&self.get("/v1/stock")?["stock"], &|row| row["standing"] == "held"),
             BOXES - emptied,
         )?;
-        same("boxes given out", packs(&self.get("/v1/stock/given")?["months"], &|_| true), emptied)
+        check_equal("boxes given out", packs(&self.get("/v1/stock/given")?["months"], &|_| true), emptied)
     }
 
     /// Returns each record's patient and the tablets that it says the patient has.
@@ -294,25 +294,25 @@ impl Ward {
         format!("Bearer {}", self.tokens[staff])
     }
 
-    fn note(&self, what: &'static str) {
-        *self.model.lock().unwrap().counts.entry(what).or_default() += 1;
+    fn note(&self, label: &'static str) {
+        *self.model.lock().unwrap().counts.entry(label).or_default() += 1;
     }
 
-    fn count(&self, what: &str) -> u64 {
-        self.model.lock().unwrap().counts.get(what).copied().unwrap_or(0)
+    fn count(&self, label: &str) -> u64 {
+        self.model.lock().unwrap().counts.get(label).copied().unwrap_or(0)
     }
 }
 
 impl Model {
-    fn confirm(&mut self, what: &'static str, request: Request) {
+    fn confirm(&mut self, label: &'static str, request: Request) {
         self.confirmed.push(request);
-        *self.counts.entry(what).or_default() += 1;
+        *self.counts.entry(label).or_default() += 1;
     }
 }
 
 impl Request {
-    fn new(staff: usize, path: &'static str, body: Value, chance: &mut Chance) -> Self {
-        Self { staff, path, key: chance.below(u64::MAX).to_string(), body }
+    fn new(staff: usize, path: &'static str, body: Value, rng: &mut SeededRng) -> Self {
+        Self { staff, path, key: rng.below(u64::MAX).to_string(), body }
     }
 }
 
@@ -320,7 +320,7 @@ fn scan(serial: u64) -> String {
     format!("(01){GTIN}(21)B{serial}")
 }
 
-fn address(place: &Place) -> String {
+fn address(place: &CliFixture) -> String {
     let run: Value = serde_json::from_slice(&fs::read(place.data().join("run.json")).unwrap()).unwrap();
     run["local"].as_str().unwrap().to_owned()
 }
@@ -331,8 +331,8 @@ fn read(response: Result<ureq::http::Response<ureq::Body>, ureq::Error>) -> Resu
     Ok((response.status().as_u16(), serde_json::from_slice(&bytes).map_err(|cause| cause.to_string())?))
 }
 
-fn same<T: PartialEq + std::fmt::Debug>(what: &str, found: T, expected: T) -> Result<(), String> {
-    if found == expected { Ok(()) } else { Err(format!("{what}: found {found:?}, expected {expected:?}")) }
+fn check_equal<T: PartialEq + std::fmt::Debug>(label: &str, found: T, expected: T) -> Result<(), String> {
+    if found == expected { Ok(()) } else { Err(format!("{label}: found {found:?}, expected {expected:?}")) }
 }
 
 /// Tries until `attempt` succeeds. Returns its last error after [`TIMEOUT`].

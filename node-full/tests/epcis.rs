@@ -3,7 +3,7 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use crate::capture::{TIME, document, object, suite_files, xml_files};
-use crate::http_alone::{Alone, GTIN, ME};
+use crate::test_node::{GTIN, ME, TestNode};
 use axum::http::StatusCode;
 use medproof_core::{
     identity::{PackId, ProductCode, Serial},
@@ -15,7 +15,7 @@ use medproof_node::{
     ledger::{index::Index, rows::Change},
     service::{
         access::{Caller, Purpose, Staff},
-        capture::Anchored,
+        capture::AnchoringProof,
     },
 };
 use medproof_rules::body::{Act, Body};
@@ -23,18 +23,18 @@ use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-impl Alone {
-    fn machine(&self) -> String {
+impl TestNode {
+    fn own_machine_token(&self) -> String {
         self.token(&[Staff::Machine], Purpose::Treat)
     }
 
     /// Captures a document and waits for its job.
-    async fn captured(&self, document: &str, behaviour: &str) -> Value {
-        self.captured_by(&self.machine(), document, behaviour).await
+    async fn capture_document(&self, document: &str, behaviour: &str) -> Value {
+        self.capture_with_token(&self.own_machine_token(), document, behaviour).await
     }
 
-    async fn found(&self, uri: &str) -> Vec<Value> {
-        self.found_by(&self.machine(), uri).await
+    async fn find_events(&self, uri: &str) -> Vec<Value> {
+        self.query_events(&self.own_machine_token(), uri).await
     }
 
     fn state(&self, serial: &str) -> Option<StateCode> {
@@ -73,15 +73,15 @@ fn commissioning(serials: impl IntoIterator<Item = String>) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_go_from_commissioning_to_dispensing_by_documents() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let serials = ["A1", "A2", "A3"].map(String::from);
-    let job = alone.captured(&document(&[commissioning(serials.clone())]), "rollback").await;
+    let job = alone.capture_document(&document(&[commissioning(serials.clone())]), "rollback").await;
     assert_eq!(job["success"], true, "{job}");
     let kinds: Vec<u64> = job["events"][0]["accepted"]
         .as_array()
         .expect("a list")
         .iter()
-        .filter_map(|deed| deed["kind"].as_u64())
+        .filter_map(|action| action["kind"].as_u64())
         .collect();
     assert_eq!(kinds, [500, 600], "{job}");
     let packing = json!({
@@ -97,8 +97,9 @@ async fn packs_go_from_commissioning_to_dispensing_by_documents() {
     unpacking["childEPCs"] = json!([link("A1")]);
     let dispensing = object("OBSERVE", "dispensing", "dispensed", &[link("A1")]);
     let unknown = object("OBSERVE", "dispensing", "dispensed", &[link("NOBODY")]);
-    let job =
-        alone.captured(&document(&[packing, receiving, unpacking, dispensing.clone(), unknown]), "rollback").await;
+    let job = alone
+        .capture_document(&document(&[packing, receiving, unpacking, dispensing.clone(), unknown]), "rollback")
+        .await;
     let reasons: Vec<&Value> = job["events"].as_array().expect("a list").iter().map(|event| &event["reason"]).collect();
     assert_eq!(reasons[..4], [&Value::Null; 4], "{job}");
     assert_eq!(*reasons[4], json!("rules.pack.absent"), "{job}");
@@ -109,54 +110,54 @@ async fn packs_go_from_commissioning_to_dispensing_by_documents() {
     }
     // Capturing the same event again changes nothing.
     let size = alone.node.view().log_size();
-    let again = alone.captured(&document(&[dispensing]), "rollback").await;
+    let again = alone.capture_document(&document(&[dispensing]), "rollback").await;
     assert_eq!(again["events"][0]["accepted"], job["events"][3]["accepted"], "{again}");
     assert_eq!(alone.node.view().log_size(), size);
     let of_pack = format!("/epcis/epcs/{}/events", link("A1").replace('/', "%2F").replace(':', "%3A"));
-    assert_eq!(alone.found(&of_pack).await.len(), 4);
-    assert_eq!(alone.found("/epcis/events?EQ_bizStep=dispensing").await.len(), 2);
+    assert_eq!(alone.find_events(&of_pack).await.len(), 4);
+    assert_eq!(alone.find_events("/epcis/events?EQ_bizStep=dispensing").await.len(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_bad_event_among_a_thousand() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let mut events: Vec<Value> =
         (0..1_000).map(|event| commissioning((0..10).map(move |pack| format!("B{event}x{pack}")))).collect();
     events[500]["action"] = json!("NOTHING");
     let text = document(&events);
-    let refused = alone.call("POST", "/epcis/capture", Some(&alone.machine()), &text).await;
+    let refused = alone.call("POST", "/epcis/capture", Some(&alone.own_machine_token()), &text).await;
     let body = refused.json();
     assert_eq!(
         (refused.status, &body["type"]),
         (StatusCode::BAD_REQUEST, &json!("epcisException:ValidationException"))
     );
     assert!(body["errors"][0]["pointer"].as_str().is_some_and(|at| at.contains("/eventList/500/action")), "{body}");
-    assert!(alone.found("/epcis/events").await.is_empty());
+    assert!(alone.find_events("/epcis/events").await.is_empty());
     let begun = std::time::Instant::now();
-    let job = alone.captured(&text, "proceed").await;
+    let job = alone.capture_document(&text, "proceed").await;
     eprintln!("9,990 packs in {:?}", begun.elapsed());
     let list = job["events"].as_array().expect("a list");
     assert_eq!((list.len(), job["errors"].as_array().map(Vec::len)), (999, Some(1)));
     assert!(list.iter().all(|event| event["reason"].is_null() && event["anchored"].is_u64()));
     assert!(alone.state("B499x9").is_some() && alone.state("B999x0").is_some() && alone.state("B500x0").is_none());
-    let page = alone.call("GET", "/epcis/events?perPage=7", Some(&alone.machine()), "").await;
+    let page = alone.call("GET", "/epcis/events?perPage=7", Some(&alone.own_machine_token()), "").await;
     let next = page.headers["link"].to_str().expect("text").to_owned();
     let next = next.trim_start_matches('<').split('>').next().expect("an address").to_owned();
-    let (first, second) = (alone.found("/epcis/events?perPage=7").await, alone.found(&next).await);
+    let (first, second) = (alone.find_events("/epcis/events?perPage=7").await, alone.find_events(&next).await);
     assert_eq!((first.len(), second.len()), (7, 7));
     assert!(second.iter().all(|event| !first.contains(event)));
 }
 
 /// A rejection by the rules rolls back the whole document. With `proceed`, only that event is affected.
 #[tokio::test(flavor = "multi_thread")]
-async fn one_event_that_the_rules_refuse() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn rule_rejection_rolls_back_the_document_unless_proceed() {
+    let alone = TestNode::new(&Quotas::default()).await;
     let dispensing = |serial: &str| object("OBSERVE", "dispensing", "dispensed", &[link(serial)]);
     let mut second = dispensing("C1");
     second["eventTime"] = json!("2026-01-05T10:00:01.000Z");
     let text = document(&[commissioning(["C1", "C2"].map(String::from)), dispensing("C1"), second, dispensing("C2")]);
     let size = alone.node.view().log_size();
-    let job = alone.captured(&text, "rollback").await;
+    let job = alone.capture_document(&text, "rollback").await;
     assert_eq!((&job["success"], &job["events"]), (&json!(false), &json!([])), "{job}");
     let error = &job["errors"][0];
     assert_eq!(
@@ -164,147 +165,148 @@ async fn one_event_that_the_rules_refuse() {
         (&json!("/epcisBody/eventList/2"), &json!("rules.state.dispensed-pack"))
     );
     assert_eq!((alone.node.view().log_size(), alone.state("C1")), (size, None));
-    assert!(alone.found("/epcis/events").await.is_empty());
-    let job = alone.captured(&text, "proceed").await;
+    assert!(alone.find_events("/epcis/events").await.is_empty());
+    let job = alone.capture_document(&text, "proceed").await;
     assert_eq!(job["success"], true, "{job}");
     let reasons: Vec<&Value> = job["events"].as_array().expect("a list").iter().map(|event| &event["reason"]).collect();
     assert_eq!(reasons, [&Value::Null, &Value::Null, &json!("rules.state.dispensed-pack"), &Value::Null]);
     assert_eq!(alone.state("C2"), Some(StateCode::from(State::Dispensed)));
-    assert_eq!(alone.found("/epcis/events").await.len(), 4);
+    assert_eq!(alone.find_events("/epcis/events").await.len(), 4);
     // A single event is rejected with the rule's own code.
     let mut third = dispensing("C1");
     third["eventTime"] = json!("2026-01-05T10:00:02.000Z");
     third["@context"] = json!(["https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld"]);
-    let answer = alone.call("POST", "/epcis/events", Some(&alone.machine()), &third.to_string()).await;
-    assert_eq!((answer.status, answer.code().as_str()), (StatusCode::CONFLICT, "rules.state.dispensed-pack"));
+    let response = alone.call("POST", "/epcis/events", Some(&alone.own_machine_token()), &third.to_string()).await;
+    assert_eq!((response.status, response.code().as_str()), (StatusCode::CONFLICT, "rules.state.dispensed-pack"));
 }
 
 /// A document needs the same permissions as the equivalent endpoints.
 #[tokio::test(flavor = "multi_thread")]
-async fn dispensing_by_document_asks_for_the_purpose() {
-    let alone = Alone::new(&Quotas::default()).await;
-    alone.captured(&document(&[commissioning(["D1".into()])]), "rollback").await;
+async fn dispensing_by_document_requires_a_treatment_purpose() {
+    let alone = TestNode::new(&Quotas::default()).await;
+    alone.capture_document(&document(&[commissioning(["D1".into()])]), "rollback").await;
     let text = document(&[object("OBSERVE", "dispensing", "dispensed", &[link("D1")])]);
     for (staff, purpose, code) in
         [(Staff::Machine, Purpose::Hoperat, "access.purpose"), (Staff::Qa, Purpose::Treat, "access.staff-role")]
     {
-        let job = alone.captured_by(&alone.token(&[staff], purpose), &text, "rollback").await;
+        let job = alone.capture_with_token(&alone.token(&[staff], purpose), &text, "rollback").await;
         assert_eq!((&job["success"], &job["errors"][0]["code"]), (&json!(false), &json!(code)), "{job}");
     }
     assert_eq!(alone.state("D1"), Some(StateCode::from(State::Active)));
-    let job = alone.captured(&text, "rollback").await;
+    let job = alone.capture_document(&text, "rollback").await;
     assert_eq!(job["success"], true, "{job}");
     assert_eq!(alone.state("D1"), Some(StateCode::from(State::Dispensed)));
 }
 
 /// A document sent three times takes effect once, with or without an idempotency key.
 #[tokio::test(flavor = "multi_thread")]
-async fn three_times_the_same_document_is_once() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let token = alone.machine();
+async fn repeated_document_takes_effect_once() {
+    let alone = TestNode::new(&Quotas::default()).await;
+    let token = alone.own_machine_token();
     let text = document(&[commissioning(["E1", "E2"].map(String::from))]);
     let headers = [("authorization", token.as_str()), ("idempotency-key", "once")];
-    let mut places = Vec::new();
+    let mut locations = Vec::new();
     for _ in 0..3 {
-        let answer = alone.call_with("POST", "/epcis/capture", &headers, &text).await;
-        assert_eq!(answer.status, StatusCode::ACCEPTED, "{}", answer.text());
-        places.push(answer.headers["location"].to_str().expect("text").to_owned());
+        let response = alone.call_with("POST", "/epcis/capture", &headers, &text).await;
+        assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text());
+        locations.push(response.headers["location"].to_str().expect("text").to_owned());
     }
-    assert!(places.iter().all(|place| *place == places[0]), "{places:?}");
-    let first = alone.ended(&token, &places[0]).await;
+    assert!(locations.iter().all(|location| *location == locations[0]), "{locations:?}");
+    let first = alone.wait_for_job(&token, &locations[0]).await;
     let size = alone.node.view().log_size();
     for _ in 0..3 {
-        let job = alone.captured(&text, "rollback").await;
+        let job = alone.capture_document(&text, "rollback").await;
         assert_eq!((&job["success"], &job["events"]), (&json!(true), &first["events"]), "{job}");
     }
     assert_eq!(alone.node.view().log_size(), size);
-    assert_eq!(alone.found("/epcis/events").await.len(), 1);
+    assert_eq!(alone.find_events("/epcis/events").await.len(), 1);
 }
 
 /// A node cannot see what another of its member's nodes has stored. It finds the actions on the ledger, and anchors its
 /// own commitment.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
-    let alone = Alone::new(&Quotas::default()).await;
-    alone.captured(&document(&[commissioning(["H0".into()])]), "rollback").await;
+    let alone = TestNode::new(&Quotas::default()).await;
+    alone.capture_document(&document(&[commissioning(["H0".into()])]), "rollback").await;
     let text = document(&[commissioning(["H1".into()])]);
-    let first = alone.captured(&text, "rollback").await["events"][0].clone();
+    let first = alone.capture_document(&text, "rollback").await["events"][0].clone();
     for table in ["epcis-event", "epcis-time", "epcis-key"] {
         let rows = alone.app.rows.from(table, &[], usize::MAX).expect("read").into_iter();
         alone.app.rows.put(rows.map(|(key, _)| Change { table, key, value: None }).collect()).expect("removed");
     }
     let size = alone.node.view().log_size().0;
-    let second = alone.captured(&text, "rollback").await["events"][0].clone();
+    let second = alone.capture_document(&text, "rollback").await["events"][0].clone();
     assert_eq!((&second["eventID"], &second["accepted"]), (&first["eventID"], &first["accepted"]));
     assert_eq!((&second["anchored"], alone.node.view().log_size().0), (&json!(size), size + 1), "{second}");
     let id: String = second["eventID"].as_str().expect("text").bytes().map(|byte| format!("%{byte:02X}")).collect();
-    let answer = alone.call("GET", &format!("/epcis/events/{id}/proof"), Some(&alone.machine()), "").await;
-    let anchored: Anchored = serde_json::from_value(answer.json()).expect("a proof");
+    let response = alone.call("GET", &format!("/epcis/events/{id}/proof"), Some(&alone.own_machine_token()), "").await;
+    let anchored: AnchoringProof = serde_json::from_value(response.json()).expect("a proof");
     anchored.verify(alone.node.anchor().clone(), alone.node.clock().now()).expect("it holds");
 }
 
 /// An accepted job completes whether the node stopped before planning it or while waiting for its block.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_job_that_a_restart_cut_off_is_ended() {
-    let mut alone = Alone::new(&Quotas::default()).await;
-    let token = alone.machine();
+async fn interrupted_job_completes_after_restart() {
+    let mut alone = TestNode::new(&Quotas::default()).await;
+    let token = alone.own_machine_token();
     let caller =
         Caller { subject: "tester".into(), member: ME, staff: vec![Staff::Machine], purpose: Some(Purpose::Treat) };
     let not_begun = document(&[commissioning(["F1".into()])]);
-    let order = alone.app.captures.begin(&caller, false, not_begun.as_bytes()).expect("taken");
-    let not_begun = format!("/epcis/capture/{}", order.job);
+    let request = alone.app.captures.begin(&caller, false, not_begun.as_bytes()).expect("taken");
+    let not_begun = format!("/epcis/capture/{}", request.job);
     alone.stop_consensus().await;
     let text = document(&[commissioning(["G1".into()]), object("OBSERVE", "inspecting", "conformant", &[link("G1")])]);
-    let order = alone.app.captures.begin(&caller, false, text.as_bytes()).expect("taken");
-    let waiting = format!("/epcis/capture/{}", order.job);
-    let run = alone.app.captures.run(order, text.as_bytes());
+    let request = alone.app.captures.begin(&caller, false, text.as_bytes()).expect("taken");
+    let waiting = format!("/epcis/capture/{}", request.job);
+    let run = alone.app.captures.run(request, text.as_bytes());
     assert!(tokio::time::timeout(Duration::from_secs(1), run).await.is_err(), "without consensus there is no block");
-    for place in [&not_begun, &waiting] {
-        assert_eq!(alone.call("GET", place, Some(&token), "").await.json()["running"], true);
+    for location in [&not_begun, &waiting] {
+        assert_eq!(alone.call("GET", location, Some(&token), "").await.json()["running"], true);
     }
     let alone = alone.restarted().await;
     let size = alone.node.view().log_size().0;
     alone.app.captures.resume().expect("taken up");
-    for (place, events) in [(&not_begun, 1), (&waiting, 2)] {
-        let job = alone.ended(&alone.machine(), place).await;
+    for (location, events) in [(&not_begun, 1), (&waiting, 2)] {
+        let job = alone.wait_for_job(&alone.own_machine_token(), location).await;
         assert_eq!((&job["success"], job["events"].as_array().map(Vec::len)), (&json!(true), Some(events)), "{job}");
     }
     assert!(alone.state("F1").is_some() && alone.state("G1").is_some());
     // A lot, two pack registrations, and one event that carries the commitment of the stored-only event.
     assert_eq!(alone.node.view().log_size().0, size + 4);
-    assert_eq!(alone.found("/epcis/events").await.len(), 3);
+    assert_eq!(alone.find_events("/epcis/events").await.len(), 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_file_of_the_standard_is_kept_found_and_anchored() {
-    let alone = Alone::new(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await;
+async fn every_standard_example_is_stored_found_and_anchored() {
+    let alone = TestNode::new(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await;
     for file in suite_files() {
         let text = std::fs::read_to_string(&file).expect("read");
-        let job = alone.captured(&text, "rollback").await;
+        let job = alone.capture_document(&text, "rollback").await;
         assert!(job["events"].as_array().is_some_and(|list| !list.is_empty()), "{file:?} {job}");
         for event in job["events"].as_array().expect("a list") {
             assert!(alone.commitments(event["anchored"].as_u64().expect("anchored")) > 0, "{file:?}");
             let id = event["eventID"].as_str().expect("text");
             let id: String = id.bytes().map(|byte| format!("%{byte:02X}")).collect();
-            let answer = alone.call("GET", &format!("/epcis/events/{id}"), Some(&alone.machine()), "").await;
-            assert_eq!(answer.status, StatusCode::OK, "{file:?} {}", answer.text());
+            let response =
+                alone.call("GET", &format!("/epcis/events/{id}"), Some(&alone.own_machine_token()), "").await;
+            assert_eq!(response.status, StatusCode::OK, "{file:?} {}", response.text());
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_xml_file_is_kept_found_and_anchored_under_its_hash() {
-    let alone = Alone::new(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await;
+async fn every_xml_file_is_stored_found_and_anchored_under_its_hash() {
+    let alone = TestNode::new(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await;
     let (mut events, mut hashes) = (0, 0);
     let mut files = xml_files();
     // The standard allows neither this file's `certificationInfo` nor `ilmd` with OBSERVE.
     files.retain(|file| !file.ends_with("ObjectEvent_all_possible_fields.xml"));
     // Two files use the same ID for different events, which a single node would reject.
-    let other = Alone::new(&Quotas::default()).await;
+    let other = TestNode::new(&Quotas::default()).await;
     for file in &files {
         let node = if file.ends_with("Single_event_with_namespace.xml") { &other } else { &alone };
         let bytes = std::fs::read(file).expect("read");
-        let job = node.captured_file(&node.machine(), "application/xml", &bytes).await;
+        let job = node.capture_bytes(&node.own_machine_token(), "application/xml", &bytes).await;
         let list = job["events"].as_array().expect("a list");
         assert!(job["success"] == true && !list.is_empty(), "{file:?} {job}");
         let expected = std::fs::read_to_string(file.with_extension("hashes")).unwrap_or_default();
@@ -316,9 +318,10 @@ async fn every_xml_file_is_kept_found_and_anchored_under_its_hash() {
         for event in list {
             let id: String =
                 event["eventID"].as_str().expect("text").bytes().map(|byte| format!("%{byte:02X}")).collect();
-            assert!(!node.found(&format!("/epcis/events?EQ_eventID={id}")).await.is_empty(), "{file:?}");
-            let answer = node.call("GET", &format!("/epcis/events/{id}/proof"), Some(&node.machine()), "").await;
-            let anchored: Anchored = serde_json::from_value(answer.json()).expect("a proof");
+            assert!(!node.find_events(&format!("/epcis/events?EQ_eventID={id}")).await.is_empty(), "{file:?}");
+            let response =
+                node.call("GET", &format!("/epcis/events/{id}/proof"), Some(&node.own_machine_token()), "").await;
+            let anchored: AnchoringProof = serde_json::from_value(response.json()).expect("a proof");
             anchored.verify(node.node.anchor().clone(), node.node.clock().now()).expect("it holds");
             events += 1;
         }
@@ -329,7 +332,7 @@ async fn every_xml_file_is_kept_found_and_anchored_under_its_hash() {
 /// Registers packs from XML in each encoding that partners' programs use.
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_are_registered_by_xml_of_any_encoding() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let expiry = calendar::expiry_date();
     let text = |serial: &str, encoding: &str| {
         format!(
@@ -352,13 +355,13 @@ async fn packs_are_registered_by_xml_of_any_encoding() {
         ("X2", "application/octet-stream", utf_16),
         ("X3", "application/json", gb18030),
     ] {
-        let job = alone.captured_file(&alone.machine(), media_type, &bytes).await;
+        let job = alone.capture_bytes(&alone.own_machine_token(), media_type, &bytes).await;
         assert_eq!(job["success"], true, "{job}");
         assert_eq!(job["header"]["epcisHeader"], json!({ "own:sender": "药厂" }), "{job}");
         assert!(alone.state(serial).is_some(), "{serial} {job}");
     }
-    let token = alone.machine();
+    let token = alone.own_machine_token();
     let headers = [("authorization", token.as_str()), ("content-type", "text/plain")];
-    let answer = alone.call_bytes("POST", "/epcis/capture", &headers, b"{}".to_vec()).await;
-    assert_eq!(answer.status, StatusCode::UNSUPPORTED_MEDIA_TYPE);
+    let response = alone.call_bytes("POST", "/epcis/capture", &headers, b"{}".to_vec()).await;
+    assert_eq!(response.status, StatusCode::UNSUPPORTED_MEDIA_TYPE);
 }

@@ -3,7 +3,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::http_alone::{Alone, GTIN};
+use crate::test_node::{GTIN, TestNode};
 use axum::http::StatusCode;
 use medproof_core::{
     identity::{Day, Lot, ProductCode},
@@ -60,19 +60,19 @@ const EXPECTED: [(&str, &str); 36] = [
 ];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_document_of_a_real_system_is_taken_or_refused_with_its_place() {
+async fn real_documents_are_accepted_or_rejected_with_a_pointer() {
     let files = files();
     if files.is_empty() {
         return;
     }
     // The documents have fixed expiry dates, so set the node's clock before them.
     let written: jiff::Timestamp = "2026-12-01T00:00:00Z".parse().expect("a time");
-    let alone = Alone::made_before(jiff::Timestamp::now().duration_since(written).as_hours()).await;
+    let alone = TestNode::created_hours_ago(jiff::Timestamp::now().duration_since(written).as_hours()).await;
     let mut differences = Vec::new();
     for file in &files {
         let name = file.file_name().and_then(|name| name.to_str()).expect("a name");
         let expected = EXPECTED.iter().find(|(start, _)| name.starts_with(start)).map(|(_, expected)| *expected);
-        let found = alone.told(&fs::read(file).expect("read")).await;
+        let found = alone.capture_summary(&fs::read(file).expect("read")).await;
         if expected != Some(&found) {
             differences.push(format!("{name}: {found}, not {expected:?}"));
         }
@@ -82,38 +82,38 @@ async fn each_document_of_a_real_system_is_taken_or_refused_with_its_place() {
         assert_eq!(alone.expiry(lot), Day::from_date(2030, 5, 31), "{lot}");
     }
     let token = alone.token(&[Staff::Machine], Purpose::Treat);
-    let of_lot = alone.found_by(&token, "/epcis/events?EQ_ILMD_cbvmda:lotNumber=E05A").await;
+    let of_lot = alone.query_events(&token, "/epcis/events?EQ_ILMD_cbvmda:lotNumber=E05A").await;
     assert!(of_lot.len() == 1 && of_lot[0]["recordTime"].is_string(), "{of_lot:?}");
     let since = "/epcis/events?EXISTS_errorDeclaration=false&GE_eventTime=2026-03-01T00:00:00+08:00";
-    assert!(!alone.found_by(&token, since).await.is_empty());
+    assert!(!alone.query_events(&token, since).await.is_empty());
     eprintln!("{} documents of real systems", files.len());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_the_node_takes_is_told_to_anybody() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn options_reports_capture_limits_without_a_token() {
+    let alone = TestNode::new(&Quotas::default()).await;
     for path in ["/epcis/capture", "/epcis/events", "/epcis/epcs/urn:x:1/events"] {
-        let answer = alone.call("OPTIONS", path, None, "").await;
-        assert_eq!(answer.status, StatusCode::NO_CONTENT, "{path}");
-        assert_eq!(answer.headers["gs1-epcis-version"], "2.0.0");
-        assert_eq!(answer.headers["gs1-epcis-capture-limit"], "10000");
-        assert_eq!(answer.headers["gs1-capture-error-behaviour"], "rollback");
-        assert!(answer.headers.get("access-control-allow-origin").is_none());
+        let response = alone.call("OPTIONS", path, None, "").await;
+        assert_eq!(response.status, StatusCode::NO_CONTENT, "{path}");
+        assert_eq!(response.headers["gs1-epcis-version"], "2.0.0");
+        assert_eq!(response.headers["gs1-epcis-capture-limit"], "10000");
+        assert_eq!(response.headers["gs1-capture-error-behaviour"], "rollback");
+        assert!(response.headers.get("access-control-allow-origin").is_none());
     }
 }
 
-impl Alone {
+impl TestNode {
     /// Captures a document and summarizes the outcome.
-    async fn told(&self, bytes: &[u8]) -> String {
+    async fn capture_summary(&self, bytes: &[u8]) -> String {
         let token = self.token(&[Staff::Machine], Purpose::Treat);
         let headers = [("authorization", token.as_str()), ("content-type", "application/json")];
-        let answer = self.call_bytes("POST", "/epcis/capture", &headers, bytes.to_vec()).await;
-        if answer.status != StatusCode::ACCEPTED {
-            let body = answer.json();
+        let response = self.call_bytes("POST", "/epcis/capture", &headers, bytes.to_vec()).await;
+        if response.status != StatusCode::ACCEPTED {
+            let body = response.json();
             let text = |name: &str| body[name].as_str().unwrap_or_default().to_owned();
-            return format!("{} {} {}", answer.status.as_u16(), text("code"), text("pointer"));
+            return format!("{} {} {}", response.status.as_u16(), text("code"), text("pointer"));
         }
-        let job = self.ended(&token, answer.headers["location"].to_str().expect("text")).await;
+        let job = self.wait_for_job(&token, response.headers["location"].to_str().expect("text")).await;
         let events = job["events"].as_array().expect("a list").iter().map(outcome);
         events.collect::<Vec<_>>().join(", ")
     }
@@ -131,7 +131,7 @@ impl Alone {
 }
 
 fn outcome(event: &Value) -> String {
-    let kinds = event["accepted"].as_array().expect("a list").iter().filter_map(|deed| deed["kind"].as_u64());
+    let kinds = event["accepted"].as_array().expect("a list").iter().filter_map(|action| action["kind"].as_u64());
     let kinds: Vec<String> = kinds.map(|kind| kind.to_string()).collect();
     event["reason"].as_str().map_or_else(|| kinds.join(" "), String::from)
 }

@@ -4,7 +4,7 @@
 
 use crate::{
     capture::{TIME, object},
-    place::{GTIN, Place, Running},
+    cli_fixture::{CliFixture, GTIN, RunningNode},
 };
 use serde_json::{Value, json};
 use std::{
@@ -20,15 +20,15 @@ const PREVIEW: &str = "/v1/import/preview";
 
 /// A running node with a capped address space.
 struct CappedNode {
-    running: Running,
+    running: RunningNode,
     url: String,
     token: String,
-    _place: Place,
+    _place: CliFixture,
 }
 
 impl CappedNode {
     fn start() -> Self {
-        let place = Place::new();
+        let place = CliFixture::new();
         let mut capped = Command::new("sh");
         capped.args(["-c", "ulimit -v 2097152 && exec \"$0\" run", env!("CARGO_BIN_EXE_medproof")]);
         capped.env("MEDPROOF_DATA", place.data()).env("LANG", "C.UTF-8").stdin(Stdio::null()).stderr(Stdio::null());

@@ -1,6 +1,6 @@
 //! Tests that extreme numbers and counts never cause a panic, and get a response described in `/openapi.json`.
 
-use crate::http_alone::{Alone, Answer, GTIN};
+use crate::test_node::{GTIN, TestNode, TestResponse};
 use axum::{body::Body, extract::ConnectInfo, http::Request};
 use medproof_node::{
     http::{limits::Quotas, openapi},
@@ -26,9 +26,9 @@ const NUMBERS: [&str; 9] = [
 const MORE_PARAMETERS: [&str; 6] = ["have", "last", "_offset", "perPage", "eventCountLimit", "maxEventCount"];
 
 /// Starts a node with packs and a patient, and returns it with a token for every staff role and the patient's id.
-async fn node() -> (Alone, String, String) {
+async fn node() -> (TestNode, String, String) {
     let quotas = Quotas { light: 1_000_000, query: 1_000_000, change: 1_000_000, ..Quotas::default() };
-    let alone = Alone::new(&quotas).await;
+    let alone = TestNode::new(&quotas).await;
     alone.stock(GTIN, 3).await;
     let staff: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
     let token = alone.token(&staff, Purpose::Treat);
@@ -40,28 +40,28 @@ async fn node() -> (Alone, String, String) {
 
 /// Calls the router directly, because the usual helper fails on a 400 that the EPCIS standard does not list. The body
 /// is not read.
-async fn get(alone: &Alone, uri: &str, token: &str, number: &str) -> Answer {
+async fn get(alone: &TestNode, uri: &str, token: &str, number: &str) -> TestResponse {
     let request = Request::get(uri).header("authorization", token).header("last-event-id", format!("1.{number}"));
     let request = request.extension(ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 50_000)))).body(Body::empty());
     let response = alone.router.clone().oneshot(request.expect("a request")).await.expect("an answer");
-    Answer { status: response.status(), headers: response.headers().clone(), body: Vec::new() }
+    TestResponse { status: response.status(), headers: response.headers().clone(), body: Vec::new() }
 }
 
 #[track_caller]
-fn assert_described(description: &Value, (verb, path): (&str, &str), uri: &str, answer: &Answer) {
-    assert!(!answer.status.is_server_error(), "{uri}: {} {}", answer.status, answer.text());
+fn assert_described(description: &Value, (verb, path): (&str, &str), uri: &str, actual: &TestResponse) {
+    assert!(!actual.status.is_server_error(), "{uri}: {} {}", actual.status, actual.text());
     let responses = &description["paths"][path][verb]["responses"];
-    let keys = [answer.status.as_str(), if answer.status.is_success() { "2XX" } else { "default" }];
+    let keys = [actual.status.as_str(), if actual.status.is_success() { "2XX" } else { "default" }];
     let response = keys.iter().find_map(|key| responses.get(key)).expect("a response");
     let response = response["$ref"].as_str().and_then(|to| description.pointer(&to[1..])).unwrap_or(response);
-    let media_type = answer.headers.get("content-type").and_then(|value| value.to_str().ok()?.split(';').next());
+    let media_type = actual.headers.get("content-type").and_then(|value| value.to_str().ok()?.split(';').next());
     let content = &response["content"];
     let is_described = media_type.map_or(content.is_null(), |name| content.get(name).or(content.get("*/*")).is_some());
-    assert!(is_described, "{uri}: {} {media_type:?} is not in {content}", answer.status);
+    assert!(is_described, "{uri}: {} {media_type:?} is not in {content}", actual.status);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_parameter_of_every_reading_call_takes_any_number() {
+async fn every_get_parameter_handles_extreme_numbers() {
     let ((alone, token, patient), description) = (node().await, openapi::document());
     let scan = format!("01{GTIN}21S00000");
     for (path, item) in description["paths"].as_object().expect("paths") {
@@ -91,7 +91,7 @@ async fn every_parameter_of_every_reading_call_takes_any_number() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn bodies_take_any_number() {
+async fn bodies_handle_extreme_numbers() {
     let ((alone, token, _), description) = (node().await, openapi::document());
     let scan = format!("01{GTIN}21S00000");
     let medicine = json!({ "product": GTIN, "name_zh": "药", "name_en": "A", "holder": "H", "form": "F", "strength": "1", "pack_size": "1" });
@@ -118,20 +118,20 @@ async fn bodies_take_any_number() {
     ] {
         for number in NUMBERS {
             let body = body.to_string().replace("\"#\"", number).replace('#', number);
-            let answer = alone.call("POST", path, Some(&token), &body).await;
-            assert_described(&description, ("post", path), &format!("{path} {body}"), &answer);
+            let response = alone.call("POST", path, Some(&token), &body).await;
+            assert_described(&description, ("post", path), &format!("{path} {body}"), &response);
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn as_many_scans_as_the_limit_names_get_their_verdicts() {
+async fn maximum_number_of_scans_gets_verdicts() {
     let (alone, token, _) = node().await;
     // Without separators, a serial such as `A1017` can also be read as serial `A` of lot `17`.
     let mut scans: Vec<String> = (1..10_000).map(|number| format!("01{GTIN}21A{number}")).collect();
     scans.push(format!("01{GTIN}21S00002"));
-    let answer = alone.call("POST", "/v1/packs/verify", Some(&token), &json!(scans).to_string()).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
-    let verdicts = answer.json()["verdicts"].take();
+    let response = alone.call("POST", "/v1/packs/verify", Some(&token), &json!(scans).to_string()).await;
+    assert_eq!(response.status, 200, "{}", response.text());
+    let verdicts = response.json()["verdicts"].take();
     assert_eq!((verdicts[9_998]["overall"] != "ok", &verdicts[9_999]["reading"]["serial"]), (true, &json!("S00002")));
 }

@@ -4,7 +4,7 @@ use crate::patients::{Ward, dispense, link, patient};
 use axum::http::StatusCode;
 use serde_json::{Value, json};
 
-fn named(family: &str, given: &str, born: &str) -> Value {
+fn patient_named(family: &str, given: &str, born: &str) -> Value {
     json!({ "resourceType": "Patient", "name": [{ "family": family, "given": [given] }], "birthDate": born })
 }
 
@@ -16,7 +16,7 @@ async fn families(ward: &Ward, query: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn names_are_found_as_people_type_them_and_in_the_order_that_they_want() {
+async fn search_matches_name_spellings_and_sorts() {
     let ward = Ward::new().await;
     for (family, given, born) in [
         ("Müller", "Zoë", "1950-03-01"),
@@ -24,7 +24,7 @@ async fn names_are_found_as_people_type_them_and_in_the_order_that_they_want() {
         ("欧阳", "丽华", "1972-05"),
         ("赵", "小明", "1950"),
     ] {
-        ward.enter("Patient", &named(family, given, born)).await;
+        ward.create("Patient", &patient_named(family, given, born)).await;
     }
     for (query, expected) in [
         ("name=muller&_sort=given", &["Muller", "Müller"][..]),
@@ -49,24 +49,24 @@ async fn names_are_found_as_people_type_them_and_in_the_order_that_they_want() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_not_known_is_passed_over_unless_the_caller_is_strict() {
+async fn unknown_parameters_are_ignored_unless_strict() {
     let ward = Ward::new().await;
-    ward.enter("Patient", &patient("Lovelace", "7")).await;
+    ward.create("Patient", &patient("Lovelace", "7")).await;
     let path = "/fhir/Patient?_include=x&name=love&_sort=soundex&identifier=urn:ward%7C";
     let found = ward.get(path).await.json();
     assert_eq!(found["total"], 1);
     assert_eq!(link(&found, "self").as_deref(), Some("/fhir/Patient?name=love&identifier=urn:ward%7C"));
     let headers = [("authorization", ward.nurse.as_str()), ("prefer", "handling=strict")];
-    let refused = ward.alone.call_with("GET", path, &headers, "").await;
+    let refused = ward.server.call_with("GET", path, &headers, "").await;
     assert_eq!((refused.status.as_u16(), refused.code().as_str()), (400, "request.parameter"));
     assert!(refused.text().contains("_include"), "{}", refused.text());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_search_by_form_goes_on_without_names_in_its_links() {
+async fn form_search_pages_without_names_in_links() {
     let ward = Ward::new().await;
     for number in 0..5 {
-        ward.enter("Patient", &patient("Lovelace", &number.to_string())).await;
+        ward.create("Patient", &patient("Lovelace", &number.to_string())).await;
     }
     let mut bundle = ward.search("name=lovelace&_count=2").await.json();
     assert_eq!(link(&bundle, "self").as_deref(), Some("/fhir/Patient?name=lovelace&_count=2"));
@@ -80,12 +80,12 @@ async fn a_search_by_form_goes_on_without_names_in_its_links() {
     assert_eq!(ward.get("/fhir/Patient?_page=AAAA").await.code(), "request.parameter");
     // Older clients request plain JSON and follow the first link.
     let headers = [("authorization", ward.nurse.as_str()), ("accept", "application/json")];
-    let last = ward.alone.call_with("GET", "/fhir/Patient?name=love", &headers, "").await.json();
+    let last = ward.server.call_with("GET", "/fhir/Patient?name=love", &headers, "").await.json();
     assert_eq!(last["link"], Value::Null);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn programs_see_what_they_wrote_and_write_it_again() {
+async fn clients_read_back_and_update_what_they_wrote() {
     let ward = Ward::new().await;
     let fhir = [
         ("authorization", ward.nurse.as_str()),
@@ -94,28 +94,28 @@ async fn programs_see_what_they_wrote_and_write_it_again() {
         ("idempotency-key", "k-1"),
     ];
     let body = format!("\u{feff}{}", patient("Lovelace", "7"));
-    let first = ward.alone.call_with("POST", "/fhir/Patient", &fhir, &body).await;
-    let again = ward.alone.call_with("POST", "/fhir/Patient", &fhir, &body).await;
+    let first = ward.server.call_with("POST", "/fhir/Patient", &fhir, &body).await;
+    let again = ward.server.call_with("POST", "/fhir/Patient", &fhir, &body).await;
     assert_eq!((first.status, first.text()), (again.status, again.text()));
     let mut written = first.json();
     assert_eq!((first.status, &written["meta"]["versionId"]), (StatusCode::CREATED, &"1".into()));
     // The document's `meta.versionId` gives the version it is based on.
     written["name"][0]["family"] = "King".into();
     let path = format!("/fhir/Patient/{}", written["id"].as_str().expect("a name"));
-    let changed = ward.alone.call_with("PUT", &path, &fhir[..3], &written.to_string()).await;
+    let changed = ward.server.call_with("PUT", &path, &fhir[..3], &written.to_string()).await;
     assert_eq!((changed.status, &changed.json()["meta"]["versionId"]), (StatusCode::OK, &"2".into()));
-    let late = ward.alone.call_with("PUT", &path, &fhir[..3], &patient_at(&written, "Byron").to_string()).await;
+    let late = ward.server.call_with("PUT", &path, &fhir[..3], &with_family(&written, "Byron").to_string()).await;
     assert_eq!(late.code(), "record.version");
     // An absolute reference to this node is treated as a local one.
     let mut record = dispense("x");
     record["subject"]["reference"] = format!("http://node:7410{path}").into();
-    let entered = ward.alone.call_with("POST", "/fhir/MedicationDispense", &fhir[..3], &record.to_string()).await;
+    let entered = ward.server.call_with("POST", "/fhir/MedicationDispense", &fhir[..3], &record.to_string()).await;
     assert_eq!(entered.json()["subject"]["reference"], json!(path.trim_start_matches("/fhir/")));
-    let found = ward.alone.call_with("GET", "/fhir/Patient?name=king", &fhir[..3], "").await.json();
+    let found = ward.server.call_with("GET", "/fhir/Patient?name=king", &fhir[..3], "").await.json();
     assert_eq!(link(&found, "self").as_deref(), Some("http://node:7410/fhir/Patient?name=king"));
 }
 
-fn patient_at(read: &Value, family: &str) -> Value {
+fn with_family(read: &Value, family: &str) -> Value {
     let mut changed = read.clone();
     changed["name"][0]["family"] = family.into();
     changed
@@ -131,7 +131,7 @@ fn transaction(entries: &[Value]) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_transaction_enters_all_or_nothing() {
+async fn transaction_is_atomic() {
     let ward = Ward::new().await;
     let mut record = dispense("x");
     record["subject"]["reference"] = "urn:uuid:1".into();
@@ -141,9 +141,12 @@ async fn a_transaction_enters_all_or_nothing() {
     let person = entry("urn:uuid:1", patient("Lovelace", "7"));
     let medicine = entry("urn:uuid:2", medicine);
     let record = entry("urn:uuid:3", record);
-    for (wrong, place) in [
+    for (wrong, location) in [
         (transaction(&[record.clone(), person.clone()]), "entry[0].resource.reference (urn:uuid:2)"),
-        (transaction(&[person.clone(), entry("", named("A", "B", "1.3.1950"))]), "entry[1].resource.birthDate (YYYY"),
+        (
+            transaction(&[person.clone(), entry("", patient_named("A", "B", "1.3.1950"))]),
+            "entry[1].resource.birthDate (YYYY",
+        ),
         (
             transaction(&[person.clone(), entry("", json!({ "resourceType": "Encounter" }))]),
             "entry[1].request.url (Pat",
@@ -152,7 +155,7 @@ async fn a_transaction_enters_all_or_nothing() {
     ] {
         let refused = ward.post("/fhir", &wrong).await;
         assert_eq!((refused.status.as_u16(), refused.code().as_str()), (400, "record.element"));
-        assert!(refused.text().contains(place), "{place}: {}", refused.text());
+        assert!(refused.text().contains(location), "{location}: {}", refused.text());
     }
     let twice = transaction(&[person.clone(), entry("", patient("Byron", "7"))]);
     assert_eq!(ward.post("/fhir", &twice).await.code(), "record.identifier");
@@ -160,58 +163,58 @@ async fn a_transaction_enters_all_or_nothing() {
 
     let done = ward.post("/fhir/", &transaction(&[record, person, medicine])).await;
     assert_eq!(done.status, StatusCode::OK, "{}", done.text());
-    let places: Vec<String> = (0..3)
+    let locations: Vec<String> = (0..3)
         .map(|at| done.json()["entry"][at]["response"]["location"].as_str().expect("a place").to_owned())
         .collect();
-    let kinds: Vec<_> = places.iter().map(|place| place.split('/').next().expect("a kind")).collect();
+    let kinds: Vec<_> = locations.iter().map(|location| location.split('/').next().expect("a kind")).collect();
     assert_eq!(kinds, ["MedicationDispense", "Patient", "Medication"]);
     let found = ward.get("/fhir/MedicationDispense?medication.lot-number=L1").await.json();
     let subject = found["entry"][0]["resource"]["subject"]["reference"].as_str().expect("a patient");
-    assert!(places[1].starts_with(subject), "{subject} {places:?}");
+    assert!(locations[1].starts_with(subject), "{subject} {locations:?}");
     let ward = ward.restarted().await;
     assert_eq!(ward.total("/fhir/Patient?name=love").await, 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_entry_of_a_batch_is_for_itself() {
+async fn batch_entries_are_independent() {
     let ward = Ward::new().await;
-    let ada = ward.enter("Patient", &patient("Lovelace", "7")).await;
-    let ask = |url: &str| json!({ "request": { "method": "GET", "url": url } });
+    let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
+    let get_entry = |url: &str| json!({ "request": { "method": "GET", "url": url } });
     let entries = [
         entry("", patient("Hopper", "8")),
         entry("", patient("Byron", "7")),
-        ask(&format!("Patient/{ada}")),
-        ask("Patient?identifier=urn:ward|8"),
-        ask("Patient/0123456789abcdef0123456789abcdef"),
-        ask("Encounter?patient=1"),
+        get_entry(&format!("Patient/{ada}")),
+        get_entry("Patient?identifier=urn:ward|8"),
+        get_entry("Patient/0123456789abcdef0123456789abcdef"),
+        get_entry("Encounter?patient=1"),
         json!({ "request": { "method": "DELETE", "url": format!("Patient/{ada}") } }),
     ];
-    let answer = ward.post("/fhir", &json!({ "resourceType": "Bundle", "type": "batch", "entry": entries })).await;
-    let told = answer.json();
-    assert_eq!((answer.status, &told["type"]), (StatusCode::OK, &json!("batch-response")));
-    let entry = |at: usize| &told["entry"][at];
+    let response = ward.post("/fhir", &json!({ "resourceType": "Bundle", "type": "batch", "entry": entries })).await;
+    let body = response.json();
+    assert_eq!((response.status, &body["type"]), (StatusCode::OK, &json!("batch-response")));
+    let entry = |at: usize| &body["entry"][at];
     let status: Vec<&str> =
         (0..7).map(|at| &entry(at)["response"]["status"].as_str().expect("a status")[..3]).collect();
-    assert_eq!(status, ["201", "409", "200", "200", "404", "404", "400"], "{told}");
+    assert_eq!(status, ["201", "409", "200", "200", "404", "404", "400"], "{body}");
     assert_eq!(entry(1)["response"]["outcome"]["issue"][0]["details"]["coding"][0]["code"], "record.identifier");
     assert_eq!(entry(2)["resource"]["name"][0]["family"], "Lovelace");
     assert_eq!(entry(3)["resource"]["entry"][0]["resource"]["name"][0]["family"], "Hopper");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nobody_is_entered_twice_who_is_found_by_if_none_exist() {
+async fn if_none_exist_prevents_duplicate_patients() {
     let ward = Ward::new().await;
     let enter = async |search: &str, body: &Value| {
         let headers = [("authorization", ward.nurse.as_str()), ("if-none-exist", search)];
-        let answer = ward.alone.call_with("POST", "/fhir/Patient", &headers, &body.to_string()).await;
-        let place = answer.headers.get("location").map(|place| place.to_str().expect("text").to_owned());
-        (answer.status.as_u16(), place, answer.code())
+        let response = ward.server.call_with("POST", "/fhir/Patient", &headers, &body.to_string()).await;
+        let location = response.headers.get("location").map(|location| location.to_str().expect("text").to_owned());
+        (response.status.as_u16(), location, response.code())
     };
     let (ada, search) = (patient("Lovelace", "7"), "identifier=urn:ward|7");
-    let (status, place, _) = enter(search, &ada).await;
+    let (status, location, _) = enter(search, &ada).await;
     assert_eq!(status, 201);
-    assert_eq!(enter(search, &ada).await, (200, place.clone(), String::new()));
-    ward.enter("Patient", &patient("Lovelace", "8")).await;
+    assert_eq!(enter(search, &ada).await, (200, location.clone(), String::new()));
+    ward.create("Patient", &patient("Lovelace", "8")).await;
     for (search, refused) in [
         ("family=lovelace", (412, "record.several")),
         ("", (400, "request.parameter")),
@@ -228,6 +231,6 @@ async fn nobody_is_entered_twice_who_is_found_by_if_none_exist() {
     let done = ward.post("/fhir", &transaction(&[known, entry("", record)])).await.json();
     assert_eq!(done["entry"][0]["response"]["status"], "200 OK", "{done}");
     assert_eq!(ward.total("/fhir/Patient?identifier=urn:ward%7C7").await, 1);
-    let id = place.as_deref().and_then(|place| place.split('/').nth(3)).expect("a name");
+    let id = location.as_deref().and_then(|location| location.split('/').nth(3)).expect("a name");
     assert_eq!(ward.total(&format!("/fhir/MedicationDispense?patient={id}")).await, 1);
 }

@@ -1,8 +1,8 @@
 //! FHIR documents and requests from public bug reports, with their expected outcomes.
 
 use crate::{
-    http_alone::Answer,
     patients::{Ward, patient},
+    test_node::TestResponse,
 };
 use medproof_node::service::access::{Purpose, Staff};
 use medproof_tests::{report, suites};
@@ -39,7 +39,7 @@ const DOCUMENTS: [(&str, &str, u16, &str); 22] = [
 const SEARCHES: [(&str, u64); 3] = [("q06-", 1), ("q07-", 1), ("q12-", 1)];
 
 /// Name searches and the patient that each should find.
-const TYPED: [(&str, &str); 6] = [
+const NAME_SEARCHES: [(&str, &str); 6] = [
     ("name=ouyang", "欧阳丽华"),
     ("name=oylh", "欧阳丽华"),
     ("name=%E5%B0%8F%E6%98%8E", "赵小明"),
@@ -49,37 +49,37 @@ const TYPED: [(&str, &str); 6] = [
 ];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn documents_and_calls_of_bug_reports_come_out_right() {
+async fn bug_report_cases_have_the_expected_outcome() {
     let Some(folder) = suites::find("../cases/documents") else { return };
     let ward = Ward::new().await;
-    let somebody = ward.enter("Patient", &patient("Known", "1")).await;
+    let patient_id = ward.create("Patient", &patient("Known", "1")).await;
     let mut medicine = String::new();
-    for (start, kind, status, said) in DOCUMENTS {
-        let text = read(&folder, start);
-        let text = text.replace("/PATIENT\"", &format!("/{somebody}\"")).replace("Medication/med-1", &medicine);
-        let answer = send(&ward, start, kind, &text, &somebody).await;
-        assert_eq!(answer.status.as_u16(), status, "{start}: {}", answer.text());
-        assert!(answer.text().contains(said), "{start}: {}", answer.text());
-        if start == "f10b-" {
-            medicine = format!("Medication/{}", answer.json()["id"].as_str().expect("a name"));
+    for (prefix, kind, status, expected_text) in DOCUMENTS {
+        let text = read(&folder, prefix);
+        let text = text.replace("/PATIENT\"", &format!("/{patient_id}\"")).replace("Medication/med-1", &medicine);
+        let response = send(&ward, prefix, kind, &text, &patient_id).await;
+        assert_eq!(response.status.as_u16(), status, "{prefix}: {}", response.text());
+        assert!(response.text().contains(expected_text), "{prefix}: {}", response.text());
+        if prefix == "f10b-" {
+            medicine = format!("Medication/{}", response.json()["id"].as_str().expect("a name"));
         }
     }
-    for (start, total) in SEARCHES {
-        let call = read(&folder, start);
+    for (prefix, total) in SEARCHES {
+        let call = read(&folder, prefix);
         let path = call.split_whitespace().nth(1).expect("a path").replace('|', "%7C");
-        assert_eq!(ward.total(&path).await, total, "{start}");
+        assert_eq!(ward.total(&path).await, total, "{prefix}");
     }
-    for (query, name) in TYPED {
+    for (query, name) in NAME_SEARCHES {
         let found = ward.get(&format!("/fhir/Patient?{query}")).await.json();
         assert_eq!((&found["total"], &found["entry"][0]["resource"]["name"][0]["text"]), (&1.into(), &json!(name)));
     }
-    let given = ward.get("/fhir/MedicationDispense?medication.lot-number=L1").await.json();
-    assert_eq!(given["entry"].as_array().map(Vec::len), Some(1), "the recall finds the patient");
+    let dispensed = ward.get("/fhir/MedicationDispense?medication.lot-number=L1").await.json();
+    assert_eq!(dispensed["entry"].as_array().map(Vec::len), Some(1), "the recall finds the patient");
     report::ran("fhir", DOCUMENTS.len() + SEARCHES.len());
     let others = fs::read_dir(&folder).expect("the folder").filter_map(Result::ok).map(|file| file.file_name());
     let known = |name: &str| {
         let starts = DOCUMENTS.iter().map(|case| case.0).chain(SEARCHES.iter().map(|case| case.0));
-        starts.into_iter().any(|start| name.starts_with(start))
+        starts.into_iter().any(|prefix| name.starts_with(prefix))
     };
     // The EPCIS and list cases have their own tests.
     let is_fhir = |name: &str| name.starts_with('f');
@@ -88,21 +88,21 @@ async fn documents_and_calls_of_bug_reports_come_out_right() {
     assert_eq!(unknown, [""; 0], "each document has its outcome here");
 }
 
-async fn send(ward: &Ward, start: &str, kind: &str, text: &str, patient: &str) -> Answer {
-    let qa = ward.alone.token(&[Staff::Qa], Purpose::Hoperat);
+async fn send(ward: &Ward, prefix: &str, kind: &str, text: &str, patient: &str) -> TestResponse {
+    let qa = ward.server.token(&[Staff::Qa], Purpose::Hoperat);
     let document = |family: &str| patient_document(family, patient);
-    match start {
+    match prefix {
         "q04-" => {
             let codes = text.split_whitespace().nth(2).expect("codes");
-            ward.alone.call("POST", "/v1/packs/verify", Some(&ward.nurse), codes).await
+            ward.server.call("POST", "/v1/packs/verify", Some(&ward.nurse), codes).await
         }
         "q08-" => {
             let path = format!("/fhir/Patient/{patient}");
-            ward.alone.call("PUT", &path, Some(&ward.nurse), &document("Other").to_string()).await
+            ward.server.call("PUT", &path, Some(&ward.nurse), &document("Other").to_string()).await
         }
         "q09-" => {
             let headers = [("authorization", ward.nurse.as_str()), ("prefer", "return=representation")];
-            ward.alone.call_with("POST", "/fhir/Patient", &headers, &document("Lovelace").to_string()).await
+            ward.server.call_with("POST", "/fhir/Patient", &headers, &document("Lovelace").to_string()).await
         }
         "q10-" => {
             let medicine = json!({
@@ -110,10 +110,10 @@ async fn send(ward: &Ward, start: &str, kind: &str, text: &str, patient: &str) -
                 "form": "injection", "strength": "100 IU/ml", "pack_size": "10 ml",
             });
             assert!(text.contains("9504000059118"));
-            ward.alone.call("POST", "/v1/medicines", Some(&qa), &medicine.to_string()).await
+            ward.server.call("POST", "/v1/medicines", Some(&qa), &medicine.to_string()).await
         }
         _ => {
-            let media_type = if start == "f14-" { "application/fhir+xml" } else { "application/fhir+json" };
+            let media_type = if prefix == "f14-" { "application/fhir+xml" } else { "application/fhir+json" };
             let headers = [
                 ("authorization", ward.nurse.as_str()),
                 ("content-type", media_type),
@@ -121,7 +121,7 @@ async fn send(ward: &Ward, start: &str, kind: &str, text: &str, patient: &str) -
                 ("host", "127.0.0.1:7520"),
             ];
             let path = format!("/fhir/{kind}");
-            ward.alone.call_bytes("POST", &path, &headers, text.as_bytes().to_vec()).await
+            ward.server.call_bytes("POST", &path, &headers, text.as_bytes().to_vec()).await
         }
     }
 }
@@ -130,8 +130,8 @@ fn patient_document(family: &str, id: &str) -> Value {
     json!({ "resourceType": "Patient", "id": id, "name": [{ "family": family }] })
 }
 
-fn read(folder: &Path, start: &str) -> String {
+fn read(folder: &Path, prefix: &str) -> String {
     let mut files = fs::read_dir(folder).expect("the folder").filter_map(Result::ok);
-    let file = files.find(|file| file.file_name().to_string_lossy().starts_with(start)).expect(start);
-    fs::read_to_string(file.path()).expect(start)
+    let file = files.find(|file| file.file_name().to_string_lossy().starts_with(prefix)).expect(prefix);
+    fs::read_to_string(file.path()).expect(prefix)
 }

@@ -5,8 +5,8 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::print_stdout, clippy::indexing_slicing, reason = "tests")]
 
-use crate::chance::{Chance, figure, setting};
 use crate::goods::amoxicillin;
+use crate::rng::{SeededRng, env_or, report_count};
 use axum::{
     Router,
     body::Body,
@@ -21,7 +21,7 @@ use medproof_core::{
     plain::{Client, Policy, Verdict},
 };
 use medproof_node::{
-    api::fault::Fault,
+    api::error::NodeError,
     http::{AppState, limits::Quotas},
     ledger::{
         clock::Clock,
@@ -33,7 +33,7 @@ use medproof_node::{
         node::{self, Node, store_key},
     },
 };
-use medproof_rules::body::{Act, AtSite, Capacity, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_rules::body::{Act, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};
 use medproof_store::fsck;
 use medproof_tests::calendar;
 use serde_json::Value;
@@ -44,61 +44,61 @@ const ME: MemberId = MemberId(1);
 const GTIN: &str = "09504000059101";
 const SITE: Site = Site(10_000_000_000_000);
 const PACKS: usize = 700;
-const MANY: usize = 250;
+const BATCH_SIZE: usize = 250;
 
 /// Every nth pack is dispensed.
-const DISPENSED: usize = 7;
+const DISPENSE_EVERY: usize = 7;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
-    let (flips, mut chance) = (setting("MEDPROOF_NODE_FLIPS", 12), Chance::new("flips"));
-    let place = tempfile::tempdir().expect("a folder");
-    let whole = place.path().join("whole");
-    fill(&whole).await;
-    let mut figures = Figures::default();
+    let (flips, mut rng) = (env_or("MEDPROOF_NODE_FLIPS", 12), SeededRng::new("flips"));
+    let dir = tempfile::tempdir().expect("a folder");
+    let original = dir.path().join("whole");
+    fill(&original).await;
+    let mut totals = Totals::default();
     for flip in 0..flips {
-        let data = place.path().join(format!("flip-{flip}"));
-        copy(&whole, &data);
+        let data = dir.path().join(format!("flip-{flip}"));
+        copy(&original, &data);
         // The original never runs again, so allow the copy to sign.
         fs::remove_file(Folder::new(&data).signing().join("place")).expect("a mark");
-        let (at, bit) = (chance.below(u64::MAX), chance.below(8));
+        let (at, bit) = (rng.below(u64::MAX), rng.below(8));
         let file = Folder::new(&data).store();
         if flip.is_multiple_of(2) {
             flip_bit(&file, at, bit);
-            figures.found += u64::from(is_found(&data));
+            totals.found += u64::from(fsck_detects_damage(&data));
         }
         // Disable the cache, which would hide changes on disk.
         match open(&data, 0) {
             Ok(node) => {
-                let suspect = Suspect::start(node).await;
+                let damaged = DamagedNode::start(node).await;
                 if !flip.is_multiple_of(2) {
                     flip_bit(&file, at, bit);
                 }
-                suspect.examine(&mut chance, &mut figures).await;
+                damaged.examine(&mut rng, &mut totals).await;
             }
-            Err(fault) => {
-                assert_names_a_record(fault.code().as_str());
-                figures.not_opened += 1;
+            Err(error) => {
+                assert_names_a_record(error.code().as_str());
+                totals.not_opened += 1;
             }
         }
         fs::remove_dir_all(&data).expect("removed");
     }
-    figure("flips", "bits flipped in the node's file", flips);
-    figure("flips", "of them before the start", flips.div_ceil(2));
-    figure("flips", "of these found by fsck", figures.found);
-    figure("flips", "node refused to start, naming the record", figures.not_opened);
-    figure("flips", "node refused later, naming the record", figures.refused);
-    figure("flips", "node went on, everything right", figures.unharmed);
-    figure("flips", "proofs verified against the anchor", figures.proofs);
-    figure("flips", "wrong proofs", figures.wrong);
-    assert_eq!(figures.wrong, 0);
-    assert!(figures.not_opened + figures.refused + figures.unharmed == flips && figures.proofs > flips);
-    assert!(figures.found >= figures.not_opened, "{figures:?}");
+    report_count("flips", "bits flipped in the node's file", flips);
+    report_count("flips", "of them before the start", flips.div_ceil(2));
+    report_count("flips", "of these found by fsck", totals.found);
+    report_count("flips", "node refused to start, naming the record", totals.not_opened);
+    report_count("flips", "node refused later, naming the record", totals.refused);
+    report_count("flips", "node went on, everything right", totals.unharmed);
+    report_count("flips", "proofs verified against the anchor", totals.proofs);
+    report_count("flips", "wrong proofs", totals.wrong);
+    assert_eq!(totals.wrong, 0);
+    assert!(totals.not_opened + totals.refused + totals.unharmed == flips && totals.proofs > flips);
+    assert!(totals.found >= totals.not_opened, "{totals:?}");
 }
 
 /// The totals over all flips.
 #[derive(Debug, Default)]
-struct Figures {
+struct Totals {
     found: u64,
     not_opened: u64,
     refused: u64,
@@ -108,7 +108,7 @@ struct Figures {
 }
 
 /// A node with a damaged ledger.
-struct Suspect {
+struct DamagedNode {
     node: Arc<Node>,
     router: Router,
     /// `None` if consensus failed to start.
@@ -117,39 +117,39 @@ struct Suspect {
     has_refused: bool,
 }
 
-impl Suspect {
+impl DamagedNode {
     async fn start(node: Node) -> Self {
         let node = Arc::new(node);
         let started = node.start().await;
         let has_refused = started.is_err();
-        let consensus = started.inspect_err(|fault| assert_names_a_record(fault.code().as_str())).ok();
+        let consensus = started.inspect_err(|error| assert_names_a_record(error.code().as_str())).ok();
         let router = AppState::new(Arc::clone(&node)).map(|app| app.router());
-        let router = router.unwrap_or_else(|fault| {
-            assert_names_a_record(fault.code().as_str());
+        let router = router.unwrap_or_else(|error| {
+            assert_names_a_record(error.code().as_str());
             Router::new()
         });
         Self { anchor: node.anchor().to_bytes(), node, router, consensus, has_refused }
     }
 
     /// Requests proofs, has the node sign a block, and requests more.
-    async fn examine(mut self, chance: &mut Chance, figures: &mut Figures) {
+    async fn examine(mut self, rng: &mut SeededRng, totals: &mut Totals) {
         for _ in 0..12 {
-            let number = chance.below(PACKS as u64 + 20) as usize;
-            self.prove(number, expected(number), figures).await;
+            let number = rng.below(PACKS as u64 + 20) as usize;
+            self.prove(number, expected(number), totals).await;
         }
-        self.prove_many(chance, figures).await;
-        self.update(figures).await;
+        self.prove_many(rng, totals).await;
+        self.update(totals).await;
         // A pack that is not dispensed yet.
-        let number = chance.below((PACKS / DISPENSED) as u64) as usize * DISPENSED + 1;
+        let number = rng.below((PACKS / DISPENSE_EVERY) as u64) as usize * DISPENSE_EVERY + 1;
         if self.dispense(number).await {
             assert!(!self.has_refused, "it signed after it had found damage");
-            self.prove(number, "do-not-use", figures).await;
+            self.prove(number, "do-not-use", totals).await;
         }
         for _ in 0..3 {
-            let other = chance.below((PACKS / DISPENSED) as u64) as usize * DISPENSED + 2;
-            self.prove(other, expected(other), figures).await;
+            let other = rng.below((PACKS / DISPENSE_EVERY) as u64) as usize * DISPENSE_EVERY + 2;
+            self.prove(other, expected(other), totals).await;
         }
-        let count = if self.has_refused { &mut figures.refused } else { &mut figures.unharmed };
+        let count = if self.has_refused { &mut totals.refused } else { &mut totals.unharmed };
         *count += 1;
         if let Some(consensus) = self.consensus {
             // Ignore the result, since the damage may cause an error here.
@@ -158,44 +158,44 @@ impl Suspect {
     }
 
     /// Requests a proof and verifies it as a client would.
-    async fn prove(&mut self, number: usize, overall: &str, figures: &mut Figures) {
+    async fn prove(&mut self, number: usize, overall: &str, totals: &mut Totals) {
         let uri = format!("/v1/proofs?code=%5Dd201{GTIN}21{}", serial(number));
         let Some(proof) = self.get(&uri).await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
         let scan = format!("]d201{GTIN}21{}", serial(number));
         let verdict = client.verify(&scan, &proof, Clock::wall().now().0, &policy()).expect("a policy");
-        figures.proofs += 1;
+        totals.proofs += 1;
         if verdict.overall != overall {
             println!("pack {number} is not {overall}: {verdict:?}");
-            figures.wrong += 1;
+            totals.wrong += 1;
         }
     }
 
     /// Requests one proof for many packs, so that much of the file is read.
-    async fn prove_many(&mut self, chance: &mut Chance, figures: &mut Figures) {
-        let first = chance.below((PACKS - MANY) as u64) as usize;
+    async fn prove_many(&mut self, rng: &mut SeededRng, totals: &mut Totals) {
+        let first = rng.below((PACKS - BATCH_SIZE) as u64) as usize;
         let scan = |number| format!("]d201{GTIN}21{}", serial(number));
-        let codes: Vec<String> = (first..first + MANY).map(scan).collect();
+        let codes: Vec<String> = (first..first + BATCH_SIZE).map(scan).collect();
         let request = Request::post("/v1/proofs").header("content-type", "application/json");
         let body = serde_json::json!({ "codes": codes }).to_string();
         let Some(proof) = self.send(request, body).await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
         let many = client.verify_many(&codes, &proof, Clock::wall().now().0, &policy()).expect("a policy");
         let is_right = |(number, verdict): (usize, &Verdict)| verdict.overall == expected(number);
-        figures.proofs += 1;
+        totals.proofs += 1;
         let right = (first..).zip(&many.verdicts).filter(|pair| is_right(*pair)).count();
-        if right != MANY {
-            println!("{} of {MANY} are wrong: {:?}", MANY - right, many.verdicts.first());
-            figures.wrong += 1;
+        if right != BATCH_SIZE {
+            println!("{} of {BATCH_SIZE} are wrong: {:?}", BATCH_SIZE - right, many.verdicts.first());
+            totals.wrong += 1;
         }
     }
 
-    async fn update(&mut self, figures: &mut Figures) {
+    async fn update(&mut self, totals: &mut Totals) {
         let Some(update) = self.get("/v1/updates?from=0").await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
         if let Err(cause) = client.advance(&update, Clock::wall().now().0) {
             println!("a wrong update: {cause:?}");
-            figures.wrong += 1;
+            totals.wrong += 1;
         }
     }
 
@@ -226,12 +226,12 @@ impl Suspect {
     async fn dispense(&mut self, number: usize) -> bool {
         let Some(consensus) = &mut self.consensus else { return false };
         let node = Arc::clone(&self.node);
-        let deed = async move {
+        let action = async move {
             let items = named(&node, &[number])?;
-            node.deed(ME, Role::Hospital, Act::Dispense(AtSite { site: SITE, items })).await
+            node.submit_act(ME, Role::Hospital, Act::Dispense(ItemsAtSite { site: SITE, items })).await
         };
         let done: Result<(), String> = tokio::select! {
-            done = deed => done.map(|_| ()).map_err(|fault| fault.code().as_str().to_owned()),
+            done = action => done.map(|_| ()).map_err(|error| error.code().as_str().to_owned()),
             ended = consensus.ended() => Err(ended.expect_err("damage").to_string()),
             () = tokio::time::sleep(Duration::from_secs(120)) => panic!("neither signed nor refused"),
         };
@@ -249,7 +249,7 @@ fn assert_names_a_record(code: &str) {
 
 /// Returns a pack's expected verdict. Every seventh pack is dispensed, and numbers past the last are unregistered.
 const fn expected(number: usize) -> &'static str {
-    if number >= PACKS || number.is_multiple_of(DISPENSED) { "do-not-use" } else { "ok" }
+    if number >= PACKS || number.is_multiple_of(DISPENSE_EVERY) { "do-not-use" } else { "ok" }
 }
 
 /// Flips a bit of the byte at `at` modulo the current file length, since the storage engine sometimes shrinks the file.
@@ -263,14 +263,14 @@ fn flip_bit(path: &Path, at: u64, bit: u64) {
 }
 
 /// Returns true if `fsck` detects the flipped bit.
-fn is_found(data: &Path) -> bool {
+fn fsck_detects_damage(data: &Path) -> bool {
     let folder = Folder::new(data);
     let key = store_key(&folder).expect("a key");
     let report = fsck(&folder.store(), &key, &mut |_| {});
     !report.expect("read").is_clean()
 }
 
-fn open(data: &Path, cache_mib: u32) -> Result<Node, Fault> {
+fn open(data: &Path, cache_mib: u32) -> Result<Node, NodeError> {
     let folder = Folder::new(data);
     let mut config = Config::load(&folder).expect("read");
     config.consensus.listen.set_port(0);
@@ -285,30 +285,31 @@ async fn fill(data: &Path) {
     node::init(&Folder::new(data), "Hospital", jiff::Timestamp::now()).expect("made");
     let node = open(data, 16).expect("opened");
     let consensus = node.start().await.expect("started");
-    let deed = async |role, act| node.deed(ME, role, act).await.expect("accepted");
+    let action = async |role, act| node.submit_act(ME, role, act).await.expect("accepted");
     let register = ProductRegister { product: product(), info: amoxicillin(), random_serials: false };
-    deed(Role::Manufacturer, Act::ProductRegister(register)).await;
+    action(Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new("L1").expect("a lot");
     let expiry = calendar::expiry_day();
-    deed(Role::Manufacturer, Act::LotRelease(LotRelease { product: product(), lot: lot.clone(), expiry })).await;
+    action(Role::Manufacturer, Act::LotRelease(LotRelease { product: product(), lot: lot.clone(), expiry })).await;
     let numbers: Vec<usize> = (0..PACKS).collect();
     for part in numbers.chunks(100) {
         let serials = part.iter().map(|number| serial_of(*number)).collect();
         let quantity = NonZero::<u16>::MIN;
         let packs = PackRegister { product: product(), lot: lot.clone(), quantity, serials };
-        deed(Role::Manufacturer, Act::PackRegister(packs)).await;
-        let dispensed: Vec<usize> = part.iter().copied().filter(|number| number.is_multiple_of(DISPENSED)).collect();
+        action(Role::Manufacturer, Act::PackRegister(packs)).await;
+        let dispensed: Vec<usize> =
+            part.iter().copied().filter(|number| number.is_multiple_of(DISPENSE_EVERY)).collect();
         let items = named(&node, &dispensed).expect("read");
-        deed(Role::Hospital, Act::Dispense(AtSite { site: SITE, items })).await;
+        action(Role::Hospital, Act::Dispense(ItemsAtSite { site: SITE, items })).await;
     }
     consensus.stop().await.expect("stopped");
 }
 
-fn named(node: &Node, numbers: &[usize]) -> Result<medproof_rules::body::Items, Fault> {
+fn named(node: &Node, numbers: &[usize]) -> Result<medproof_rules::body::Items, NodeError> {
     let view = node.view();
     let pack = |number: &usize| Subject::Pack(PackId { product: product(), serial: serial_of(*number) });
     let subjects: Vec<Subject> = numbers.iter().map(pack).collect();
-    Ok(items::name(&Index::new(&view), Capacity::Holder, &subjects)?.items)
+    Ok(items::resolve(&Index::new(&view), Capacity::Holder, &subjects)?.items)
 }
 
 fn product() -> ProductCode {

@@ -1,7 +1,7 @@
 //! Tests founding a chain from empty folders with `medproof join`, and the errors for common mistakes.
 
 use crate::{
-    place::Running,
+    cli_fixture::RunningNode,
     testnet::{Member, until},
 };
 use serde_json::{Value, json};
@@ -11,41 +11,41 @@ use std::{fs, net::TcpListener, process::Stdio};
 struct Region {
     members: Vec<Member>,
     ports: Vec<Option<TcpListener>>,
-    place: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 impl Region {
     fn new(count: usize) -> Self {
-        let place = tempfile::tempdir().unwrap();
-        let members = (1..=count).map(|number| Member::new(place.path(), number)).collect();
-        Self { members, ports: (0..count).map(|_| TcpListener::bind("127.0.0.1:0").ok()).collect(), place }
+        let dir = tempfile::tempdir().unwrap();
+        let members = (1..=count).map(|number| Member::new(dir.path(), number)).collect();
+        Self { members, ports: (0..count).map(|_| TcpListener::bind("127.0.0.1:0").ok()).collect(), dir }
     }
 
-    fn join(&self, place: usize, more: &str) -> String {
+    fn join(&self, index: usize, more: &str) -> String {
         format!(
             "join network.toml --api 127.0.0.1:0 --address {}{more}",
-            self.ports[place].as_ref().unwrap().local_addr().unwrap()
+            self.ports[index].as_ref().unwrap().local_addr().unwrap()
         )
     }
 
     /// Runs `join` for the first `count` founders.
     fn found(&self, count: usize) {
-        for (place, names) in FOUNDERS.iter().enumerate().take(count) {
-            let first = if place == 0 { format!(" --chain Region --founders {count}") } else { String::new() };
-            assert_eq!(self.members[place].json(&self.join(place, &(first + names)))["missing"], count - place - 1);
+        for (index, names) in FOUNDERS.iter().enumerate().take(count) {
+            let first = if index == 0 { format!(" --chain Region --founders {count}") } else { String::new() };
+            assert_eq!(self.members[index].json(&self.join(index, &(first + names)))["missing"], count - index - 1);
         }
     }
 
-    fn run(&mut self, place: usize, line: &str) -> Running {
-        self.ports[place] = None;
-        let member = &self.members[place];
-        let node = Running(member.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+    fn run(&mut self, index: usize, line: &str) -> RunningNode {
+        self.ports[index] = None;
+        let member = &self.members[index];
+        let node = RunningNode(member.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
         until("the node runs", || member.running().is_some_and(|run| run["pid"] == node.0.id()));
         node
     }
 
     fn edit(&self, file: &str, change: impl FnOnce(String) -> String) {
-        let path = self.place.path().join(file);
+        let path = self.dir.path().join(file);
         fs::write(&path, change(fs::read_to_string(&path).unwrap())).unwrap();
     }
 }
@@ -67,11 +67,11 @@ fn four_founders_need_two_commands_each_and_a_follower_one() {
     let mut region = Region::new(5);
     let members = region.members.clone();
     region.found(4);
-    let mut nodes: Vec<_> = (0..4).map(|place| region.run(place, RUN)).collect();
+    let mut nodes: Vec<_> = (0..4).map(|index| region.run(index, RUN)).collect();
     until("the first block", || members[..4].iter().all(|member| member.height() > 0));
     medproof_tests::report::ran("founders with two commands each and no edit", nodes.len());
     let [regulator, hospital, .., follower] = &members[..] else { panic!() };
-    regulator.says("status --language zh", "所有节点运行正常");
+    regulator.wait_for_output("status --language zh", "所有节点运行正常");
     assert_eq!(regulator.json("doctor")["well"], true);
     let metrics = String::from_utf8(regulator.get("/metrics").unwrap().1).unwrap();
     assert!(
@@ -88,17 +88,17 @@ fn four_founders_need_two_commands_each_and_a_follower_one() {
     hospital.stock();
     hospital.record("/v1/packs/register", "A1", &hospital.packs(&["A1".into()]));
     let query = format!("query {} --json", hospital.scan("A1"));
-    regulator.says(&query, r#""overall":"ok""#);
+    regulator.wait_for_output(&query, r#""overall":"ok""#);
     let recalled =
         regulator.json(&format!("recall add --product {} --lot L1 --cause contaminated", hospital.product()));
     assert_eq!(recalled["impact"]["stock"][0]["packs"], 1, "the regulator sees other members' packs");
 
     nodes.push(region.run(4, &region.join(4, " --run")));
-    follower.says("doctor", "It does not list this node");
+    follower.wait_for_output("doctor", "It does not list this node");
     drop(nodes.remove(0));
-    follower.says("doctor", "Nothing answers at");
+    follower.wait_for_output("doctor", "Nothing answers at");
     nodes.push(region.run(0, RUN));
-    follower.says(&query, "recalled");
+    follower.wait_for_output(&query, "recalled");
 }
 
 #[test]
@@ -109,18 +109,18 @@ fn without_a_quorum_nothing_is_offered_twice_and_a_repeated_command_counts_once(
     hospital.stock();
     hospital.record("/v1/packs/register", "A", &hospital.packs(&["A1", "A2", "A3"].map(String::from)));
     drop(regulator);
-    let [given, aside, _] = ["A1", "A2", "A3"].map(|serial| hospital.scan(serial));
-    hospital.json(&format!("pack dispense {given}"));
-    hospital.json(&format!("pack quarantine {aside} --reason 1"));
+    let [dispensed, quarantined, _] = ["A1", "A2", "A3"].map(|serial| hospital.scan(serial));
+    hospital.json(&format!("pack dispense {dispensed}"));
+    hospital.json(&format!("pack quarantine {quarantined} --reason 1"));
     let verdict =
         |scan: &str, purpose: &str| hospital.call(&format!("query {scan} --purpose {purpose}")).status.code().unwrap();
     assert_eq!(
-        [verdict(&given, "dispenser"), verdict(&aside, "holder"), verdict(&hospital.scan("A3"), "dispenser")],
+        [verdict(&dispensed, "dispenser"), verdict(&quarantined, "holder"), verdict(&hospital.scan("A3"), "dispenser")],
         [4, 4, 0]
     );
-    hospital.says("status", "Quorum lost. These validators are missing: Regulator.");
+    hospital.wait_for_output("status", "Quorum lost. These validators are missing: Regulator.");
 
-    fs::write(region.place.path().join("order.json"), r#"{"packs":7}"#).unwrap();
+    fs::write(region.dir.path().join("order.json"), r#"{"packs":7}"#).unwrap();
     let register = format!("pack register --product {} --lot L1 --count 3 --out serials.txt", hospital.product());
     let lines = ["order add order --with 1 --document order.json", &register];
     std::thread::scope(|scope| {
@@ -129,10 +129,10 @@ fn without_a_quorum_nothing_is_offered_twice_and_a_repeated_command_counts_once(
         }
     });
     let _regulator = region.run(0, "run");
-    hospital.says("order list --json", "counterparty");
+    hospital.wait_for_output("order list --json", "counterparty");
     for line in lines {
-        let said = hospital.said(line);
-        assert!(said.contains("Both count as one"), "{said}");
+        let output = hospital.output(line);
+        assert!(output.contains("Both count as one"), "{output}");
     }
     let steps = hospital.json("order list")["steps"].take();
     assert_eq!((steps.as_array().unwrap().len(), &steps[0]["documents"][0]["document"]), (1, &json!({ "packs": 7 })));
@@ -141,7 +141,7 @@ fn without_a_quorum_nothing_is_offered_twice_and_a_repeated_command_counts_once(
 }
 
 #[test]
-fn each_slip_in_founding_is_named() {
+fn each_founding_mistake_has_its_own_error() {
     let mut region = Region::new(3);
     let [first, second, third] = &region.members.clone()[..] else { panic!() };
     assert_eq!(refusal(first, &region.join(0, FOUNDERS[0])), "cli.join.no-file");
@@ -164,13 +164,13 @@ fn each_slip_in_founding_is_named() {
     });
     assert_eq!(refusal(second, RUN), "cli.join.absent", "somebody took its vote");
     let node = region.run(0, RUN);
-    first.says("status", "Regulator *");
-    first.says("status", "There is no connection to East\"Lake.");
+    first.wait_for_output("status", "Regulator *");
+    first.wait_for_output("status", "There is no connection to East\"Lake.");
     drop(node);
     assert_eq!(refusal(first, "run --clock-shift 60"), "cli.clock-shift");
-    first.says("doctor", "The chain begins in the future");
+    first.wait_for_output("doctor", "The chain begins in the future");
     region.edit("network.toml", |text| text.replace("Region", "Another"));
     assert_eq!(refusal(first, RUN), "cli.join.other-chain");
     fs::remove_file(first.data.join("network.toml")).unwrap();
-    first.says("doctor", "This node knows no other node");
+    first.wait_for_output("doctor", "This node knows no other node");
 }

@@ -2,9 +2,9 @@
 
 use crate::{
     capture::{document, object},
+    cli_fixture::CliFixture,
     goods::amoxicillin,
-    http_alone::{Alone, GTIN, ME},
-    place::Place,
+    test_node::{GTIN, ME, TestNode},
 };
 use medproof_core::{encoding::Message, hash::Digest, identity::ProductCode, info::ProductInfo};
 use medproof_node::{
@@ -26,7 +26,7 @@ fn registration(name: &str) -> Act {
 }
 
 /// Returns requests that contain `name`, each with the field that holds it.
-fn calls(name: &str) -> Vec<(&'static str, Value, &'static str)> {
+fn requests(name: &str) -> Vec<(&'static str, Value, &'static str)> {
     let medicine = |product| json!({ "product": product, "name_zh": "药", "name_en": "A", "holder": "H", "form": "tablet", "strength": name, "pack_size": "1" });
     let patient = json!({ "resourceType": "Patient", "name": [{ "family": "Li", "given": [name] }] });
     let entry = json!({ "resource": patient, "request": { "method": "POST", "url": "Patient" } });
@@ -59,14 +59,17 @@ fn calls(name: &str) -> Vec<(&'static str, Value, &'static str)> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_entrance_refuses_them_and_names_the_field() {
-    let alone = Alone::new(&Quotas { change: 100_000, ..Quotas::default() }).await;
+async fn every_endpoint_rejects_hidden_characters_and_names_the_field() {
+    let alone = TestNode::new(&Quotas { change: 100_000, ..Quotas::default() }).await;
     let token = alone.token(&[Staff::Machine, Staff::Admin], Purpose::Treat);
     for c in ['\u{202e}', '\u{2067}', '\u{200f}', '\u{61c}', '\u{2028}', '\u{1b}', '\u{9b}', '\u{8}'] {
-        for (path, body, field) in calls(&format!("1{c}mg")) {
-            let answer = alone.call("POST", path, Some(&token), &body.to_string()).await;
-            let (text, point) = (answer.text(), format!("U+{:04X}", u32::from(c)));
-            assert!(answer.status.is_client_error() && text.contains(field) && text.contains(&point), "{path}: {text}");
+        for (path, body, field) in requests(&format!("1{c}mg")) {
+            let response = alone.call("POST", path, Some(&token), &body.to_string()).await;
+            let (text, point) = (response.text(), format!("U+{:04X}", u32::from(c)));
+            assert!(
+                response.status.is_client_error() && text.contains(field) && text.contains(&point),
+                "{path}: {text}"
+            );
         }
     }
     let list = format!("GTIN,Name\n{OTHER_GTIN},{SPOOFED}\n");
@@ -80,23 +83,23 @@ async fn every_entrance_refuses_them_and_names_the_field() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn right_to_left_names_and_notes_of_several_lines_are_accepted() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let alone = TestNode::new(&Quotas::default()).await;
     let patient = json!({ "resourceType": "Patient", "name": [{ "text": "علی\u{200c}رضا" }], "address": [{ "text": "a\r\n\tb" }] });
-    let answer = alone
+    let response = alone
         .call("POST", "/fhir/Patient", Some(&alone.token(&[Staff::Machine], Purpose::Treat)), &patient.to_string())
         .await;
-    assert_eq!(answer.status, 201, "{}", answer.text());
+    assert_eq!(response.status, 201, "{}", response.text());
 }
 
 #[test]
-fn commands_do_not_print_them_from_an_old_ledger() {
-    let place = Place::new();
+fn commands_escape_hidden_characters_from_an_old_ledger() {
+    let place = CliFixture::new();
     tokio::runtime::Runtime::new().expect("a runtime").block_on(async {
         let folder = Folder::new(place.data());
         let config = Config::load(&folder).expect("a configuration");
         let node = Arc::new(Node::open(folder, config, Clock::wall()).expect("opened"));
         let consensus = node.start().await.expect("started");
-        node.deed(ME, Role::Manufacturer, registration(SPOOFED)).await.expect("the rules accept it");
+        node.submit_act(ME, Role::Manufacturer, registration(SPOOFED)).await.expect("the rules accept it");
         consensus.stop().await.expect("stopped");
     });
     let _running = place.run();

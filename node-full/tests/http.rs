@@ -2,7 +2,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::http_alone::{Alone, GTIN, ME};
+use crate::test_node::{GTIN, ME, TestNode};
 use axum::{
     body::Body,
     extract::ConnectInfo,
@@ -20,7 +20,7 @@ use medproof_core::{
 use medproof_node::{
     demo::region::gtin,
     http::limits::Quotas,
-    ledger::{copies, genesis_file::Role},
+    ledger::{backup, genesis_file::Role},
     service::access::{Access, Purpose, Staff, TABLE, Verb},
 };
 use medproof_rules::body::{Act, AuditAnchor, Body as EventBody};
@@ -30,54 +30,54 @@ use std::{collections::BTreeSet, net::SocketAddr};
 use tower::ServiceExt;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_cell_of_the_access_table_is_as_it_says() {
-    let alone = Alone::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
+async fn access_table_is_enforced_for_every_route_and_role() {
+    let server = TestNode::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
     for row in TABLE {
         let path = row.path.replace("{*", "{").replace("{height}", "latest").replace("{kind}", "Patient");
         let path = path.replace(['{', '}'], "");
         for staff in Staff::ALL {
             let purpose = row.purposes.first().copied().unwrap_or(Purpose::Hoperat);
-            let token = alone.token(&[staff], purpose);
-            let answer = alone.call(row.verb.name(), &path, Some(&token), "").await;
-            let code = answer.code();
+            let token = server.token(&[staff], purpose);
+            let response = server.call(row.verb.name(), &path, Some(&token), "").await;
+            let code = response.code();
             match row.access {
                 Access::Staff(allowed) if !allowed.contains(&staff) => {
                     assert_eq!(
-                        (answer.status, code.as_str()),
+                        (response.status, code.as_str()),
                         (StatusCode::FORBIDDEN, "access.staff-role"),
                         "{path} {staff:?}"
                     );
                 }
                 _ => assert!(!code.starts_with("access.") && !code.starts_with("token."), "{path} {staff:?} {code}"),
             }
-            assert!(answer.status != StatusCode::METHOD_NOT_ALLOWED, "{path}");
+            assert!(response.status != StatusCode::METHOD_NOT_ALLOWED, "{path}");
             assert!(code != "request.path" || ["/page", "/demo.json"].contains(&path.as_str()), "{path} is not served");
         }
-        let without = alone.call(row.verb.name(), &path, None, "").await;
+        let without = server.call(row.verb.name(), &path, None, "").await;
         let is_open = !matches!(row.access, Access::Staff(_));
         assert_eq!(without.code() == "access.token", !is_open, "{path}");
         let other = Purpose::ALL.into_iter().find(|purpose| !row.purposes.contains(purpose));
         if let (Access::Staff(allowed), false, Some(other)) = (row.access, row.purposes.is_empty(), other) {
-            let token = alone.token(allowed, other);
-            assert_eq!(alone.call(row.verb.name(), &path, Some(&token), "").await.code(), "access.purpose", "{path}");
+            let token = server.token(allowed, other);
+            assert_eq!(server.call(row.verb.name(), &path, Some(&token), "").await.code(), "access.purpose", "{path}");
         }
     }
     for method in ["PUT", "DELETE", "PATCH", "TRACE", "CONNECT", "FOO"] {
         for path in ["/v1/proofs", "/v1/packs/dispense", "/", "/v1/nothing"] {
-            let status = alone.call(method, path, Some(&alone.token(&Staff::ALL, Purpose::Treat)), "").await.status;
+            let status = server.call(method, path, Some(&server.token(&Staff::ALL, Purpose::Treat)), "").await.status;
             assert!([404, 405].contains(&status.as_u16()), "{method} {path} {status}");
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_role_that_the_row_does_not_name_is_refused() {
-    let alone = Alone::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
+async fn rejects_member_role_not_listed_for_route() {
+    let server = TestNode::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
     // No member has this ID, so it has no role at all.
-    let token = alone.token_of(medproof_core::identity::MemberId(77), &Staff::ALL, Purpose::Treat);
+    let token = server.token_of(medproof_core::identity::MemberId(77), &Staff::ALL, Purpose::Treat);
     for row in TABLE.iter().filter(|row| matches!(row.access, Access::Staff(_)) && !row.path.contains('{')) {
         assert_eq!(
-            alone.call(row.verb.name(), row.path, Some(&token), "").await.code(),
+            server.call(row.verb.name(), row.path, Some(&token), "").await.code(),
             "access.member-role",
             "{}",
             row.path
@@ -87,43 +87,46 @@ async fn a_member_role_that_the_row_does_not_name_is_refused() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn proofs_that_are_served_are_accepted_by_the_light_client() {
-    let alone = Alone::stocked(3).await;
+    let server = TestNode::stocked(3).await;
     let scan = format!("]d201{GTIN}21S00001");
-    let answer = alone.call("GET", &format!("/v1/proofs?code={scan}&have=0"), None, "").await;
-    assert_eq!(answer.headers[header::CONTENT_TYPE], "application/vnd.medproof.proof");
-    assert_eq!(answer.headers[header::ACCESS_CONTROL_ALLOW_ORIGIN], "*");
-    let anchor = alone.call("GET", "/v1/anchor", None, "").await;
+    let response = server.call("GET", &format!("/v1/proofs?code={scan}&have=0"), None, "").await;
+    assert_eq!(response.headers[header::CONTENT_TYPE], "application/vnd.medproof.proof");
+    assert_eq!(response.headers[header::ACCESS_CONTROL_ALLOW_ORIGIN], "*");
+    let anchor = server.call("GET", "/v1/anchor", None, "").await;
     let mut client = Client::new(&anchor.body).expect("an anchor");
-    let verdict = client.verify(&scan, &answer.body, alone.now_ms(), &policy("dispenser")).expect("a policy");
+    let verdict = client.verify(&scan, &response.body, server.now_ms(), &policy("dispenser")).expect("a policy");
     assert_eq!(verdict.overall, "ok");
-    let update = alone.call("GET", "/v1/updates?from=0", None, "").await;
-    client.advance(&update.body, alone.now_ms()).expect("an update");
-    let text = alone.call_with("GET", &format!("/v1/proofs?code={scan}"), &[("accept", "text/plain")], "").await;
+    let update = server.call("GET", "/v1/updates?from=0", None, "").await;
+    client.advance(&update.body, server.now_ms()).expect("an update");
+    let text = server.call_with("GET", &format!("/v1/proofs?code={scan}"), &[("accept", "text/plain")], "").await;
     let qr = medproof_core::plain::message_from_text(&text.text()).expect("MP1 text");
-    assert_eq!(client.verify(&scan, &qr, alone.now_ms(), &policy("dispenser")).expect("a policy").overall, "ok");
-    let link = alone
+    assert_eq!(client.verify(&scan, &qr, server.now_ms(), &policy("dispenser")).expect("a policy").overall, "ok");
+    let link = server
         .call_with("GET", &format!("/01/{GTIN}/21/S00001"), &[("accept", "application/vnd.medproof.proof")], "")
         .await;
-    assert_eq!(client.verify(&scan, &link.body, alone.now_ms(), &policy("dispenser")).expect("a policy").overall, "ok");
-    let page = alone.call_with("GET", &format!("/01/{GTIN}/21/S00001"), &[("accept", "text/html")], "").await;
+    assert_eq!(
+        client.verify(&scan, &link.body, server.now_ms(), &policy("dispenser")).expect("a policy").overall,
+        "ok"
+    );
+    let page = server.call_with("GET", &format!("/01/{GTIN}/21/S00001"), &[("accept", "text/html")], "").await;
     assert!(page.headers[header::CONTENT_TYPE].to_str().is_ok_and(|kind| kind.starts_with("text/html")));
     let many = json!({ "codes": [scan, format!("]d201{GTIN}21S00002"), format!("]d201{GTIN}21absent")], "have": 0 });
-    let many = alone.call("POST", "/v1/proofs", None, &many.to_string()).await;
+    let many = server.call("POST", "/v1/proofs", None, &many.to_string()).await;
     let scans = [scan.clone(), format!("]d201{GTIN}21S00002"), format!("]d201{GTIN}21absent")];
     let verdicts =
-        client.verify_many(&scans, &many.body, alone.now_ms(), &policy("dispenser")).expect("a policy").verdicts;
+        client.verify_many(&scans, &many.body, server.now_ms(), &policy("dispenser")).expect("a policy").verdicts;
     let overall: Vec<_> = verdicts.iter().map(|verdict| verdict.overall).collect();
     assert_eq!(overall, ["ok", "ok", "do-not-use"]);
-    let absent = alone.call("GET", &format!("/v1/proofs?code=]d201{GTIN}21absent&have=0"), None, "").await;
+    let absent = server.call("GET", &format!("/v1/proofs?code=]d201{GTIN}21absent&have=0"), None, "").await;
     let verdict = client
-        .verify(&format!("]d201{GTIN}21absent"), &absent.body, alone.now_ms(), &policy("buyer"))
+        .verify(&format!("]d201{GTIN}21absent"), &absent.body, server.now_ms(), &policy("buyer"))
         .expect("a policy");
     assert_eq!(verdict.overall, "do-not-use");
-    let timeline = alone.call("GET", &format!("/v1/timeline?code={scan}"), None, "").await.json();
+    let timeline = server.call("GET", &format!("/v1/timeline?code={scan}"), None, "").await.json();
     assert_eq!(timeline["steps"][0]["name"], "pack-register");
-    let bundle = alone.call("GET", &format!("/v1/bundles?code={scan}&have=0"), None, "").await;
+    let bundle = server.call("GET", &format!("/v1/bundles?code={scan}&have=0"), None, "").await;
     assert_eq!(bundle.headers[header::CONTENT_TYPE], "application/vnd.medproof.bundle");
-    let opened = client.verify_bundle(&scan, &bundle.body, alone.now_ms(), &policy("dispenser")).expect("a policy");
+    let opened = client.verify_bundle(&scan, &bundle.body, server.now_ms(), &policy("dispenser")).expect("a policy");
     assert_eq!((opened.verdict.overall, opened.refused.as_slice()), ("ok", &[][..]));
     assert!(opened.product.is_some_and(|product| !product.name_zh.is_empty()));
     assert!(opened.issuer.is_some_and(|issuer| !issuer.name_en.is_empty()));
@@ -133,42 +136,42 @@ async fn proofs_that_are_served_are_accepted_by_the_light_client() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_seller_is_proved_by_its_domain() {
-    let alone = Alone::stocked(1).await;
+    let server = TestNode::stocked(1).await;
     let change =
         json!({ "change": "info", "name_zh": "示例药房", "name_en": "Example Pharmacy", "domains": ["shop.example"] });
-    let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
-    let changed = alone.call("POST", "/v1/members/1", Some(&admin), &change.to_string()).await;
+    let admin = server.token(&[Staff::Admin], Purpose::Hoperat);
+    let changed = server.call("POST", "/v1/members/1", Some(&admin), &change.to_string()).await;
     assert!(changed.status.is_success(), "{}", changed.text());
-    let anchor = alone.call("GET", "/v1/anchor", None, "").await;
+    let anchor = server.call("GET", "/v1/anchor", None, "").await;
     let mut client = Client::new(&anchor.body).expect("an anchor");
-    let bundle = alone.call("GET", "/v1/bundles?seller=shop.example&have=0", None, "").await;
+    let bundle = server.call("GET", "/v1/bundles?seller=shop.example&have=0", None, "").await;
     assert_eq!(bundle.headers[header::CONTENT_TYPE], "application/vnd.medproof.bundle", "{}", bundle.text());
-    let mut ask =
-        |domain: &str| client.verify_seller(domain, &bundle.body, alone.now_ms(), &policy("buyer")).expect("a policy");
-    let seller = ask("shop.example");
+    let mut verify =
+        |domain: &str| client.verify_seller(domain, &bundle.body, server.now_ms(), &policy("buyer")).expect("a policy");
+    let seller = verify("shop.example");
     assert_eq!((seller.proved, seller.reason, seller.state), (true, None, Some("admitted")));
     assert_eq!(seller.info.map(|info| info.name_en).as_deref(), Some("Example Pharmacy"));
-    assert_eq!(ask("other.example").reason, Some("seller.other-domain"));
+    assert_eq!(verify("other.example").reason, Some("seller.other-domain"));
     let codes = ["?seller=nobody.example", "?seller=Shop.example", "?seller=", "?seller=shop.example&code=x", ""];
     let expected = [(404, "request.not-found"), (400, "request.parameter"), (400, "request.parameter")];
     let expected = expected.into_iter().chain([(400, "request.parameter"), (400, "request.parameter")]);
     for (query, (status, code)) in codes.iter().zip(expected) {
-        let refused = alone.call("GET", &format!("/v1/bundles{query}"), None, "").await;
+        let refused = server.call("GET", &format!("/v1/bundles{query}"), None, "").await;
         assert_eq!((refused.status.as_u16(), refused.json()["type"].as_str()), (status, Some(code)), "{query}");
         assert_eq!(refused.headers[header::CONTENT_TYPE], "application/problem+json");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn dispensing_answers_each_item_once_and_again_the_same() {
-    let alone = Alone::stocked(4).await;
-    let token = alone.token(&[Staff::Pharmacist], Purpose::Treat);
+async fn dispensing_reports_each_item_and_is_idempotent() {
+    let server = TestNode::stocked(4).await;
+    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
     let scan = |serial: &str| format!("]d201{GTIN}21{serial}");
     let body = json!([scan("S00000"), scan("absent"), scan("S00001"), "nonsense"]).to_string();
     let send = |key: &'static str, body: String| {
-        let (alone, token) = (&alone, &token);
+        let (server, token) = (&server, &token);
         async move {
-            alone
+            server
                 .call_with("POST", "/v1/packs/dispense", &[("authorization", token), ("idempotency-key", key)], &body)
                 .await
         }
@@ -193,15 +196,16 @@ async fn dispensing_answers_each_item_once_and_again_the_same() {
         send("k3", json!([format!("]d201{GTIN}17{:02}0630\u{1d}21S00002", calendar::expiry_year() % 100)]).to_string())
             .await;
     assert_eq!(wrong.code(), "agreement.expiry-mismatch", "{}", wrong.text());
-    let qa = alone.token(&[Staff::Qa], Purpose::Hoperat);
-    let alerts = alone.call("GET", "/v1/alerts", Some(&qa), "").await.json();
+    let qa = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let alerts = server.call("GET", "/v1/alerts", Some(&qa), "").await.json();
     let codes: Vec<_> =
         alerts["alerts"].as_array().expect("a list").iter().map(|alert| alert["code"].clone()).collect();
     assert!(
         codes.contains(&json!("rules.pack.absent")) && codes.contains(&json!("rules.state.dispensed-pack")),
         "{codes:?}"
     );
-    let log = alone.call("GET", "/v1/audit", Some(&alone.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
+    let log =
+        server.call("GET", "/v1/audit", Some(&server.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
     let verified = medproof_node::service::audit::verify(&log).expect("whole");
     assert!(
         verified.entries.iter().any(|entry| entry.action == "POST /v1/packs/dispense" && entry.actor == "tester@1")
@@ -210,33 +214,33 @@ async fn dispensing_answers_each_item_once_and_again_the_same() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn problems_are_told_in_the_callers_language() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn problems_use_the_callers_language() {
+    let server = TestNode::new(&Quotas::default()).await;
     for (language, tag, title) in [
         ("zh-CN,zh;q=0.9", "zh-Hans", "需要令牌"),
         ("en-GB", "en", "A token is needed"),
         ("fr", "en", "A token is needed"),
     ] {
-        let answer = alone.call_with("GET", "/v1/stats", &[("accept-language", language)], "").await;
+        let response = server.call_with("GET", "/v1/stats", &[("accept-language", language)], "").await;
         assert_eq!(
-            (answer.status, &answer.headers[header::CONTENT_LANGUAGE]),
+            (response.status, &response.headers[header::CONTENT_LANGUAGE]),
             (StatusCode::UNAUTHORIZED, &tag.parse().expect("a value"))
         );
         assert_eq!(
-            (answer.json()["title"].as_str(), answer.headers[header::CONTENT_TYPE].to_str().ok()),
+            (response.json()["title"].as_str(), response.headers[header::CONTENT_TYPE].to_str().ok()),
             (Some(title), Some("application/problem+json"))
         );
-        assert_eq!(answer.headers[header::WWW_AUTHENTICATE], "Bearer realm=\"medproof\"");
+        assert_eq!(response.headers[header::WWW_AUTHENTICATE], "Bearer realm=\"medproof\"");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn other_origins_reach_open_paths_only() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn cors_allows_only_public_paths() {
+    let server = TestNode::new(&Quotas::default()).await;
     let preflight = |path: &'static str| {
-        let alone = &alone;
+        let server = &server;
         async move {
-            alone
+            server
                 .call_with(
                     "OPTIONS",
                     path,
@@ -259,40 +263,40 @@ async fn other_origins_reach_open_paths_only() {
         );
     }
     for (verb, path) in [(Verb::Get, "/v1/anchor"), (Verb::Get, "/v1/stats")] {
-        let answer = alone.call(verb.name(), path, Some(&alone.token(&[Staff::Admin], Purpose::Hoperat)), "").await;
-        assert_eq!(answer.headers.contains_key(header::ACCESS_CONTROL_ALLOW_ORIGIN), path == "/v1/anchor");
-        assert!(!answer.headers.contains_key(header::ACCESS_CONTROL_ALLOW_CREDENTIALS));
+        let response = server.call(verb.name(), path, Some(&server.token(&[Staff::Admin], Purpose::Hoperat)), "").await;
+        assert_eq!(response.headers.contains_key(header::ACCESS_CONTROL_ALLOW_ORIGIN), path == "/v1/anchor");
+        assert!(!response.headers.contains_key(header::ACCESS_CONTROL_ALLOW_CREDENTIALS));
         for name in ["content-security-policy", "x-content-type-options", "referrer-policy", "x-request-id"] {
-            assert!(answer.headers.contains_key(name), "{path} {name}");
+            assert!(response.headers.contains_key(name), "{path} {name}");
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let stated = alone.call_with("POST", "/v1/reports", &[("content-length", "65537")], "").await;
-    assert_eq!((stated.status, stated.code().as_str()), (StatusCode::PAYLOAD_TOO_LARGE, "request.too-large"));
-    let counted = alone.call("POST", "/v1/reports", None, &"x".repeat(65_537)).await;
+    let server = TestNode::new(&Quotas::default()).await;
+    let declared = server.call_with("POST", "/v1/reports", &[("content-length", "65537")], "").await;
+    assert_eq!((declared.status, declared.code().as_str()), (StatusCode::PAYLOAD_TOO_LARGE, "request.too-large"));
+    let counted = server.call("POST", "/v1/reports", None, &"x".repeat(65_537)).await;
     assert_eq!(counted.status, StatusCode::PAYLOAD_TOO_LARGE);
-    let unasked = alone.call("GET", "/v1/anchor", None, "x").await;
-    assert_eq!(unasked.status, StatusCode::PAYLOAD_TOO_LARGE);
+    let unexpected_body = server.call("GET", "/v1/anchor", None, "x").await;
+    assert_eq!(unexpected_body.status, StatusCode::PAYLOAD_TOO_LARGE);
     let report = json!({ "code": format!("]d201{GTIN}21X"), "signs": ["seal-broken"] }).to_string();
-    assert_eq!(alone.call("POST", "/v1/reports", None, &report).await.status, StatusCode::ACCEPTED);
+    assert_eq!(server.call("POST", "/v1/reports", None, &report).await.status, StatusCode::ACCEPTED);
     // Text that is not a code is not stored, and a malformed proof is rejected.
     let words = json!({ "code": "Li Lei, 13800000000" }).to_string();
-    assert_eq!(alone.call("POST", "/v1/reports", None, &words).await.status, StatusCode::ACCEPTED);
-    let token = alone.token(&[Staff::Qa], Purpose::Hoperat);
-    let kept = alone.call("GET", "/v1/alerts?cause=report", Some(&token), "").await.text();
-    assert!(kept.contains("unreadable, sha256 ") && !kept.contains("Lei"), "{kept}");
+    assert_eq!(server.call("POST", "/v1/reports", None, &words).await.status, StatusCode::ACCEPTED);
+    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let stored = server.call("GET", "/v1/alerts?cause=report", Some(&token), "").await.text();
+    assert!(stored.contains("unreadable, sha256 ") && !stored.contains("Lei"), "{stored}");
     let link = json!({ "code": format!("https://x.example/01/{GTIN}/21/X?17=280531&note=Lei#Lei") }).to_string();
-    assert_eq!(alone.call("POST", "/v1/reports", None, &link).await.status, StatusCode::ACCEPTED);
-    let kept = alone.call("GET", "/v1/alerts?cause=report", Some(&token), "").await.text();
-    assert!(kept.contains("/21/X?17=280531\"") && !kept.contains("Lei"), "{kept}");
+    assert_eq!(server.call("POST", "/v1/reports", None, &link).await.status, StatusCode::ACCEPTED);
+    let stored = server.call("GET", "/v1/alerts?cause=report", Some(&token), "").await.text();
+    assert!(stored.contains("/21/X?17=280531\"") && !stored.contains("Lei"), "{stored}");
     let letter = json!({ "code": format!("]d201{GTIN}21X"), "proof": "mp1=Li Lei" }).to_string();
-    assert_eq!(alone.call("POST", "/v1/reports", None, &letter).await.code(), "request.body");
+    assert_eq!(server.call("POST", "/v1/reports", None, &letter).await.code(), "request.body");
     let patient = json!({ "code": "]d28018950400005900100120" }).to_string();
-    let refused = alone.call("POST", "/v1/reports", None, &patient).await;
+    let refused = server.call("POST", "/v1/reports", None, &patient).await;
     assert_eq!((refused.status, refused.code().as_str()), (StatusCode::BAD_REQUEST, "identifier.scan.patient-data"));
 }
 
@@ -300,8 +304,8 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
 /// of its codes belongs to a different product.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_box_with_several_codes_is_one_pack_or_none() {
-    let alone = Alone::stocked(1).await;
-    let token = alone.token(&Staff::ALL, Purpose::Treat);
+    let server = TestNode::stocked(1).await;
+    let token = server.token(&Staff::ALL, Purpose::Treat);
     let entry = json!({
         "product": "2:12345684", "name_zh": "药", "name_en": "Cheap", "holder": "Maker", "form": "tablet",
         "strength": "1 mg", "pack_size": "10",
@@ -309,12 +313,12 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
     let lot = json!({ "product": "2:12345684", "lot": "L3", "expiry": calendar::expiry_date() });
     let packs = json!({ "product": "2:12345684", "lot": "L3", "serials": ["C1", "C2"] });
     for (path, body) in [("/v1/medicines", entry), ("/v1/lots", lot), ("/v1/packs/register", packs)] {
-        let answer = alone.call("POST", path, Some(&token), &body.to_string()).await;
-        assert_eq!(answer.status, StatusCode::CREATED, "{path} {}", answer.text());
+        let response = server.call("POST", path, Some(&token), &body.to_string()).await;
+        assert_eq!(response.status, StatusCode::CREATED, "{path} {}", response.text());
     }
     let dispense = async |gtin: &str, serial: &str| {
         let scans = json!([format!("]d201{gtin}21{serial}\u{1d}71012345684")]).to_string();
-        alone.call("POST", "/v1/packs/dispense", Some(&token), &scans).await
+        server.call("POST", "/v1/packs/dispense", Some(&token), &scans).await
     };
     assert_eq!(dispense(GTIN, "C1").await.code(), "agreement.codes-differ");
     assert_eq!(dispense(GTIN, "S00000").await.code(), "agreement.codes-differ");
@@ -325,27 +329,27 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
 
 /// Public reports are stored once and visible to all members. A refused staff action is visible only to that member.
 #[tokio::test(flavor = "multi_thread")]
-async fn alerts_are_seen_by_whom_they_concern() {
-    let alone = Alone::region(&Quotas { report: 20_000, ..Quotas::default() }).await;
+async fn alerts_are_visible_only_to_affected_members() {
+    let server = TestNode::region(&Quotas { report: 20_000, ..Quotas::default() }).await;
     let (maker, wholesaler) = (MemberId(2), MemberId(7));
     let inbox = async |member, query: &str| {
-        let token = alone.token_of(member, &[Staff::Qa], Purpose::Hoperat);
-        let answer = alone.call("GET", &format!("/v1/alerts{query}"), Some(&token), "").await.json();
-        (answer["alerts"].as_array().expect("a list").clone(), answer["next"].clone())
+        let token = server.token_of(member, &[Staff::Qa], Purpose::Hoperat);
+        let response = server.call("GET", &format!("/v1/alerts{query}"), Some(&token), "").await.json();
+        (response["alerts"].as_array().expect("a list").clone(), response["next"].clone())
     };
     let report = async |serial: u32| {
         let body = json!({ "code": format!("]d201{GTIN}21R{serial}") }).to_string();
-        alone.call("POST", "/v1/reports", None, &body).await.json()["id"].as_str().expect("an id").to_owned()
+        server.call("POST", "/v1/reports", None, &body).await.json()["id"].as_str().expect("an id").to_owned()
     };
-    let token = alone.token_of(wholesaler, &[Staff::GoodsIn], Purpose::Hoperat);
+    let token = server.token_of(wholesaler, &[Staff::GoodsIn], Purpose::Hoperat);
     let unknown = json!([format!("]d201{GTIN}21nobody")]).to_string();
-    alone.call("POST", "/v1/packs/receive", Some(&token), &unknown).await;
+    server.call("POST", "/v1/packs/receive", Some(&token), &unknown).await;
     let refusal = inbox(wholesaler, "?cause=refusal").await.0[0].clone();
     assert_eq!(refusal["member"], wholesaler.0);
     assert_eq!(inbox(maker, "").await.0, Vec::<Value>::new());
     let settle = async |member, id: &str| {
-        let token = alone.token_of(member, &[Staff::Qa], Purpose::Hoperat);
-        alone.call("POST", &format!("/v1/alerts/{id}"), Some(&token), r#"{ "outcome": "technical" }"#).await.status
+        let token = server.token_of(member, &[Staff::Qa], Purpose::Hoperat);
+        server.call("POST", &format!("/v1/alerts/{id}"), Some(&token), r#"{ "outcome": "technical" }"#).await.status
     };
     let id = refusal["id"].as_str().expect("an id");
     assert_eq!((settle(maker, id).await, settle(wholesaler, id).await), (StatusCode::NOT_FOUND, StatusCode::OK));
@@ -368,79 +372,83 @@ async fn alerts_are_seen_by_whom_they_concern() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_administrator_sees_how_the_node_is_and_when_its_last_backup_was() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let token = alone.token(&[Staff::Admin], Purpose::Hoperat);
-    let health = async || alone.call("GET", "/v1/node", Some(&token), "").await.json();
+async fn admin_sees_node_health_and_last_backup() {
+    let server = TestNode::new(&Quotas::default()).await;
+    let token = server.token(&[Staff::Admin], Purpose::Hoperat);
+    let health = async || server.call("GET", "/v1/node", Some(&token), "").await.json();
     let first = health().await;
     assert_eq!((&first["late"], &first["backup_ms"], &first["waiting"]), (&json!(false), &Value::Null, &json!(0)));
     assert!(first["ledger_bytes"].as_u64() > Some(0) && first["free_bytes"].as_u64() > Some(0), "{first}");
-    let node = &alone.app.node;
+    let node = &server.app.node;
     let time = UnixMillis(node.clock().now().0 - 10 * 86_400_000);
-    copies::note(node.ledger().store(), time).expect("noted");
+    backup::record_time(node.ledger().store(), time).expect("noted");
     let second = health().await;
     assert_eq!((&second["backup_ms"], &second["days_without_backup"]), (&json!(time.0), &json!(10)));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_in_the_address_is_refused_and_metrics_stay_at_home() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let token = alone.token(&[Staff::Admin], Purpose::Hoperat);
+async fn rejects_token_in_query_and_proxied_metrics_requests() {
+    let server = TestNode::new(&Quotas::default()).await;
+    let token = server.token(&[Staff::Admin], Purpose::Hoperat);
     let bare = token.trim_start_matches("Bearer ");
-    assert_eq!(alone.call("GET", &format!("/v1/stats?access_token={bare}"), None, "").await.code(), "token.in-query");
-    assert_eq!(alone.call("GET", &format!("/v1/stats?access%5Ftoken={bare}"), None, "").await.code(), "token.in-query");
-    assert_eq!(alone.call("GET", "/metrics", None, "").await.status, StatusCode::OK);
+    assert_eq!(server.call("GET", &format!("/v1/stats?access_token={bare}"), None, "").await.code(), "token.in-query");
+    assert_eq!(
+        server.call("GET", &format!("/v1/stats?access%5Ftoken={bare}"), None, "").await.code(),
+        "token.in-query"
+    );
+    assert_eq!(server.call("GET", "/metrics", None, "").await.status, StatusCode::OK);
     for headers in [&[("x-forwarded-for", "192.0.2.1")][..], &[("forwarded", "for=192.0.2.1")][..]] {
-        assert_eq!(alone.call_with("GET", "/metrics", headers, "").await.code(), "access.loopback");
+        assert_eq!(server.call_with("GET", "/metrics", headers, "").await.code(), "access.loopback");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_audit_log_is_anchored_on_the_ledger_once_for_what_is_new() {
-    let alone = Alone::stocked(1).await;
-    assert_eq!(alone.app.anchor().await.expect("asked"), None);
-    let token = alone.token(&[Staff::Pharmacist], Purpose::Treat);
+async fn audit_log_is_anchored_only_when_it_has_new_entries() {
+    let server = TestNode::stocked(1).await;
+    assert_eq!(server.app.anchor().await.expect("asked"), None);
+    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
     let scan = json!([format!("]d201{GTIN}21S00000")]).to_string();
-    alone.call("POST", "/v1/packs/dispense", Some(&token), &scan).await;
-    let receipt = alone.app.anchor().await.expect("anchored").expect("something new");
-    let event = alone.node.view().event(receipt.index).expect("read").expect("an event").event;
+    server.call("POST", "/v1/packs/dispense", Some(&token), &scan).await;
+    let receipt = server.app.anchor().await.expect("anchored").expect("something new");
+    let event = server.node.view().event(receipt.index).expect("read").expect("an event").event;
     let event = medproof_core::event::Event::from_bytes(&event).expect("an event");
     let body = EventBody::decode(event.head().kind, event.body()).expect("a body");
-    let log = alone.call("GET", "/v1/audit", Some(&alone.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
+    let log =
+        server.call("GET", "/v1/audit", Some(&server.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
     let verified = medproof_node::service::audit::verify(&log).expect("whole");
     let Act::AuditAnchor(anchor) = body.act else { panic!("another kind") };
     assert_eq!((anchor.first, anchor.last, anchor.head), (0, verified.count - 1, verified.head));
-    assert_eq!(alone.app.anchor().await.expect("asked"), None);
+    assert_eq!(server.app.anchor().await.expect("asked"), None);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_answer_that_was_lost_is_found_on_the_ledger() {
-    let alone = Alone::stocked(3).await;
-    let token = alone.token(&[Staff::Pharmacist], Purpose::Treat);
+async fn lost_response_is_recovered_from_the_ledger() {
+    let server = TestNode::stocked(3).await;
+    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
     let scan = |serial: &str| format!("]d201{GTIN}21{serial}");
     let headers = [("authorization", token.as_str()), ("idempotency-key", "lost")];
     let body = json!([scan("S00001"), scan("S00000"), scan("absent")]).to_string();
-    let first = alone.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
+    let first = server.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
     let key = medproof_rules::body::idempotency(ME, &[0; 32], b"lost");
     let gone = medproof_node::ledger::rows::Change { table: "answer", key: key.0.to_vec(), value: None };
-    alone.app.rows.put(vec![gone]).expect("removed");
-    let again = alone.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
+    server.app.rows.put(vec![gone]).expect("removed");
+    let again = server.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
     assert_eq!((again.status, &again.json()["event"]), (StatusCode::MULTI_STATUS, &first.json()["event"]));
     let statuses: Vec<_> = (0..3).map(|item| again.json()["items"][item]["status"].clone()).collect();
     assert_eq!(statuses, [json!(200), json!(200), json!(409)]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_stream_goes_on_where_it_broke_off() {
-    let alone = Alone::stocked(1).await;
-    let token = alone.token(&[Staff::Machine], Purpose::Hoperat);
+async fn event_stream_resumes_after_last_id() {
+    let server = TestNode::stocked(1).await;
+    let token = server.token(&[Staff::Machine], Purpose::Hoperat);
     let read = |after: String, wanted: usize| {
         let request = Request::get(format!("/v1/events/stream{after}")).header("authorization", &token);
         let request = request
             .extension(ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 1))))
             .body(Body::empty())
             .expect("a request");
-        let router = alone.router.clone();
+        let router = server.router.clone();
         async move {
             let (mut body, mut text) = (router.oneshot(request).await.expect("an answer").into_body(), String::new());
             while text.matches("id: ").count() < wanted {
@@ -451,7 +459,7 @@ async fn the_stream_goes_on_where_it_broke_off() {
         }
     };
     let id = |index| {
-        let placed = alone.node.view().event(LeafIndex(index)).expect("read").expect("an event");
+        let placed = server.node.view().event(LeafIndex(index)).expect("read").expect("an event");
         format!("{}.{}", placed.height.0, placed.place)
     };
     let all = [id(0), id(1), id(2)];
@@ -461,18 +469,19 @@ async fn the_stream_goes_on_where_it_broke_off() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_medicine_entry_is_found_by_name_initials_and_code() {
-    let alone = Alone::stocked(1).await;
-    let token = alone.token(&[Staff::Qa], Purpose::Hoperat);
+    let server = TestNode::stocked(1).await;
+    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
     for (words, found) in [("amox", 1), ("%E9%98%BF%E8%8E%AB", 1), ("amxl", 1), (GTIN, 1), ("aspirin", 0), ("", 1)] {
-        let answer = alone.call("GET", &format!("/v1/medicines?q={words}"), Some(&token), "").await.json();
-        assert_eq!(answer["total"], found, "{words}");
+        let response = server.call("GET", &format!("/v1/medicines?q={words}"), Some(&token), "").await.json();
+        assert_eq!(response["total"], found, "{words}");
     }
     let recall = json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1, "depth": 3 }).to_string();
-    let done = alone.call("POST", "/v1/recalls", Some(&token), &recall).await;
+    let done = server.call("POST", "/v1/recalls", Some(&token), &recall).await;
     assert_eq!(done.status, StatusCode::CREATED, "{}", done.text());
-    let listed = alone.call("GET", "/v1/recalls", Some(&token), "").await.json();
+    let listed = server.call("GET", "/v1/recalls", Some(&token), "").await.json();
     assert_eq!((&listed["lots"][0]["lot"], &listed["lots"][0]["state"]), (&json!("L1"), &json!("recalled")));
-    let impact = alone.call("GET", &format!("/v1/recalls/impact?product={GTIN}&lot=L1"), Some(&token), "").await.json();
+    let impact =
+        server.call("GET", &format!("/v1/recalls/impact?product={GTIN}&lot=L1"), Some(&token), "").await.json();
     assert_eq!((&impact["stock"][0]["packs"], &impact["stock"][0]["member"]), (&json!(1), &json!(ME.0)));
 }
 
@@ -487,29 +496,29 @@ fn policy(purpose: &str) -> Policy {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_row_takes_bodies_as_long_as_it_says() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn each_route_enforces_its_body_limit() {
+    let server = TestNode::new(&Quotas::default()).await;
     for row in TABLE.iter().filter(|row| row.body_limit_bytes > 0) {
         let staff = match row.access {
             Access::Staff(allowed) => allowed,
             _ => &[Staff::Machine],
         };
-        let token = alone.token(staff, row.purposes.first().copied().unwrap_or(Purpose::Hoperat));
+        let token = server.token(staff, row.purposes.first().copied().unwrap_or(Purpose::Hoperat));
         let path = row.path.replace(['{', '}'], "");
         for (longer, is_refused) in [(0, false), (1, true)] {
             let body = " ".repeat(row.body_limit_bytes + longer);
-            let answer = alone.call(row.verb.name(), &path, Some(&token), &body).await;
-            assert_eq!(answer.status == StatusCode::PAYLOAD_TOO_LARGE, is_refused, "{path}: {}", answer.text());
+            let response = server.call(row.verb.name(), &path, Some(&token), &body).await;
+            assert_eq!(response.status == StatusCode::PAYLOAD_TOO_LARGE, is_refused, "{path}: {}", response.text());
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_item_that_does_not_fit_leaves_the_others_whole() {
-    let alone = Alone::stocked(2).await;
-    let token = alone.token(&[Staff::Pharmacist], Purpose::Treat);
+async fn invalid_item_does_not_affect_the_others() {
+    let server = TestNode::stocked(2).await;
+    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
     let scan = |serial: u32| format!("]d201{GTIN}21S{serial:05}");
-    let told = |of: &serde_json::Value| (of["status"].as_u64(), of["type"].as_str().map(str::to_owned));
+    let outcome = |of: &serde_json::Value| (of["status"].as_u64(), of["type"].as_str().map(str::to_owned));
     let refused = |status: u64, code: &str| (Some(status), Some(code.to_owned()));
     let unit = "]C100095040000000000011";
     for (path, items, expected) in [
@@ -525,21 +534,21 @@ async fn one_item_that_does_not_fit_leaves_the_others_whole() {
         ),
         ("/v1/packs/dispense", json!([unit, scan(0)]), vec![refused(400, "request.packs-only"), (Some(200), None)]),
     ] {
-        let answer = alone.call("POST", path, Some(&token), &items.to_string()).await;
-        let items: Vec<_> = answer.json()["items"].as_array().expect("items").iter().map(told).collect();
+        let response = server.call("POST", path, Some(&token), &items.to_string()).await;
+        let items: Vec<_> = response.json()["items"].as_array().expect("items").iter().map(outcome).collect();
         assert_eq!(items, expected, "{path}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nobody_acts_as_the_regulator_but_its_own_staff() {
-    let alone = Alone::stocked(1).await;
+async fn only_regulator_staff_can_act_as_regulator() {
+    let server = TestNode::stocked(1).await;
     let pack = json!([format!("]d201{GTIN}21S00000")]).to_string();
     let lock = |query: &'static str, staff: Staff| {
-        let (alone, pack) = (&alone, &pack);
+        let (server, pack) = (&server, &pack);
         async move {
-            let token = alone.token(&[staff], Purpose::Hoperat);
-            alone.call("POST", &format!("/v1/packs/lock{query}"), Some(&token), pack).await.code()
+            let token = server.token(&[staff], Purpose::Hoperat);
+            server.call("POST", &format!("/v1/packs/lock{query}"), Some(&token), pack).await.code()
         }
     };
     assert_eq!(lock("?capacity=regulator", Staff::Qa).await, "access.staff-role");
@@ -547,71 +556,75 @@ async fn nobody_acts_as_the_regulator_but_its_own_staff() {
     assert_eq!(lock("?capacity=regulator&as=regulator", Staff::Regulator).await, "");
     // The same applies when only a regulator may perform the action and the request names no capacity.
     let lift = |staff: Staff| {
-        let (alone, token) = (&alone, alone.token(&[staff], Purpose::Hoperat));
+        let (server, token) = (&server, server.token(&[staff], Purpose::Hoperat));
         let lock = json!({ "measure": "lock", "product": GTIN, "lot": "L1", "reason": 3 }).to_string();
-        async move { alone.call("POST", "/v1/recalls", Some(&token), &lock).await.code() }
+        async move { server.call("POST", "/v1/recalls", Some(&token), &lock).await.code() }
     };
     assert_eq!(lift(Staff::Qa).await, "access.staff-role");
     assert_eq!(lift(Staff::Regulator).await, "");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_event_that_is_sent_again_gets_its_receipt() {
-    let alone = Alone::stocked(1).await;
-    let token = alone.token(&Staff::ALL, Purpose::Hoperat);
+async fn resubmitted_event_returns_the_same_receipt() {
+    let server = TestNode::stocked(1).await;
+    let token = server.token(&Staff::ALL, Purpose::Hoperat);
     let anchor = Act::AuditAnchor(AuditAnchor { first: 0, last: 1, head: Digest([7; 32]) });
-    let event = alone.node.sign(ME, Role::Hospital, &EventBody::new(Digest::ZERO, anchor)).expect("signed").to_bytes();
+    let event = server.node.sign(ME, Role::Hospital, &EventBody::new(Digest::ZERO, anchor)).expect("signed").to_bytes();
     let headers = [("authorization", token.as_str()), ("content-type", "application/vnd.medproof.event")];
-    let first = alone.call_bytes("POST", "/v1/events", &headers, event.clone()).await;
+    let first = server.call_bytes("POST", "/v1/events", &headers, event.clone()).await;
     assert_eq!(first.status, StatusCode::CREATED, "{}", first.text());
-    let again = alone.call_bytes("POST", "/v1/events", &headers, event).await;
+    let again = server.call_bytes("POST", "/v1/events", &headers, event).await;
     assert_eq!((again.status, again.json()), (StatusCode::CREATED, first.json()));
 }
 
 /// A recall must reach every holder of packs, even if other packs of the lot were lost on the way.
 #[tokio::test(flavor = "multi_thread")]
 async fn stock_follows_what_is_stolen_inside_a_unit() {
-    let token_of = |alone: &Alone| alone.token(&Staff::ALL, Purpose::Treat);
+    let token_of = |server: &TestNode| server.token(&Staff::ALL, Purpose::Treat);
     let sscc = |number: usize| ["095040000000000011", "095040000000000028", "095040000000000035"][number - 1];
     let scan = |serial: u32| format!("]d201{GTIN}21S{serial:05}");
     let unit = |number| format!("]C100{}", sscc(number));
-    let post = async |alone: &Alone, path: &str, body: Value| {
-        let answer = alone.call("POST", path, Some(&token_of(alone)), &body.to_string()).await;
-        assert!(answer.status.is_success() && answer.status != StatusCode::MULTI_STATUS, "{path} {}", answer.text());
+    let post = async |server: &TestNode, path: &str, body: Value| {
+        let response = server.call("POST", path, Some(&token_of(server)), &body.to_string()).await;
+        assert!(
+            response.status.is_success() && response.status != StatusCode::MULTI_STATUS,
+            "{path} {}",
+            response.text()
+        );
     };
-    let stock = async |alone: &Alone| {
-        let answer = alone.call("GET", "/v1/stock", Some(&token_of(alone)), "").await.json();
-        let rows = answer["stock"].as_array().expect("a list").clone();
+    let stock = async |server: &TestNode| {
+        let response = server.call("GET", "/v1/stock", Some(&token_of(server)), "").await.json();
+        let rows = response["stock"].as_array().expect("a list").clone();
         rows.iter().map(|row| (row["standing"].to_string(), row["packs"].clone())).collect::<Vec<_>>()
     };
     let to_me = format!("/v1/packs/ship?consignee={}", ME.0);
 
-    let alone = Alone::stocked(12).await;
-    post(&alone, "/v1/units/pack", json!({ "sscc": sscc(1), "items": (0..10).map(scan).collect::<Vec<_>>() })).await;
-    post(&alone, &to_me, json!([unit(1)])).await;
-    post(&alone, "/v1/packs/stolen?capacity=issuer", json!([scan(0)])).await;
-    post(&alone, "/v1/packs/receive", json!([unit(1)])).await;
-    assert_eq!(stock(&alone).await, [("\"held\"".into(), json!(11)), ("\"out\"".into(), json!(1))]);
+    let server = TestNode::stocked(12).await;
+    post(&server, "/v1/units/pack", json!({ "sscc": sscc(1), "items": (0..10).map(scan).collect::<Vec<_>>() })).await;
+    post(&server, &to_me, json!([unit(1)])).await;
+    post(&server, "/v1/packs/stolen?capacity=issuer", json!([scan(0)])).await;
+    post(&server, "/v1/packs/receive", json!([unit(1)])).await;
+    assert_eq!(stock(&server).await, [("\"held\"".into(), json!(11)), ("\"out\"".into(), json!(1))]);
 
-    let alone = Alone::stocked(12).await;
+    let server = TestNode::stocked(12).await;
     for (number, serials) in [(1, 0..5), (2, 5..10)] {
         let items: Vec<String> = serials.map(scan).collect();
-        post(&alone, "/v1/units/pack", json!({ "sscc": sscc(number), "items": items })).await;
+        post(&server, "/v1/units/pack", json!({ "sscc": sscc(number), "items": items })).await;
     }
-    post(&alone, "/v1/units/pack", json!({ "sscc": sscc(3), "items": [unit(1), unit(2)] })).await;
-    post(&alone, "/v1/packs/stolen", json!([unit(1)])).await;
-    post(&alone, "/v1/packs/stolen?capacity=issuer", json!([scan(9)])).await;
-    post(&alone, &to_me, json!([unit(3)])).await;
-    post(&alone, "/v1/packs/receive", json!([unit(3)])).await;
-    assert_eq!(stock(&alone).await, [("\"held\"".into(), json!(6)), ("\"out\"".into(), json!(6))]);
+    post(&server, "/v1/units/pack", json!({ "sscc": sscc(3), "items": [unit(1), unit(2)] })).await;
+    post(&server, "/v1/packs/stolen", json!([unit(1)])).await;
+    post(&server, "/v1/packs/stolen?capacity=issuer", json!([scan(9)])).await;
+    post(&server, &to_me, json!([unit(3)])).await;
+    post(&server, "/v1/packs/receive", json!([unit(3)])).await;
+    assert_eq!(stock(&server).await, [("\"held\"".into(), json!(6)), ("\"out\"".into(), json!(6))]);
 }
 
 /// Fields omitted from a product update keep their values. `random_serials` could never be set again, and dropped
 /// limits would go unnoticed.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_change_of_a_product_does_not_say_stays() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let token = alone.token(&Staff::ALL, Purpose::Hoperat);
+async fn product_update_preserves_omitted_fields() {
+    let server = TestNode::new(&Quotas::default()).await;
+    let token = server.token(&Staff::ALL, Purpose::Hoperat);
     let limits = json!({ "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 60 });
     let entry = |more: Value| {
         let mut entry = json!({
@@ -622,16 +635,16 @@ async fn what_a_change_of_a_product_does_not_say_stays() {
         entry.to_string()
     };
     let first = entry(json!({ "random_serials": true, "limits": limits, "atc": "A10AB01" }));
-    assert_eq!(alone.call("POST", "/v1/medicines", Some(&token), &first).await.status, StatusCode::CREATED);
+    assert_eq!(server.call("POST", "/v1/medicines", Some(&token), &first).await.status, StatusCode::CREATED);
     let found = async || {
-        let found = alone.call("GET", "/v1/medicines?q=insulin", Some(&token), "").await.json();
+        let found = server.call("GET", "/v1/medicines?q=insulin", Some(&token), "").await.json();
         let medicine = found["medicines"][0].clone();
         let info = &medicine["info"];
         (medicine["random_serials"].clone(), info["limits"].clone(), info["atc"].clone())
     };
     let changed = async |more: Value| {
-        let answer = alone.call("POST", "/v1/medicines/change", Some(&token), &entry(more)).await;
-        assert_eq!(answer.status, StatusCode::CREATED, "{}", answer.text());
+        let response = server.call("POST", "/v1/medicines/change", Some(&token), &entry(more)).await;
+        assert_eq!(response.status, StatusCode::CREATED, "{}", response.text());
     };
     let before = found().await;
     assert_eq!((&before.0, &before.2), (&json!(true), &json!("A10AB01")));

@@ -6,7 +6,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::print_stdout, reason = "tests")]
 
-use crate::chance::{Chance, figure, setting};
+use crate::rng::{SeededRng, env_or, report_count};
 use medproof_consensus::SigningState;
 use medproof_core::{
     certificate::VoteKind,
@@ -41,7 +41,7 @@ const CHILD: &str = "MEDPROOF_KILLED_CHILD";
 const ME: MemberId = MemberId(1);
 
 /// Number of kills after which a new chain is started, so that checking a whole chain stays fast.
-const KILLS_A_CHAIN: u64 = 20;
+const KILLS_PER_CHAIN: u64 = 20;
 
 #[test]
 fn what_was_acknowledged_survives_every_kill() {
@@ -49,29 +49,29 @@ fn what_was_acknowledged_survives_every_kill() {
         load(Path::new(&data));
         return;
     }
-    let (kills, mut chance) = (setting("MEDPROOF_NODE_KILLS", 10), Chance::new("kills"));
-    let mut figures = Figures::default();
+    let (kills, mut rng) = (env_or("MEDPROOF_NODE_KILLS", 10), SeededRng::new("kills"));
+    let mut stats = Stats::default();
     let mut done = 0;
     while done < kills {
         let mut victim = Victim::new();
-        for _ in 0..KILLS_A_CHAIN.min(kills - done) {
-            victim.run_and_kill(&mut chance);
-            victim.check(&mut figures);
+        for _ in 0..KILLS_PER_CHAIN.min(kills - done) {
+            victim.run_and_kill(&mut rng);
+            victim.check(&mut stats);
             done += 1;
         }
-        figures.acknowledged += victim.acknowledged.len();
+        stats.acknowledged += victim.acknowledged.len();
     }
-    assert!(figures.acknowledged as u64 > kills, "nothing was acknowledged between kills");
-    figure("kills", "kill -9 under load", done);
-    figure("kills", "events acknowledged, all found again", figures.acknowledged);
-    figure("kills", "votes compared with the block decided", figures.votes);
-    figure("kills", "kills between a vote and its block", figures.lone_votes);
-    figure("kills", "records checked by fsck, all whole", figures.records);
+    assert!(stats.acknowledged as u64 > kills, "nothing was acknowledged between kills");
+    report_count("kills", "kill -9 under load", done);
+    report_count("kills", "events acknowledged, all found again", stats.acknowledged);
+    report_count("kills", "votes compared with the block decided", stats.votes);
+    report_count("kills", "kills between a vote and its block", stats.lone_votes);
+    report_count("kills", "records checked by fsck, all whole", stats.records);
 }
 
 /// Totals over all runs.
 #[derive(Default)]
-struct Figures {
+struct Stats {
     acknowledged: usize,
     votes: usize,
     lone_votes: usize,
@@ -84,7 +84,7 @@ type Step = (u64, u32, u8);
 /// A node's data directory and the behaviour that the test has observed from outside.
 struct Victim {
     data: PathBuf,
-    _place: tempfile::TempDir,
+    _temp_dir: tempfile::TempDir,
     acknowledged: Vec<Digest>,
     /// Every vote found in the signing state after a kill, keyed by its position.
     votes: BTreeMap<Step, Digest>,
@@ -94,16 +94,16 @@ struct Victim {
 
 impl Victim {
     fn new() -> Self {
-        let place = tempfile::tempdir().expect("a folder");
-        let data = place.path().join("data");
+        let location = tempfile::tempdir().expect("a folder");
+        let data = location.path().join("data");
         node::init(&Folder::new(&data), "Hospital", jiff::Timestamp::now()).expect("made");
         let (acknowledged, votes) = (Vec::new(), BTreeMap::new());
-        Self { data, _place: place, acknowledged, votes, compared: 0 }
+        Self { data, _temp_dir: location, acknowledged, votes, compared: 0 }
     }
 
     /// Runs a node under load and kills it at a random moment after its first acknowledgement. One time in four, it
     /// does not wait for an acknowledgement.
-    fn run_and_kill(&mut self, chance: &mut Chance) {
+    fn run_and_kill(&mut self, rng: &mut SeededRng) {
         let test = std::env::current_exe().expect("this program");
         let mut child = Command::new(test)
             .args(["--exact", "killed::what_was_acknowledged_survives_every_kill", "--nocapture"])
@@ -114,12 +114,12 @@ impl Victim {
             .expect("started");
         let mut lines = BufReader::new(child.stdout.take().expect("piped")).lines();
         let mut first = None;
-        if chance.below(4) > 0 {
+        if rng.below(4) > 0 {
             while first.is_none() {
                 first = read(&lines.next().expect("the child runs").expect("text"));
             }
         }
-        std::thread::sleep(Duration::from_micros(chance.below(300_000)));
+        std::thread::sleep(Duration::from_micros(rng.below(300_000)));
         child.kill().expect("killed");
         child.wait().expect("ended");
         self.acknowledged.extend(first);
@@ -128,20 +128,20 @@ impl Victim {
 
     /// Checks that all hashes in the store are correct, no votes conflict, and every acknowledged event is on the
     /// chain.
-    fn check(&mut self, figures: &mut Figures) {
+    fn check(&mut self, stats: &mut Stats) {
         let folder = Folder::new(&self.data);
         let report = fsck(&folder.store(), &store_key(&folder).expect("a key"), &mut |_| {}).expect("read");
         assert!(report.is_clean(), "{report:?}");
-        figures.records += report.checked;
+        stats.records += report.checked;
         let node = Node::open(folder, config(), Clock::wall()).expect("opened");
         let view = node.view();
         let tip = view.mark().expect("blocks").height.0;
-        figures.lone_votes += usize::from(self.note_votes(&node) > tip);
-        figures.votes += self.compare_blocks(&view);
+        stats.lone_votes += usize::from(self.note_votes(&node) > tip);
+        stats.votes += self.compare_blocks(&view);
         let index = Index::new(&view);
         for id in &self.acknowledged {
-            let place = index.event_index(id).expect("read").unwrap_or_else(|| panic!("{} is lost", to_hex(&id.0)));
-            let event = index.event(place).expect("read").expect("an event");
+            let location = index.event_index(id).expect("read").unwrap_or_else(|| panic!("{} is lost", to_hex(&id.0)));
+            let event = index.event(location).expect("read").expect("an event");
             assert_eq!(event.head().id(), *id);
         }
     }
@@ -223,11 +223,11 @@ async fn prepare(node: &Node) -> Lot {
     };
     let register = ProductRegister { product: product(), info, random_serials: false };
     // The product already exists after the first run.
-    let _ = node.deed(ME, Role::Manufacturer, Act::ProductRegister(register)).await;
+    let _ = node.submit_act(ME, Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new(&format!("L{}", node.clock().now().0)).expect("a lot");
     let expiry = calendar::expiry_day();
     let release = LotRelease { product: product(), lot: lot.clone(), expiry };
-    node.deed(ME, Role::Manufacturer, Act::LotRelease(release)).await.expect("accepted");
+    node.submit_act(ME, Role::Manufacturer, Act::LotRelease(release)).await.expect("accepted");
     lot
 }
 
@@ -241,7 +241,7 @@ async fn register(node: Arc<Node>, lot: Lot, caller: usize) {
             quantity: NonZero::<u16>::MIN,
             serials: sorted(serials),
         };
-        let receipt = node.deed(ME, Role::Manufacturer, Act::PackRegister(packs)).await.expect("accepted");
+        let receipt = node.submit_act(ME, Role::Manufacturer, Act::PackRegister(packs)).await.expect("accepted");
         let mut out = std::io::stdout().lock();
         writeln!(out, "acknowledged {}", to_hex(&receipt.id.0)).expect("heard");
         out.flush().expect("heard");

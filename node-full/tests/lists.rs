@@ -2,7 +2,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::http_alone::{Alone, Answer, GTIN};
+use crate::test_node::{GTIN, TestNode, TestResponse};
 use axum::http::StatusCode;
 use medproof_lists::{Format, Options, Value as Cell, product_text, read, write, written_day};
 use medproof_node::{
@@ -14,20 +14,22 @@ use serde_json::{Value, json};
 
 const OTHER: &str = "09504000059125";
 
-async fn sent(alone: &Alone, path: &str, body: &[u8]) -> Answer {
-    let token = alone.token(&[Staff::Qa], Purpose::Hoperat);
+async fn post_list(server: &TestNode, path: &str, body: &[u8]) -> TestResponse {
+    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
     let headers = [("authorization", token.as_str()), ("content-type", "text/csv")];
-    alone.call_bytes("POST", path, &headers, body.to_vec()).await
+    server.call_bytes("POST", path, &headers, body.to_vec()).await
 }
 
-fn counts(answer: &Value) -> [[u64; 3]; 3] {
-    let of = |what: &str| ["new", "known", "refused"].map(|fate| answer[what][fate].as_u64().expect("a count"));
+fn counts(response: &Value) -> [[u64; 3]; 3] {
+    let of = |subject: &str| {
+        ["new", "known", "refused"].map(|outcome| response[subject][outcome].as_u64().expect("a count"))
+    };
     ["products", "lots", "packs"].map(of)
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_list_is_shown_then_registered_and_the_second_time_nothing_is_done() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn list_is_previewed_then_imported_idempotently() {
+    let server = TestNode::new(&Quotas::default()).await;
     let year = calendar::expiry_year();
     let text = format!(
         "Packs of May\r\nGTIN;Name;Strength;Lot;Expiry;Serial\r\n{};Amoxicillin;500 mg;L1;31.05.{year};A1\r\n\
@@ -36,45 +38,45 @@ async fn a_list_is_shown_then_registered_and_the_second_time_nothing_is_done() {
         OTHER.trim_start_matches('0'),
         OTHER.trim_start_matches('0'),
     );
-    let shown = sent(&alone, "/v1/import/preview", text.as_bytes()).await.json();
-    assert_eq!(counts(&shown), [[1, 1, 0], [2, 0, 0], [3, 0, 0]], "{shown}");
+    let preview = post_list(&server, "/v1/import/preview", text.as_bytes()).await.json();
+    assert_eq!(counts(&preview), [[1, 1, 0], [2, 0, 0], [3, 0, 0]], "{preview}");
     assert_eq!(
-        shown["rows"][1],
+        preview["rows"][1],
         json!({
             "row": 4, "fate": "new", "product": format!("1:{OTHER}"), "name_zh": "Metformin", "name_en": "Metformin", "lot": "M1",
             "expiry": format!("{year}-12-31"), "serial": "B1",
         })
     );
-    let none = alone.call("GET", "/v1/stock", Some(&alone.token(&[Staff::Qa], Purpose::Hoperat)), "").await.json();
+    let none = server.call("GET", "/v1/stock", Some(&server.token(&[Staff::Qa], Purpose::Hoperat)), "").await.json();
     assert_eq!(none["stock"], json!([]), "a preview registers nothing");
-    let done = sent(&alone, "/v1/import", text.as_bytes()).await;
+    let done = post_list(&server, "/v1/import", text.as_bytes()).await;
     assert_eq!(
         (done.status, &done.json()["done"]),
         (StatusCode::CREATED, &json!({ "products": 1, "lots": 2, "packs": 3 }))
     );
     let height = done.json()["height"].as_u64();
-    let again = sent(&alone, "/v1/import", text.as_bytes()).await.json();
+    let again = post_list(&server, "/v1/import", text.as_bytes()).await.json();
     assert_eq!(counts(&again), [[0, 2, 0], [0, 2, 0], [0, 3, 0]]);
     assert_eq!((&again["done"]["packs"], again["height"].as_u64()), (&json!(0), Some(0)));
     assert!(height > Some(0));
-    let proof = alone.call("GET", &format!("/v1/timeline?code=]d201{OTHER}21B2"), None, "").await.json();
+    let proof = server.call("GET", &format!("/v1/timeline?code=]d201{OTHER}21B2"), None, "").await.json();
     assert_eq!(proof["steps"][0]["name"], "pack-register");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_cannot_be_registered_is_named_and_the_rest_only_on_request() {
-    let alone = Alone::stocked(2).await;
+async fn invalid_rows_are_reported_and_block_import_by_default() {
+    let server = TestNode::stocked(2).await;
     let expiry = calendar::expiry_date();
     let text = format!(
         "GTIN,Lot,Expiry,Serial\n{GTIN},L1,{expiry},S00001\n{GTIN},L1,{expiry},N1\n{GTIN},L2,{expiry},S00000\n\
          {GTIN},L3,2020-05-31,N2\n{GTIN},L4,,N3\n{OTHER},L1,{expiry},N4\n{GTIN},,,N5\n9.5E+12,L1,{expiry},N6\n"
     );
-    let shown = sent(&alone, "/v1/import/preview", text.as_bytes()).await.json();
-    let refused: Vec<String> = shown["refused"]
+    let preview = post_list(&server, "/v1/import/preview", text.as_bytes()).await.json();
+    let refused: Vec<String> = preview["refused"]
         .as_array()
         .expect("a list")
         .iter()
-        .map(|fault| format!("{} {}", fault["row"], fault["type"].as_str().expect("a code")))
+        .map(|error| format!("{} {}", error["row"], error["type"].as_str().expect("a code")))
         .collect();
     let expected = [
         "9 list.rounded",
@@ -86,35 +88,35 @@ async fn what_cannot_be_registered_is_named_and_the_rest_only_on_request() {
     ];
     assert_eq!(refused, expected);
     assert!(
-        shown["refused"]
+        preview["refused"]
             .as_array()
             .expect("a list")
             .iter()
-            .all(|fault| fault["detail"].as_str().is_some_and(|detail| detail.starts_with("Row ")))
+            .all(|error| error["detail"].as_str().is_some_and(|detail| detail.starts_with("Row ")))
     );
-    let stopped = sent(&alone, "/v1/import", text.as_bytes()).await;
+    let stopped = post_list(&server, "/v1/import", text.as_bytes()).await;
     assert_eq!((stopped.status, stopped.code().as_str()), (StatusCode::CONFLICT, "list.refused"));
-    let done = sent(&alone, "/v1/import?proceed=true", text.as_bytes()).await.json();
+    let done = post_list(&server, "/v1/import?proceed=true", text.as_bytes()).await.json();
     assert_eq!(done["done"], json!({ "products": 0, "lots": 1, "packs": 1 }));
-    let wrong = sent(&alone, "/v1/import/preview", b"GTIN;Lot;EXP\n09504000059101;L9;05/06/2030\n").await;
+    let wrong = post_list(&server, "/v1/import/preview", b"GTIN;Lot;EXP\n09504000059101;L9;05/06/2030\n").await;
     assert_eq!((wrong.status, &wrong.json()["row"]), (StatusCode::BAD_REQUEST, &json!(2)));
     assert!(wrong.json()["detail"].as_str().is_some_and(|detail| detail.contains("2030-05-06 or 2030-06-05")));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn lists_go_out_as_they_came_in() {
-    let alone = Alone::new(&Quotas::default()).await;
+async fn export_round_trips_imported_list() {
+    let server = TestNode::new(&Quotas::default()).await;
     let text = |text: &str| Cell::Text(text.into());
     let expiry = calendar::expiry_date();
     let row = vec![text(OTHER), text("=1+1"), text("@Maker"), text("L1"), text(&expiry), text("007")];
     let list = write(Format::Xlsx, &["GTIN", "Name", "Holder", "Lot", "EXP", "SN"], &[row]).expect("written");
-    assert_eq!(sent(&alone, "/v1/import", &list).await.status, StatusCode::CREATED);
-    let token = alone.token(&[Staff::Qa], Purpose::Hoperat);
+    assert_eq!(post_list(&server, "/v1/import", &list).await.status, StatusCode::CREATED);
+    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
     for format in ["csv", "xlsx"] {
         let out = async |name: &str| {
-            let answer = alone.call("GET", &format!("/v1/export/{name}?format={format}"), Some(&token), "").await;
-            assert_eq!(answer.status, StatusCode::OK, "{name}");
-            read(&answer.body, &Options::default()).expect("a list")
+            let response = server.call("GET", &format!("/v1/export/{name}?format={format}"), Some(&token), "").await;
+            assert_eq!(response.status, StatusCode::OK, "{name}");
+            read(&response.body, &Options::default()).expect("a list")
         };
         let medicines = out("medicines").await;
         let product = medicines.products.iter().find(|product| product_text(&product.code) == OTHER).expect("there");
@@ -124,6 +126,6 @@ async fn lists_go_out_as_they_came_in() {
         assert_eq!(lots.lots[0].expiry.map(written_day), Some(expiry.clone()));
         assert_eq!(out("stock").await.lots[0].lot.as_str(), "L1");
     }
-    let csv = alone.call("GET", "/v1/export/medicines?format=csv", Some(&token), "").await.text();
+    let csv = server.call("GET", "/v1/export/medicines?format=csv", Some(&token), "").await.text();
     assert!(csv.contains(",'=1+1,") && csv.contains(",'@Maker,"), "{csv}");
 }

@@ -14,12 +14,12 @@ use std::{
 const GTIN: &str = "09504000059101";
 
 /// A node process with its own temporary directory. It is killed on drop.
-struct Running {
+struct RunningNode {
     folder: tempfile::TempDir,
     node: Option<Child>,
 }
 
-impl Running {
+impl RunningNode {
     fn new() -> Self {
         let mut running = Self { folder: tempfile::tempdir().expect("a folder"), node: None };
         assert!(running.call(&["init", "--name", "Hospital"]).status.success());
@@ -60,13 +60,13 @@ impl Running {
     }
 
     fn packs(&self) -> u64 {
-        let told = self.call(&["import", &self.file("known.csv", KNOWN.as_bytes()), "--dry-run", "--json"]);
-        let view: Value = serde_json::from_slice(&told.stdout).expect("JSON");
+        let output = self.call(&["import", &self.file("known.csv", KNOWN.as_bytes()), "--dry-run", "--json"]);
+        let view: Value = serde_json::from_slice(&output.stdout).expect("JSON");
         view["packs"]["known"].as_u64().expect("a number")
     }
 }
 
-impl Drop for Running {
+impl Drop for RunningNode {
     fn drop(&mut self) {
         // The process has already exited if it failed.
         let _ = self.node.as_mut().map(|node| (node.kill(), node.wait()));
@@ -76,56 +76,58 @@ impl Drop for Running {
 const KNOWN: &str = "GTIN;Lot;Serial\n09504000059101;L1;A1\n09504000059101;L1;A2\n09504000059101;L1;A3\n";
 
 #[test]
-fn a_list_is_shown_asked_about_and_registered_once() {
-    let place = Running::new();
+fn import_previews_requires_confirmation_and_is_idempotent() {
+    let fixture = RunningNode::new();
     let year = calendar::expiry_year();
     let list = &format!(
         "商品条码,药品名称,批号,有效期至,序列号\n9504000059101,阿莫西林,L1,{year}年5月31日,A1\n9504000059101,阿莫西林,L1,{year}/5/31,A2\n"
     );
-    let (list, wrong) = (place.file("list.csv", list.as_bytes()), list.replace(",A2", ",Ä2"));
-    let shown = place.text(&["import", &list, "--dry-run"], 0);
-    assert!(shown.contains("New medicines: 1. New lots: 1. New packs: 2."), "{shown}");
+    let (list, wrong) = (fixture.file("list.csv", list.as_bytes()), list.replace(",A2", ",Ä2"));
+    let preview = fixture.text(&["import", &list, "--dry-run"], 0);
+    assert!(preview.contains("New medicines: 1. New lots: 1. New packs: 2."), "{preview}");
     let row = format!("\n2    {GTIN}  阿莫西林  L1   {year}-05-31  A1      to be registered");
-    assert!(shown.contains("\nRow  Product  ") && shown.contains(&row), "{shown}");
+    assert!(preview.contains("\nRow  Product  ") && preview.contains(&row), "{preview}");
     // There is no terminal to prompt for confirmation.
-    assert!(place.text(&["import", &list], 1).starts_with("Nothing was registered"));
-    assert_eq!(place.packs(), 0);
+    assert!(fixture.text(&["import", &list], 1).starts_with("Nothing was registered"));
+    assert_eq!(fixture.packs(), 0);
     assert!(
-        place.text(&["import", &place.file("wrong.csv", wrong.as_bytes()), "--yes"], 1).contains("Row 3, 序列号: Ä2")
+        fixture
+            .text(&["import", &fixture.file("wrong.csv", wrong.as_bytes()), "--yes"], 1)
+            .contains("Row 3, 序列号: Ä2")
     );
-    assert_eq!(place.packs(), 0);
-    assert!(place.text(&["import", &list, "--yes"], 0).starts_with("The list is registered"));
-    assert_eq!(place.packs(), 2);
-    let again = place.text(&["import", &list, "--yes"], 0);
+    assert_eq!(fixture.packs(), 0);
+    assert!(fixture.text(&["import", &list, "--yes"], 0).starts_with("The list is registered"));
+    assert_eq!(fixture.packs(), 2);
+    let again = fixture.text(&["import", &list, "--yes"], 0);
     assert!(again.contains("New packs: 0. Registered already: 4"), "{again}");
-    let out = place.folder.path().join("stock.xlsx").display().to_string();
-    place.text(&["export", "stock", "--out", &out], 0);
-    assert!(place.text(&["import", &out, "--dry-run"], 0).contains("Registered already: 2"));
+    let out = fixture.folder.path().join("stock.xlsx").display().to_string();
+    fixture.text(&["export", "stock", "--out", &out], 0);
+    assert!(fixture.text(&["import", &out, "--dry-run"], 0).contains("Registered already: 2"));
     // Undo a mistaken import with the same list, then import the corrected data.
-    assert!(place.text(&["pack", "take-back", "--file", &list], 0).contains("Cancelled the registration of 2 items"));
+    assert!(fixture.text(&["pack", "take-back", "--file", &list], 0).contains("Cancelled the registration of 2 items"));
     let right =
-        place.file("right.csv", format!("GTIN;Lot;EXP;SN\n{GTIN};L2;{};A1\n", calendar::expiry_date()).as_bytes());
-    assert!(place.text(&["import", &right, "--yes"], 0).contains("New packs: 1."));
-    assert!(place.text(&["pack", "put-away", "--file", &right], 0).contains(" into stock"));
-    assert!(place.text(&["pack", "take-back", "--file", &right], 1).contains("Something has happened to the pack"));
+        fixture.file("right.csv", format!("GTIN;Lot;EXP;SN\n{GTIN};L2;{};A1\n", calendar::expiry_date()).as_bytes());
+    assert!(fixture.text(&["import", &right, "--yes"], 0).contains("New packs: 1."));
+    assert!(fixture.text(&["pack", "put-away", "--file", &right], 0).contains(" into stock"));
+    assert!(fixture.text(&["pack", "take-back", "--file", &right], 1).contains("Something has happened to the pack"));
 }
 
 #[test]
 fn other_commands_read_the_same_files() {
-    let place = Running::new();
+    let fixture = RunningNode::new();
     let medicine = format!("GTIN;Name;Lot;EXP\n{GTIN};Amoxicillin;L1;{}\n", calendar::expiry_date());
-    place.text(&["import", &place.file("medicine.csv", medicine.as_bytes()), "--yes"], 0);
+    fixture.text(&["import", &fixture.file("medicine.csv", medicine.as_bytes()), "--yes"], 0);
     let register = |file: &str, exit| {
-        let told = place.text(&["pack", "register", "--product", GTIN, "--lot", "L1", "--file", file], exit);
-        told.lines().nth(1).unwrap_or_default().to_owned()
+        let output = fixture.text(&["pack", "register", "--product", GTIN, "--lot", "L1", "--file", file], exit);
+        output.lines().nth(1).unwrap_or_default().to_owned()
     };
-    assert_eq!(register(&place.file("a.txt", b"\xef\xbb\xbfSerial\r\nA1\r\nA2\r\n"), 0), "There are 2 of them.");
+    assert_eq!(register(&fixture.file("a.txt", b"\xef\xbb\xbfSerial\r\nA1\r\nA2\r\n"), 0), "There are 2 of them.");
     assert_eq!(
-        register(&place.file("b.csv", format!("A3;L1;31.05.{}\r\n", calendar::expiry_year()).as_bytes()), 0),
+        register(&fixture.file("b.csv", format!("A3;L1;31.05.{}\r\n", calendar::expiry_year()).as_bytes()), 0),
         "There are 1 of them."
     );
-    assert!(register(&place.file("c.csv", b"A4;L2\r\n"), 1).starts_with("From row 1 on"));
-    assert_eq!(place.packs(), 3);
+    assert!(register(&fixture.file("c.csv", b"A4;L2\r\n"), 1).starts_with("From row 1 on"));
+    assert_eq!(fixture.packs(), 3);
     lists_of_bug_reports(&register);
 }
 
@@ -138,8 +140,8 @@ fn lists_of_bug_reports(register: &dyn Fn(&str, i32) -> String) {
     for path in files.map(|file| file.expect("a file").path()).filter(|path| is_list(path)) {
         // One of them is a list of medicines.
         let is_serials = path.to_string_lossy().contains("serials");
-        let told = register(&path.display().to_string(), i32::from(!is_serials));
-        assert!(!is_serials || told == "There are 2 of them.", "{}: {told}", path.display());
+        let output = register(&path.display().to_string(), i32::from(!is_serials));
+        assert!(!is_serials || output == "There are 2 of them.", "{}: {output}", path.display());
         count += 1;
     }
     assert!(count > 0);

@@ -3,9 +3,8 @@
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
 mod goods;
-mod http_alone;
+mod test_node;
 
-use http_alone::{Alone, GTIN};
 use medproof_node::{
     http::{limits::Quotas, server},
     ledger::{config::Api, keyring::to_hex},
@@ -16,6 +15,7 @@ use std::{
     net::SocketAddr,
     sync::{Arc, Mutex, PoisonError},
 };
+use test_node::{GTIN, TestNode};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
@@ -45,16 +45,16 @@ impl Write for Log {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_log_names_nobody_and_no_pack() {
+async fn log_contains_no_pack_patient_or_token() {
     let log = Log::default();
     let writer = log.clone();
-    let told = tracing_subscriber::fmt().with_max_level(LevelFilter::TRACE).with_ansi(false);
-    told.with_writer(move || writer.clone()).init();
-    let alone = Alone::new(&Quotas::default()).await;
-    alone.stock(GTIN, 3).await;
+    let expected = tracing_subscriber::fmt().with_max_level(LevelFilter::TRACE).with_ansi(false);
+    expected.with_writer(move || writer.clone()).init();
+    let test_node = TestNode::new(&Quotas::default()).await;
+    test_node.stock(GTIN, 3).await;
     let api = Api { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..Api::default() };
-    let serving = server::serve(alone.router.clone(), &api).await.expect("served");
-    let token = alone.token(&[Staff::Pharmacist, Staff::Nurse], Purpose::Treat);
+    let serving = server::serve(test_node.router.clone(), &api).await.expect("served");
+    let token = test_node.token(&[Staff::Pharmacist, Staff::Nurse], Purpose::Treat);
     let scan = format!("]d201{GTIN}21{SERIAL}");
     let patient = r#"{"resourceType":"Patient","name":[{"family":"Lovelace"}],"birthDate":"1950-03-01"}"#;
     let scans = format!("[\"{scan}\"]");
@@ -70,14 +70,14 @@ async fn the_log_names_nobody_and_no_pack() {
         ("POST", "/fhir/Patient".to_owned(), "{\"name\":\"Lovelace\"", 400),
     ];
     for (method, path, body, status) in calls {
-        let answer = call(serving.address(), &token, method, &path, body).await;
-        assert!(answer.starts_with(&format!("HTTP/1.1 {status}")), "{method} {path}: {answer}");
+        let response = call(serving.address(), &token, method, &path, body).await;
+        assert!(response.starts_with(&format!("HTTP/1.1 {status}")), "{method} {path}: {response}");
     }
     serving.stop().await;
 
     let text = log.text();
-    for told in ["medproof::http", "/v1/packs/dispense", " TRACE ", "request.parameter"] {
-        assert!(text.contains(told), "{told} is not in the log");
+    for expected in ["medproof::http", "/v1/packs/dispense", " TRACE ", "request.parameter"] {
+        assert!(text.contains(expected), "{expected} is not in the log");
     }
     let (lower, token) = (text.to_lowercase(), token.trim_start_matches("Bearer ").to_owned());
     for secret in [SERIAL, GTIN, "Lovelace", "1950-03-01", &token] {
@@ -98,7 +98,7 @@ async fn call(address: SocketAddr, token: &str, method: &str, path: &str, body: 
     );
     let mut stream = TcpStream::connect(address).await.expect("connected");
     stream.write_all(sent.as_bytes()).await.expect("sent");
-    let mut answer = Vec::new();
-    stream.read_to_end(&mut answer).await.expect("answered");
-    String::from_utf8_lossy(&answer).into_owned()
+    let mut response = Vec::new();
+    stream.read_to_end(&mut response).await.expect("answered");
+    String::from_utf8_lossy(&response).into_owned()
 }

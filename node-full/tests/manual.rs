@@ -15,10 +15,10 @@ const PAGES: [&str; 6] = [
 ];
 
 /// Prefixes of commands that other checks cover or that would modify the machine.
-const NOT_HERE: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
+const SKIPPED_PREFIXES: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
 /// Setup steps that the manual describes in prose. Each runs before the first command with the given prefix.
-const BEFORE: [(&str, &str); 17] = [
+const SETUP_STEPS: [(&str, &str); 17] = [
     (
         "medproof --data A join",
         r#"read a b c d e < <(python3 -c 'import socket
@@ -73,7 +73,7 @@ OLD=$(medproof --data medproof-data validator own | grep -oE '[0-9a-f]{64}' | he
 ];
 
 /// Replacements for the manual's placeholders.
-const INSTEAD: [(&str, &str); 10] = [
+const SUBSTITUTIONS: [(&str, &str); 10] = [
     ("--address ", "--api 127.0.0.1:0 --address 127.0.0.1:$"),
     (".example:7411", ""),
     (" PATIENT", " $PATIENT"),
@@ -88,7 +88,7 @@ const INSTEAD: [(&str, &str); 10] = [
 
 /// Commands with a non-zero exit code: one needs interactive confirmation, and one gives a documented "do not use"
 /// verdict.
-const CODES: [(&str, u8); 2] = [("medproof import stock.xlsx  ", 1), ("--purpose receiver", 4)];
+const EXIT_CODES: [(&str, u8); 2] = [("medproof import stock.xlsx  ", 1), ("--purpose receiver", 4)];
 
 /// Shell functions that run each step and fail the test on an unexpected exit code.
 const PRELUDE: &str = r#"
@@ -130,13 +130,13 @@ fn commands(text: &str) -> Vec<(usize, String)> {
             is_open = line.ends_with('\\');
         }
     }
-    found.retain(|(_, command)| !NOT_HERE.iter().any(|start| command.starts_with(start)));
+    found.retain(|(_, command)| !SKIPPED_PREFIXES.iter().any(|start| command.starts_with(start)));
     found
 }
 
 /// Builds one script from the commands of all pages and their setup steps.
 fn script(language: &str) -> (String, usize) {
-    let (mut script, mut count, mut before) = (PRELUDE.to_owned(), 0, BEFORE.to_vec());
+    let (mut script, mut count, mut before) = (PRELUDE.to_owned(), 0, SETUP_STEPS.to_vec());
     for page in PAGES {
         let name = if page.starts_with("README") && language == "en" {
             "README.md".to_owned()
@@ -147,13 +147,13 @@ fn script(language: &str) -> (String, usize) {
             if let Some(at) = before.iter().position(|(start, _)| command.starts_with(start)) {
                 script += &format!("{}\n", before.remove(at).1);
             }
-            let plain = INSTEAD.iter().fold(command.clone(), |command, (word, own)| command.replace(word, own));
+            let plain = SUBSTITUTIONS.iter().fold(command.clone(), |command, (word, own)| command.replace(word, own));
             let plain = plain.split("  #").next().unwrap_or_default().trim_end().replace('\'', "'\\''");
             if plain.split(' ').any(|word| word == "run" || word == "--run") {
                 let data = plain.split(' ').skip_while(|word| *word != "--data").nth(1).unwrap_or("medproof-data");
                 script += &format!("serves {name}:{line} '{plain}' {data}\n");
             } else {
-                let code = CODES.iter().find(|(part, _)| command.contains(part)).map_or(0, |(_, code)| *code);
+                let code = EXIT_CODES.iter().find(|(part, _)| command.contains(part)).map_or(0, |(_, code)| *code);
                 script += &format!("typed {name}:{line} {code} '{plain}'\n");
             }
             count += 1;
@@ -178,19 +178,19 @@ fn prepare(folder: &Path, language: &str) {
     files.iter().for_each(|(name, bytes)| fs::write(folder.join(name), bytes).expect("written"));
 }
 
-fn type_all(language: &str) {
+fn run_manual(language: &str) {
     let (folder, (script, count)) = (tempfile::tempdir().expect("a folder"), script(language));
     prepare(folder.path(), language);
     let programs = Path::new(env!("CARGO_BIN_EXE_medproof")).parent().expect("a folder").display().to_string();
     let path = format!("{programs}:{}", std::env::var("PATH").expect("a path"));
     let mut bash = Command::new("bash");
     bash.args(["-c", &script]).current_dir(folder.path()).env("PATH", path).env("LANG", "C.UTF-8");
-    let answer = bash.env_remove("MEDPROOF_DATA").output().expect("bash runs");
+    let output = bash.env_remove("MEDPROOF_DATA").output().expect("bash runs");
     assert!(
-        answer.status.success(),
+        output.status.success(),
         "{}{}",
-        String::from_utf8_lossy(&answer.stdout),
-        String::from_utf8_lossy(&answer.stderr)
+        String::from_utf8_lossy(&output.stdout),
+        String::from_utf8_lossy(&output.stderr)
     );
     assert!(count > 55, "{count}");
     report::ran(&format!("commands of the manual ({language})"), count);
@@ -198,10 +198,10 @@ fn type_all(language: &str) {
 
 #[test]
 fn every_command_of_the_english_manual_works() {
-    type_all("en");
+    run_manual("en");
 }
 
 #[test]
 fn every_command_of_the_chinese_manual_works() {
-    type_all("zh");
+    run_manual("zh");
 }

@@ -2,8 +2,8 @@
 
 use crate::{
     capture::{document, object},
-    http_alone::GTIN,
-    place::Place,
+    cli_fixture::CliFixture,
+    test_node::GTIN,
 };
 use std::{fs, io::Write};
 
@@ -19,21 +19,21 @@ fn peak_kib(process: u32) -> u64 {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn documents_below_the_limits_leave_memory_as_it_was() {
-    let place = Place::new();
-    let mut config = fs::File::options().append(true).open(place.data().join("config.toml")).expect("a file");
+fn capturing_documents_does_not_leak_memory() {
+    let fixture = CliFixture::new();
+    let mut config = fs::File::options().append(true).open(fixture.data().join("config.toml")).expect("a file");
     // Use a small cache so that it fills up early.
     config.write_all(b"[store]\ncache_mib = 4\n").expect("written");
     // This runs with one malloc arena. With glibc's per-thread arenas, memory use differs from run to run.
-    let running = place.run();
+    let running = fixture.run();
     let mut peaks = Vec::new();
     for number in 0..DOCUMENTS {
         let epc = |event: usize| format!("https://id.gs1.org/01/{GTIN}/21/N{number:02}{event:04}");
         let events: Vec<_> =
             (0..EVENTS).map(|event| object("OBSERVE", "storing", "in_progress", &[epc(event)])).collect();
-        let file = place.file("events.json");
+        let file = fixture.file("events.json");
         fs::write(&file, document(&events)).expect("written");
-        place.json(&["capture", &file]);
+        fixture.json(&["capture", &file]);
         peaks.push(peak_kib(running.0.id()));
     }
     // A leak raises the peak with every document. Work that overlaps on a busy machine raises it only now and then.

@@ -13,7 +13,7 @@ use std::{
 
 /// For each fault: the command that injects it, the command that repairs it, and what another node's `status` reports
 /// in between. N is the node number.
-const HARMS: [(&str, &str, &str); 5] = [
+const FAULTS: [(&str, &str, &str); 5] = [
     ("kill N", "start N", "There is no connection to Member N."),
     ("pause N", "resume N", "Member N is connected, but has stopped answering."),
     ("cut N", "mend N", "There is no connection to Member N."),
@@ -25,13 +25,13 @@ fn is_long() -> bool {
     std::env::var_os("MEDPROOF_NETWORK_FAULTS").is_some()
 }
 
-fn measured(harm: &str, what: &str, took: Duration, bound_s: u64) {
-    println!("fault\t{harm}\tseconds until {what}\t{:.1}", took.as_secs_f64());
-    assert!(!is_long() || took.as_secs() < bound_s, "{harm}: {took:?} until {what}");
+fn report_duration(fault: &str, subject: &str, took: Duration, bound_s: u64) {
+    println!("fault\t{fault}\tseconds until {subject}\t{:.1}", took.as_secs_f64());
+    assert!(!is_long() || took.as_secs() < bound_s, "{fault}: {took:?} until {subject}");
 }
 
 /// Waits for more blocks than there are validators, so that each has had its turn to propose.
-fn goes_on(node: &Member) -> Duration {
+fn wait_for_progress(node: &Member) -> Duration {
     let height = node.height();
     until("the chain goes on", || node.height() > height + 4)
 }
@@ -39,16 +39,16 @@ fn goes_on(node: &Member) -> Duration {
 #[test]
 fn no_event_is_lost_or_doubled_and_status_names_each_cause() {
     let mut net = Testnet::start(usize::from(is_long()), None);
-    net.settle();
+    net.wait_until_healthy();
     let load = Load::start(&net);
-    for turn in 0..if is_long() { net.nodes.len() } else { 1 } {
-        for (place, harm) in HARMS.into_iter().enumerate() {
-            let place = (turn + place) % net.nodes.len();
-            suffer(&mut net, place, harm);
+    for round in 0..if is_long() { net.nodes.len() } else { 1 } {
+        for (index, fault) in FAULTS.into_iter().enumerate() {
+            let index = (round + index) % net.nodes.len();
+            inject_and_repair(&mut net, index, fault);
         }
-        restore(&mut net, turn);
+        restore(&mut net, round);
     }
-    deafen(&mut net);
+    silence_peers(&mut net);
     let (blocks, calls) = load.compare(&mut net);
     assert!(!is_long() || blocks >= 200, "{blocks}");
     println!(
@@ -56,74 +56,74 @@ fn no_event_is_lost_or_doubled_and_status_names_each_cause() {
     );
 }
 
-fn suffer(net: &mut Testnet, place: usize, (harm, cure, line): (&str, &str, &str)) {
-    let (node, other) = (net.nodes[place].clone(), net.nodes[(place + 1) % 4].clone());
-    let [harm, cure, line] = [harm, cure, line].map(|text| text.replace('N', &node.number.to_string()));
+fn inject_and_repair(net: &mut Testnet, index: usize, (fault, repair, line): (&str, &str, &str)) {
+    let (node, other) = (net.nodes[index].clone(), net.nodes[(index + 1) % 4].clone());
+    let [fault, repair, line] = [fault, repair, line].map(|text| text.replace('N', &node.number.to_string()));
     let start = Instant::now();
-    net.order(&harm);
+    net.send_command(&fault);
     // Query `status` before waiting for blocks: a paused node shows as unresponsive only until its peers drop the
     // connection a few seconds later. A slow machine can miss that window, so only the long run requires it.
     let dropped = format!("There is no connection to Member {}.", node.number);
-    let may_be_dropped = harm.starts_with("pause") && !is_long();
+    let may_be_dropped = fault.starts_with("pause") && !is_long();
     until(&format!("`status` says `{line}`"), || {
-        let status = other.said("status");
+        let status = other.output("status");
         status.contains(&line) || (may_be_dropped && status.contains(&dropped))
     });
-    measured(&harm, &format!("\"{line}\""), start.elapsed(), 20);
-    measured(&harm, "five more blocks", goes_on(&other), 20);
-    if harm.starts_with("clock") {
-        node.says("status", &line);
+    report_duration(&fault, &format!("\"{line}\""), start.elapsed(), 20);
+    report_duration(&fault, "five more blocks", wait_for_progress(&other), 20);
+    if fault.starts_with("clock") {
+        node.wait_for_output("status", &line);
         assert_eq!(node.get("/health/ready").unwrap().0, 503);
         until("its own log says so", || node.log().contains(&format!("The clock of Member {}", node.number)));
     }
-    if harm.starts_with("pause") && is_long() {
+    if fault.starts_with("pause") && is_long() {
         std::thread::sleep(Duration::from_secs(20).saturating_sub(start.elapsed()));
     }
-    net.order(&cure);
-    measured(&cure, "all are well", net.settle(), 20);
+    net.send_command(&repair);
+    report_duration(&repair, "all are well", net.wait_until_healthy(), 20);
 }
 
 /// Pauses all peers of node 1, so that its connections stay open but silent. The chain then needs its vote to resume.
-fn deafen(net: &mut Testnet) {
+fn silence_peers(net: &mut Testnet) {
     let (node, others) = (net.nodes[0].clone(), 2..=net.nodes.len());
-    others.clone().for_each(|other| net.order(&format!("pause {other}")));
-    node.says("status", "There is no connection to Member 2.");
+    others.clone().for_each(|other| net.send_command(&format!("pause {other}")));
+    node.wait_for_output("status", "There is no connection to Member 2.");
     // On a slow machine the connections can time out before the node decides to renew them.
     assert!(!is_long() || node.log().contains("this node connects anew"));
-    others.skip(1).for_each(|other| net.order(&format!("resume {other}")));
-    measured("1 hears nobody", "five more blocks", goes_on(&node), 20);
-    net.order("resume 2");
+    others.skip(1).for_each(|other| net.send_command(&format!("resume {other}")));
+    report_duration("1 hears nobody", "five more blocks", wait_for_progress(&node), 20);
+    net.send_command("resume 2");
 }
 
 /// Restores a node from a backup while another validator is down, so the chain needs the restored node's vote
 /// immediately.
-fn restore(net: &mut Testnet, place: usize) {
-    let [node, stopped, other] = [place, (place + 1) % 4, (place + 2) % 4].map(|place| net.nodes[place].clone());
-    let (number, harm) = (node.number, format!("restore {}", node.number));
+fn restore(net: &mut Testnet, index: usize) {
+    let [node, stopped, other] = [index, (index + 1) % 4, (index + 2) % 4].map(|index| net.nodes[index].clone());
+    let (number, fault) = (node.number, format!("restore {}", node.number));
     node.json(&format!("backup backup-{number}"));
     // With another validator stopped, these blocks must contain this node's votes.
-    net.order(&format!("stop {}", stopped.number));
-    goes_on(&other);
-    net.order(&format!("start {}", stopped.number));
-    net.order(&format!("kill {number}"));
-    goes_on(&other);
+    net.send_command(&format!("stop {}", stopped.number));
+    wait_for_progress(&other);
+    net.send_command(&format!("start {}", stopped.number));
+    net.send_command(&format!("kill {number}"));
+    wait_for_progress(&other);
     ["ledger.redb", "newest.header"].iter().for_each(|file| fs::remove_file(node.data.join(file)).unwrap());
     node.json(&format!("restore backup-{number}"));
     // Start it disconnected, so that it stays in the restored state long enough to be observed.
     [format!("cut {number}"), format!("start {number}"), format!("kill {}", stopped.number)]
         .iter()
-        .for_each(|line| net.order(line));
-    if place < 4 {
+        .for_each(|line| net.send_command(line));
+    if index < 4 {
         let (first, second) = (number.min(stopped.number), number.max(stopped.number));
         let lost = format!("Quorum lost. These validators are missing: Member {first}, Member {second}.");
-        measured(&harm, &format!("\"{lost}\""), other.says("status", &lost), 10);
+        report_duration(&fault, &format!("\"{lost}\""), other.wait_for_output("status", &lost), 10);
         let restored = format!("Member {number} was restored from a backup");
-        measured(&harm, &format!("\"{restored}\""), node.says("status", &restored), 10);
+        report_duration(&fault, &format!("\"{restored}\""), node.wait_for_output("status", &restored), 10);
     }
-    net.order(&format!("mend {number}"));
-    measured(&harm, "five more blocks", goes_on(&other), 20);
-    net.order(&format!("start {}", stopped.number));
-    measured(&harm, "all are well", net.settle(), 20);
+    net.send_command(&format!("mend {number}"));
+    report_duration(&fault, "five more blocks", wait_for_progress(&other), 20);
+    net.send_command(&format!("start {}", stopped.number));
+    report_duration(&fault, "all are well", net.wait_until_healthy(), 20);
 }
 
 /// Runs only when `cargo xtask faults upgrade` has built the released binary and set `MEDPROOF_RELEASED_PROGRAM`.
@@ -137,21 +137,21 @@ fn nodes_upgrade_one_after_another_under_load() {
     for node in &nodes {
         if node.number == 4 {
             approve_rules(&nodes[..3]);
-            goes_on(&nodes[0]);
-            nodes[0].says("status", "has not reported yet");
+            wait_for_progress(&nodes[0]);
+            nodes[0].wait_for_output("status", "has not reported yet");
             // Node 4 is stuck on the old rules. A graceful stop would wait ten seconds for a request that it cannot
             // finish.
-            net.order("kill 4");
+            net.send_command("kill 4");
         }
         let (start, order) = (Instant::now(), format!("upgrade {}", node.number));
-        net.order(&order);
+        net.send_command(&order);
         let height = nodes.iter().map(Member::height).max().unwrap();
         until("it has a new block", || node.height() > height);
-        measured(&order, "it has a new block", start.elapsed(), 10);
-        goes_on(node);
+        report_duration(&order, "it has a new block", start.elapsed(), 10);
+        wait_for_progress(node);
         assert_eq!(node.json("parameters show")["rules_version"], if node.number == 4 { 2 } else { 0 });
     }
-    net.settle();
+    net.wait_until_healthy();
     let (blocks, calls) = load.compare(&mut net);
     println!(
         "fault\tupgrade\tblocks, the same on all nodes\t{blocks}\nfault\tupgrade\tcalls, each recorded once\t{calls}"

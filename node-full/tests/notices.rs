@@ -2,36 +2,36 @@
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 
-use crate::http_alone::{Alone, GTIN};
+use crate::test_node::{GTIN, TestNode};
 use axum::http::{StatusCode, header};
 use medproof_core::plain::{Client, Recalled};
 use medproof_node::service::access::{Purpose, Staff};
 use serde_json::json;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_recall_says_by_whom_when_and_why() {
-    let alone = Alone::stocked(2).await;
+async fn recall_notice_proves_sender_date_and_reason() {
+    let server = TestNode::stocked(2).await;
     let uri = format!("/v1/notices?product=1:{GTIN}&lot=L1&have=0");
-    assert_eq!(alone.call("GET", &uri, None, "").await.status, StatusCode::NOT_FOUND, "not recalled");
+    assert_eq!(server.call("GET", &uri, None, "").await.status, StatusCode::NOT_FOUND, "not recalled");
 
-    let (qa, product) = (alone.token(&[Staff::Qa], Purpose::Hoperat), format!("1:{GTIN}"));
-    let measure = |fields| json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1, "cause": fields });
-    let unknown = alone.call("POST", "/v1/recalls", Some(&qa), &measure(9).to_string()).await;
+    let (qa, product) = (server.token(&[Staff::Qa], Purpose::Hoperat), format!("1:{GTIN}"));
+    let recall = |fields| json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1, "cause": fields });
+    let unknown = server.call("POST", "/v1/recalls", Some(&qa), &recall(9).to_string()).await;
     assert_eq!((unknown.status.as_u16(), unknown.code().as_str()), (400, "request.parameter"));
-    let done = alone.call("POST", "/v1/recalls", Some(&qa), &measure(2).to_string()).await.json();
+    let done = server.call("POST", "/v1/recalls", Some(&qa), &recall(2).to_string()).await.json();
     assert_eq!(done["cause_recorded"], true, "{done}");
 
-    let anchor = alone.call("GET", "/v1/anchor", None, "").await.body;
-    let notice = alone.call("GET", &uri, None, "").await;
+    let anchor = server.call("GET", "/v1/anchor", None, "").await.body;
+    let notice = server.call("GET", &uri, None, "").await;
     assert_eq!(notice.headers[header::CONTENT_TYPE], "application/vnd.medproof.notice", "{}", notice.text());
     let read = |product: &str, lot, notice: &[u8]| {
-        Client::new(&anchor).expect("an anchor").verify_notice(product, lot, notice, alone.now_ms())
+        Client::new(&anchor).expect("an anchor").verify_notice(product, lot, notice, server.now_ms())
     };
-    let told = read(&product, Some("L1"), &notice.body).expect("a notice");
-    let sender = told.sender.as_ref().map(|sender| sender.name_en.is_empty());
-    let today = u32::try_from(alone.now_ms() / 86_400_000).expect("a day");
+    let recalled = read(&product, Some("L1"), &notice.body).expect("a notice");
+    let sender = recalled.sender.as_ref().map(|sender| sender.name_en.is_empty());
+    let today = u32::try_from(server.now_ms() / 86_400_000).expect("a day");
     assert_eq!(
-        (told.kind, told.day, told.role, told.severity, told.reason, sender),
+        (recalled.kind, recalled.day, recalled.role, recalled.severity, recalled.reason, sender),
         (508, today, 4, 1, 2, Some(false))
     );
 
@@ -40,17 +40,17 @@ async fn a_recall_says_by_whom_when_and_why() {
         assert_eq!(read(product, lot, &notice.body).map_err(|problem| problem.code), Err("trust.proof.other-scan"));
     }
     assert!(read("GTIN", Some("L1"), &notice.body).is_err());
-    let bare = Recalled { sender: None, ..told.clone() };
-    for place in 0..notice.body.len() {
+    let bare = Recalled { sender: None, ..recalled.clone() };
+    for offset in 0..notice.body.len() {
         let mut changed = notice.body.clone();
-        changed[place] ^= 1;
+        changed[offset] ^= 1;
         let read = read(&product, Some("L1"), &changed);
-        assert!(read.as_ref().map_or(true, |read| *read == bare || *read == told), "byte {place}: {read:?}");
+        assert!(read.as_ref().map_or(true, |read| *read == bare || *read == recalled), "byte {offset}: {read:?}");
     }
 
     // No notice is served once the recall is lifted, even if its data is still stored.
-    let regulator = alone.token(&[Staff::Regulator], Purpose::Hoperat);
+    let regulator = server.token(&[Staff::Regulator], Purpose::Hoperat);
     let lift = json!({ "measure": "lift", "product": GTIN, "lot": "L1" }).to_string();
-    assert_eq!(alone.call("POST", "/v1/recalls", Some(&regulator), &lift).await.status, StatusCode::CREATED);
-    assert_eq!(alone.call("GET", &uri, None, "").await.status, StatusCode::NOT_FOUND, "lifted");
+    assert_eq!(server.call("POST", "/v1/recalls", Some(&regulator), &lift).await.status, StatusCode::CREATED);
+    assert_eq!(server.call("GET", &uri, None, "").await.status, StatusCode::NOT_FOUND, "lifted");
 }

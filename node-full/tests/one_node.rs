@@ -21,7 +21,7 @@ use medproof_node::ledger::{
     proofs,
 };
 use medproof_rules::body::{
-    Act, Aggregate, AtSite, Capacity, LotRelease, PackRegister, ProductRegister, Receive, Ship, Site,
+    Act, Aggregate, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Receive, Ship, Site,
 };
 use medproof_tests::calendar;
 use std::num::NonZero;
@@ -30,38 +30,38 @@ const ME: MemberId = MemberId(1);
 const SITE: Site = Site(10_000_000_000_000);
 const GTIN: &str = "09504000059101";
 
-struct Alone {
+struct SingleNode {
     node: Node,
     consensus: medproof_consensus::Handle,
-    _place: tempfile::TempDir,
+    _temp_dir: tempfile::TempDir,
 }
 
-async fn alone() -> Alone {
-    let place = tempfile::tempdir().expect("a folder");
-    let folder = Folder::new(place.path().join("data"));
+async fn start_node() -> SingleNode {
+    let temp_dir = tempfile::tempdir().expect("a folder");
+    let folder = Folder::new(temp_dir.path().join("data"));
     node::init(&folder, "Hospital", jiff::Timestamp::now()).expect("made");
     let mut config = Config::load(&folder).expect("read");
     config.consensus.listen.set_port(0);
     let node = Node::open(folder, config, Clock::wall()).expect("opened");
     let consensus = node.start().await.expect("started");
-    Alone { node, consensus, _place: place }
+    SingleNode { node, consensus, _temp_dir: temp_dir }
 }
 
-impl Alone {
-    async fn deed(&self, role: Role, act: Act) {
-        self.node.deed(ME, role, act).await.expect("accepted");
+impl SingleNode {
+    async fn submit(&self, role: Role, act: Act) {
+        self.node.submit_act(ME, role, act).await.expect("accepted");
     }
 
     fn items(&self, capacity: Capacity, subjects: &[Subject]) -> medproof_rules::body::Items {
         let view = self.node.view();
-        let named = items::name(&Index::new(&view), capacity, subjects).expect("read");
+        let named = items::resolve(&Index::new(&view), capacity, subjects).expect("read");
         assert!(named.found.iter().all(Result::is_ok), "{:?}", named.found);
         named.items
     }
 
     fn verdict(&self, scan: &str, purpose: &str) -> Verdict {
         let view = self.node.view();
-        let keys = proofs::questions(scan).expect("a scan");
+        let keys = proofs::keys_for_scan(scan).expect("a scan");
         let proof = proofs::prove(&view, &[keys], Some(Height(0))).expect("a proof");
         let mut client = Client::new(&self.node.anchor().to_bytes()).expect("an anchor");
         let policy = policy(purpose);
@@ -101,56 +101,58 @@ fn sscc() -> Sscc {
     Sscc::new("095040000000000015").or_else(|_| Sscc::new("006141411234567890")).expect("an SSCC")
 }
 
-async fn stocked(count: usize) -> Alone {
-    let alone = alone().await;
+async fn stocked(count: usize) -> SingleNode {
+    let server = start_node().await;
     let register = ProductRegister { product: product(), info: amoxicillin(), random_serials: false };
-    alone.deed(Role::Manufacturer, Act::ProductRegister(register)).await;
+    server.submit(Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new("L1").expect("a lot");
     let expiry = calendar::expiry_day();
-    alone.deed(Role::Manufacturer, Act::LotRelease(LotRelease { product: product(), lot: lot.clone(), expiry })).await;
+    server
+        .submit(Role::Manufacturer, Act::LotRelease(LotRelease { product: product(), lot: lot.clone(), expiry }))
+        .await;
     let packs = PackRegister { product: product(), lot, quantity: NonZero::<u16>::MIN, serials: serials(count) };
-    alone.deed(Role::Manufacturer, Act::PackRegister(packs)).await;
-    alone
+    server.submit(Role::Manufacturer, Act::PackRegister(packs)).await;
+    server
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pack_is_registered_dispensed_and_proved() {
-    let alone = stocked(10).await;
-    assert_eq!(alone.verdict(&scan(3), "dispenser").overall, "ok");
-    let items = alone.items(Capacity::Holder, &[pack(3)]);
-    alone.deed(Role::Hospital, Act::Dispense(AtSite { site: SITE, items: items.clone() })).await;
-    assert_eq!(alone.verdict(&scan(3), "buyer").overall, "do-not-use");
-    assert_eq!(alone.verdict(&scan(3), "holder").overall, "ok");
-    assert_eq!(alone.verdict(&format!("]d201{GTIN}21X"), "buyer").overall, "do-not-use");
-    let again = alone.node.deed(ME, Role::Hospital, Act::Dispense(AtSite { site: SITE, items })).await;
-    assert_eq!(again.map_err(|fault| fault.code().as_str()), Err("rules.state.dispensed-pack"));
-    alone.consensus.stop().await.expect("stopped");
+    let server = stocked(10).await;
+    assert_eq!(server.verdict(&scan(3), "dispenser").overall, "ok");
+    let items = server.items(Capacity::Holder, &[pack(3)]);
+    server.submit(Role::Hospital, Act::Dispense(ItemsAtSite { site: SITE, items: items.clone() })).await;
+    assert_eq!(server.verdict(&scan(3), "buyer").overall, "do-not-use");
+    assert_eq!(server.verdict(&scan(3), "holder").overall, "ok");
+    assert_eq!(server.verdict(&format!("]d201{GTIN}21X"), "buyer").overall, "do-not-use");
+    let again = server.node.submit_act(ME, Role::Hospital, Act::Dispense(ItemsAtSite { site: SITE, items })).await;
+    assert_eq!(again.map_err(|error| error.code().as_str()), Err("rules.state.dispensed-pack"));
+    server.consensus.stop().await.expect("stopped");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_case_is_packed_shipped_and_received() {
-    let alone = stocked(20).await;
+    let server = stocked(20).await;
     let unit = Parent { sscc: sscc(), generation: 1 };
     let subjects: Vec<Subject> = (0..15).map(pack).collect();
-    let aggregate = Aggregate { unit, unit_salt: None, items: alone.items(Capacity::Holder, &subjects) };
-    alone.deed(Role::Manufacturer, Act::Aggregate(aggregate)).await;
-    let items = alone.items(Capacity::Holder, &[Subject::Unit(sscc())]);
-    alone.deed(Role::Manufacturer, Act::Ship(Ship { consignee: ME, site: SITE, trade: None, items })).await;
-    assert_eq!(alone.verdict(&scan(2), "receiver").overall, "ok");
-    assert_eq!(alone.verdict(&scan(2), "buyer").overall, "warn");
-    let stock = |alone: &Alone| {
-        let view = alone.node.view();
+    let aggregate = Aggregate { unit, unit_salt: None, items: server.items(Capacity::Holder, &subjects) };
+    server.submit(Role::Manufacturer, Act::Aggregate(aggregate)).await;
+    let items = server.items(Capacity::Holder, &[Subject::Unit(sscc())]);
+    server.submit(Role::Manufacturer, Act::Ship(Ship { consignee: ME, site: SITE, trade: None, items })).await;
+    assert_eq!(server.verdict(&scan(2), "receiver").overall, "ok");
+    assert_eq!(server.verdict(&scan(2), "buyer").overall, "warn");
+    let stock = |server: &SingleNode| {
+        let view = server.node.view();
         let mut stock = Index::new(&view).stock(None, None).expect("read");
         stock.sort_by_key(|row| row.standing);
         stock.into_iter().map(|row| (row.standing, row.packs)).collect::<Vec<_>>()
     };
-    assert_eq!(stock(&alone), [(Standing::Held, 5), (Standing::InTransit, 15)]);
-    let items = alone.items(Capacity::Holder, &[Subject::Unit(sscc())]);
-    alone.deed(Role::Hospital, Act::Receive(Receive { site: SITE, trade: None, items })).await;
-    assert_eq!(stock(&alone), [(Standing::Held, 20)]);
-    assert_eq!(alone.verdict(&scan(2), "dispenser").overall, "ok");
+    assert_eq!(stock(&server), [(Standing::Held, 5), (Standing::InTransit, 15)]);
+    let items = server.items(Capacity::Holder, &[Subject::Unit(sscc())]);
+    server.submit(Role::Hospital, Act::Receive(Receive { site: SITE, trade: None, items })).await;
+    assert_eq!(stock(&server), [(Standing::Held, 20)]);
+    assert_eq!(server.verdict(&scan(2), "dispenser").overall, "ok");
 
-    let view = alone.node.view();
+    let view = server.node.view();
     let index = Index::new(&view);
     assert_eq!(index.packs_in(unit).expect("read").len(), 15);
     let path = index.paths().unit(unit);
@@ -162,24 +164,27 @@ async fn a_case_is_packed_shipped_and_received() {
     let Some(Leaf::Pack(leaf)) = index.leaf(&path).expect("read") else { panic!("a pack") };
     let custody = index.chain(&path).expect("read").replay();
     assert_eq!((custody.events, custody.hash), (leaf.events, leaf.custody));
-    alone.consensus.stop().await.expect("stopped");
+    server.consensus.stop().await.expect("stopped");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_goes_forward_with_updates() {
-    let alone = stocked(1).await;
-    let mut client = Client::new(&alone.node.anchor().to_bytes()).expect("an anchor");
-    let view = alone.node.view();
+async fn client_advances_with_updates() {
+    let server = stocked(1).await;
+    let mut client = Client::new(&server.node.anchor().to_bytes()).expect("an anchor");
+    let view = server.node.view();
     let update = proofs::update(&view, Height(0), None).expect("an update");
-    let now = alone.node.clock().now().0;
+    let now = server.node.clock().now().0;
     let advanced = client.advance(&update.to_bytes(), now).expect("accepted");
     assert!(advanced.history_shown);
-    alone
-        .deed(Role::Hospital, Act::WardIssue(AtSite { site: SITE, items: alone.items(Capacity::Holder, &[pack(0)]) }))
+    server
+        .submit(
+            Role::Hospital,
+            Act::WardIssue(ItemsAtSite { site: SITE, items: server.items(Capacity::Holder, &[pack(0)]) }),
+        )
         .await;
-    let view = alone.node.view();
+    let view = server.node.view();
     let update = proofs::update(&view, Height(advanced.height), None).expect("an update");
-    let advanced = client.advance(&update.to_bytes(), alone.node.clock().now().0).expect("accepted");
+    let advanced = client.advance(&update.to_bytes(), server.node.clock().now().0).expect("accepted");
     assert!(advanced.history_shown && advanced.newer);
-    alone.consensus.stop().await.expect("stopped");
+    server.consensus.stop().await.expect("stopped");
 }

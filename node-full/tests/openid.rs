@@ -2,7 +2,7 @@
 
 use crate::{
     accounts::post,
-    http_alone::{Alone, Answer},
+    test_node::{TestNode, TestResponse},
 };
 use axum::{Json, Router, http::StatusCode, http::Uri};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
@@ -26,7 +26,7 @@ use tokio::net::TcpListener;
 
 /// A node with the accounts Anna and Bo, and its provider.
 struct Setup {
-    alone: Alone,
+    server: TestNode,
     issuer: String,
     /// The provider's responses, by path.
     responses: Arc<Mutex<HashMap<String, Value>>>,
@@ -48,14 +48,14 @@ impl Setup {
         });
         tokio::spawn(async { axum::serve(listener, provider).await });
 
-        let place = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(place.path().join("data"));
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let folder = Folder::new(temp_dir.path().join("data"));
         node::init(&folder, "Hospital", jiff::Timestamp::now()).expect("made");
         let mut config = Config::load(&folder).expect("read");
         config.login.openid_issuer = Some(configured(&issuer));
         config.login.openid_scopes = vec!["email".into(), "staff".into()];
         let node = Arc::new(Node::open(folder, config, Clock::wall()).expect("opened"));
-        let setup = Self { alone: Alone::resting(place, node), issuer, responses };
+        let setup = Self { server: TestNode::without_consensus(temp_dir, node), issuer, responses };
         setup.serve(DISCOVERY, setup.metadata());
         setup.serve("/keys", json!({ "keys": [{ "kty": "unknown" }, jwk(1)] }));
         for name in ["Anna", "Bo"] {
@@ -77,12 +77,13 @@ impl Setup {
     }
 
     async fn administer(&self, path: &str, body: Value) {
-        let answer = post(&self.alone, path, Some(&self.alone.token(&[Staff::Admin], Purpose::Hoperat)), body).await;
-        assert!(answer.status.is_success(), "{}", answer.text());
+        let response =
+            post(&self.server, path, Some(&self.server.token(&[Staff::Admin], Purpose::Hoperat)), body).await;
+        assert!(response.status.is_success(), "{}", response.text());
     }
 
-    async fn begin(&self) -> Answer {
-        post(&self.alone, "/v1/login/openid", None, json!({ "back": "https://node.example/console/" })).await
+    async fn begin(&self) -> TestResponse {
+        post(&self.server, "/v1/login/openid", None, json!({ "back": "https://node.example/console/" })).await
     }
 
     /// Begins a login, and returns the parameters for the provider.
@@ -92,8 +93,8 @@ impl Setup {
         form_urlencoded::parse(query.as_bytes()).into_owned().collect()
     }
 
-    async fn finish(&self, state: &str) -> Answer {
-        post(&self.alone, "/v1/login", None, json!({ "code": "code", "state": state })).await
+    async fn finish(&self, state: &str) -> TestResponse {
+        post(&self.server, "/v1/login", None, json!({ "code": "code", "state": state })).await
     }
 
     /// Logs in with an ID token that `sign` creates from Anna's claims plus `changes`. Returns the account name or the
@@ -108,9 +109,9 @@ impl Setup {
         fields.extend(changes.as_object().unwrap().clone());
         fields.retain(|_, value| !value.is_null());
         self.serve("/token", json!({ "id_token": sign(&claims), "access_token": "access" }));
-        let answer = self.finish(&parameters["state"]).await;
+        let response = self.finish(&parameters["state"]).await;
         assert_eq!(self.finish(&parameters["state"]).await.code(), "access.login-over");
-        answer.json()["name"].as_str().map_or_else(|| answer.code(), str::to_owned)
+        response.json()["name"].as_str().map_or_else(|| response.code(), str::to_owned)
     }
 }
 
@@ -147,7 +148,7 @@ fn signed(number: u8) -> impl FnOnce(&Value) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn only_a_signature_by_a_published_key_counts() {
+async fn accepts_only_signatures_by_published_keys() {
     let setup = Setup::new().await;
     assert_eq!(setup.login(json!({}), signed(1)).await, "Anna");
     assert_eq!(setup.login(json!({}), signed_with(json!({ "alg": "EdDSA" }), 1)).await, "Anna");
@@ -170,7 +171,7 @@ async fn only_a_signature_by_a_published_key_counts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_counts_only_for_the_login_that_it_was_made_for() {
+async fn id_token_must_match_the_login() {
     let setup = Setup::new().await;
     for changes in [json!({ "aud": ["medproof"] }), json!({ "aud": ["medproof", "other"], "azp": "medproof" })] {
         assert_eq!(setup.login(changes.clone(), signed(1)).await, "Anna", "{changes}");
@@ -219,8 +220,12 @@ async fn the_configured_scopes_are_sent_and_the_providers_error_is_shown() {
     let parameters = setup.parameters().await;
     assert_eq!(parameters["scope"], "openid email staff");
     setup.serve("/token", json!({ "error": "invalid_client", "error_description": "wrong\u{202e}secret" }));
-    let answer = setup.finish(&parameters["state"]).await;
-    assert!(answer.code() == REFUSED && answer.text().contains("invalid_client: wrong secret"), "{}", answer.text());
+    let response = setup.finish(&parameters["state"]).await;
+    assert!(
+        response.code() == REFUSED && response.text().contains("invalid_client: wrong secret"),
+        "{}",
+        response.text()
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -236,6 +241,6 @@ async fn the_issuer_and_its_endpoints_need_tls_or_loopback() {
     }
     // The URL reaches the mock provider, but its real host comes after the `@`.
     let setup = Setup::with_issuer(|issuer| issuer.replace("http://", "http://localhost:80@")).await;
-    let answer = setup.begin().await;
-    assert!(answer.code() == REFUSED && answer.text().contains("login.openid_issuer"), "{}", answer.text());
+    let response = setup.begin().await;
+    assert!(response.code() == REFUSED && response.text().contains("login.openid_issuer"), "{}", response.text());
 }

@@ -9,11 +9,11 @@ const ENGLISH: &str = include_str!("../../docs/operate.en.md");
 const CHINESE: &str = include_str!("../../docs/operate.zh.md");
 
 /// Collects the fields of a table as dotted paths.
-fn fields(table: &toml::Table, above: &str, found: &mut BTreeSet<String>) {
+fn fields(table: &toml::Table, prefix: &str, found: &mut BTreeSet<String>) {
     for (name, value) in table {
-        let path = format!("{above}{name}");
+        let path = format!("{prefix}{name}");
         match value {
-            toml::Value::Table(below) => fields(below, &format!("{path}."), found),
+            toml::Value::Table(nested) => fields(nested, &format!("{path}."), found),
             _ => {
                 found.insert(path);
             }

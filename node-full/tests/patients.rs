@@ -3,7 +3,7 @@
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use crate::http_alone::{Alone, Answer};
+use crate::test_node::{TestNode, TestResponse};
 use axum::http::StatusCode;
 use medproof_core::{anchor::Anchor, disclosure::Disclosure, encoding::Message, plain::Client};
 use medproof_node::{
@@ -18,62 +18,62 @@ use std::{fs, path::Path};
 const CANARY: &str = "Canarysson";
 
 pub(crate) struct Ward {
-    pub(crate) alone: Alone,
+    pub(crate) server: TestNode,
     pub(crate) nurse: String,
     records: String,
 }
 
 impl Ward {
     pub(crate) async fn new() -> Self {
-        Self::of(Alone::new(&Quotas::default()).await)
+        Self::from_node(TestNode::new(&Quotas::default()).await)
     }
 
-    fn of(alone: Alone) -> Self {
-        let nurse = alone.token(&[Staff::Nurse], Purpose::Treat);
-        let records = alone.token(&[Staff::Records], Purpose::Hoperat);
-        Self { alone, nurse, records }
+    fn from_node(server: TestNode) -> Self {
+        let nurse = server.token(&[Staff::Nurse], Purpose::Treat);
+        let records = server.token(&[Staff::Records], Purpose::Hoperat);
+        Self { server, nurse, records }
     }
 
     pub(crate) async fn restarted(self) -> Self {
-        Self::of(self.alone.restarted().await)
+        Self::from_node(self.server.restarted().await)
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Answer {
-        self.alone.call("GET", path, Some(&self.nurse), "").await
+    pub(crate) async fn get(&self, path: &str) -> TestResponse {
+        self.server.call("GET", path, Some(&self.nurse), "").await
     }
 
-    pub(crate) async fn post(&self, path: &str, body: &Value) -> Answer {
-        self.alone.call("POST", path, Some(&self.nurse), &body.to_string()).await
+    pub(crate) async fn post(&self, path: &str, body: &Value) -> TestResponse {
+        self.server.call("POST", path, Some(&self.nurse), &body.to_string()).await
     }
 
-    async fn put(&self, path: &str, version: &str, body: &Value) -> Answer {
+    async fn put(&self, path: &str, version: &str, body: &Value) -> TestResponse {
         let mut body = body.clone();
         body["id"] = path.rsplit('/').next().into();
         let headers = [("authorization", self.nurse.as_str()), ("if-match", version)];
-        self.alone.call_with("PUT", path, &headers, &body.to_string()).await
+        self.server.call_with("PUT", path, &headers, &body.to_string()).await
     }
 
     /// Creates a resource and returns its ID.
-    pub(crate) async fn enter(&self, kind: &str, resource: &Value) -> String {
-        let answer = self.post(&format!("/fhir/{kind}"), resource).await;
-        assert_eq!((answer.status, answer.text().as_str()), (StatusCode::CREATED, ""));
-        let place = answer.headers["location"].to_str().expect("a place").to_owned();
-        place.split('/').nth(3).expect("a name").to_owned()
+    pub(crate) async fn create(&self, kind: &str, resource: &Value) -> String {
+        let response = self.post(&format!("/fhir/{kind}"), resource).await;
+        assert_eq!((response.status, response.text().as_str()), (StatusCode::CREATED, ""));
+        let location = response.headers["location"].to_str().expect("a place").to_owned();
+        location.split('/').nth(3).expect("a name").to_owned()
     }
 
-    pub(crate) async fn search(&self, form: &str) -> Answer {
+    pub(crate) async fn search(&self, form: &str) -> TestResponse {
         let headers = [("authorization", self.nurse.as_str()), ("content-type", "application/x-www-form-urlencoded")];
-        self.alone.call_bytes("POST", "/fhir/Patient/_search", &headers, form.into()).await
+        self.server.call_bytes("POST", "/fhir/Patient/_search", &headers, form.into()).await
     }
 
-    async fn erase(&self, patient: &str) -> Answer {
-        self.alone.call("POST", &format!("/fhir/Patient/{patient}/$erase"), Some(&self.records), "").await
+    async fn erase(&self, patient: &str) -> TestResponse {
+        self.server.call("POST", &format!("/fhir/Patient/{patient}/$erase"), Some(&self.records), "").await
     }
 
     pub(crate) async fn total(&self, path: &str) -> u64 {
-        let answer = self.get(path).await;
-        assert_eq!(answer.status, StatusCode::OK, "{}", answer.text());
-        answer.json()["total"].as_u64().expect("a number")
+        let response = self.get(path).await;
+        assert_eq!(response.status, StatusCode::OK, "{}", response.text());
+        response.json()["total"].as_u64().expect("a number")
     }
 }
 
@@ -101,25 +101,25 @@ pub(crate) fn link(bundle: &Value, relation: &str) -> Option<String> {
 }
 
 /// Returns true if any file under `folder` contains `bytes`.
-fn holds(folder: &Path, bytes: &[u8]) -> bool {
+fn any_file_contains(folder: &Path, bytes: &[u8]) -> bool {
     let entries = fs::read_dir(folder).expect("read").map(|entry| entry.expect("an entry").path());
     let mut paths: Vec<_> = entries.collect();
     paths.retain(|path| path.is_dir() || path.is_file());
     paths.iter().any(|path| {
         if path.is_dir() {
-            return holds(path, bytes);
+            return any_file_contains(path, bytes);
         }
         fs::read(path).expect("read").windows(bytes.len()).any(|window| window == bytes)
     })
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_patient_is_entered_found_and_changed_and_nothing_is_lost() {
+async fn patient_is_created_searched_and_updated_with_history() {
     let ward = Ward::new().await;
-    let ada = ward.enter("Patient", &patient("Lovelace", "7")).await;
+    let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let zhang = r#"{"name":[{"family":"张","given":["伟"]}],"resourceType":"Patient",
         "extension":[{"url":"urn:weight","valueDecimal":1.10}]}"#;
-    let entered = ward.alone.call("POST", "/fhir/Patient", Some(&ward.nurse), zhang).await;
+    let entered = ward.server.call("POST", "/fhir/Patient", Some(&ward.nurse), zhang).await;
     let zhang = entered.headers["location"].to_str().expect("a place").split('/').nth(3).expect("a name").to_owned();
     for (query, expected) in [
         ("name=love", &ada),
@@ -155,8 +155,8 @@ async fn a_patient_is_entered_found_and_changed_and_nothing_is_lost() {
     let others = ward.put(&format!("/fhir/Patient/{zhang}"), "W/\"1\"", &married).await;
     assert_eq!(others.code(), "record.identifier");
     let headers = [("authorization", ward.nurse.as_str()), ("if-match", "W/\"2\"")];
-    let astray = ward.alone.call_with("PUT", &path, &headers, &married.to_string()).await;
-    assert_eq!(astray.code(), "record.element", "a document without its name may be another's");
+    let without_id = ward.server.call_with("PUT", &path, &headers, &married.to_string()).await;
+    assert_eq!(without_id.code(), "record.element", "a document without its name may be another's");
     let newest = ward.get(&path).await;
     assert_eq!(newest.json()["name"][0]["family"], "King");
     assert_eq!(newest.headers["etag"], "W/\"2\"");
@@ -171,22 +171,22 @@ async fn a_patient_is_entered_found_and_changed_and_nothing_is_lost() {
     assert_eq!((twice.status.as_u16(), twice.code().as_str()), (409, "record.identifier"));
 
     // All patients survive a restart.
-    let ward = Ward::of(ward.alone.restarted().await);
+    let ward = Ward::from_node(ward.server.restarted().await);
     assert_eq!((ward.total("/fhir/Patient?name=king").await, ward.total("/fhir/Patient?name=zw").await), (1, 1));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_had_a_patients_data_is_written_down() {
+async fn access_to_patient_data_is_audited() {
     let ward = Ward::new().await;
-    let ada = ward.enter("Patient", &patient("Lovelace", "7")).await;
-    let record = ward.enter("MedicationDispense", &dispense(&ada)).await;
+    let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
+    let record = ward.create("MedicationDispense", &dispense(&ada)).await;
     ward.get(&format!("/fhir/MedicationDispense/{record}")).await;
     assert_eq!(ward.total(&format!("/fhir/MedicationDispense?patient={ada}")).await, 1);
     ward.total("/fhir/Patient?name=love").await;
     let path = format!("/fhir/AuditEvent?patient={ada}");
     assert_eq!(ward.get(&path).await.status, StatusCode::FORBIDDEN, "a nurse treats, and audits nobody");
-    let events = ward.alone.call("GET", &path, Some(&ward.records), "").await.json();
-    let deeds: Vec<(&str, &str)> = events["entry"]
+    let events = ward.server.call("GET", &path, Some(&ward.records), "").await.json();
+    let accesses: Vec<(&str, &str)> = events["entry"]
         .as_array()
         .expect("entries")
         .iter()
@@ -196,8 +196,8 @@ async fn who_had_a_patients_data_is_written_down() {
                 (&event["agent"][0]["who"]["identifier"]["value"], &event["purposeOfEvent"][0]["coding"][0]["code"]),
                 (&"tester".into(), &"TREAT".into())
             );
-            let what = event["entity"][0]["what"]["reference"].as_str().expect("a reference");
-            (event["action"].as_str().expect("a word"), what.split('/').next().expect("a kind"))
+            let subject = event["entity"][0]["what"]["reference"].as_str().expect("a reference");
+            (event["action"].as_str().expect("a word"), subject.split('/').next().expect("a kind"))
         })
         .collect();
     let expected = [
@@ -207,46 +207,48 @@ async fn who_had_a_patients_data_is_written_down() {
         ("C", "MedicationDispense"),
         ("C", "Patient"),
     ];
-    let mut sorted = (deeds.clone(), expected.to_vec());
+    let mut sorted = (accesses.clone(), expected.to_vec());
     sorted.0.sort_unstable();
     sorted.1.sort_unstable();
     assert_eq!(sorted.0, sorted.1);
 
     // Emergency access is granted and raises an alert for later review.
-    let emergency = ward.alone.token(&[Staff::Nurse], Purpose::Etreat);
+    let emergency = ward.server.token(&[Staff::Nurse], Purpose::Etreat);
     for _ in 0..2 {
-        let found = ward.alone.call("GET", "/fhir/Patient?name=love", Some(&emergency), "").await;
+        let found = ward.server.call("GET", "/fhir/Patient?name=love", Some(&emergency), "").await;
         assert_eq!(found.json()["total"], 1);
     }
-    let alerts = ward.alone.call("GET", "/v1/alerts?cause=emergency", Some(&ward.records), "").await.json();
+    let alerts = ward.server.call("GET", "/v1/alerts?cause=emergency", Some(&ward.records), "").await.json();
     let alerts = alerts["alerts"].as_array().expect("alerts");
     assert_eq!((alerts.len(), &alerts[0]["details"]["patient"]), (1, &json!(ada)));
     // The person who used emergency access cannot resolve that alert.
     let settle = format!("/v1/alerts/{}", alerts[0]["id"].as_str().expect("a name"));
-    let same = ward.alone.token(&[Staff::Pharmacist], Purpose::Treat);
-    let settled = ward.alone.call("POST", &settle, Some(&same), r#"{ "outcome": "procedural" }"#).await;
+    let same = ward.server.token(&[Staff::Pharmacist], Purpose::Treat);
+    let settled = ward.server.call("POST", &settle, Some(&same), r#"{ "outcome": "procedural" }"#).await;
     assert_eq!(settled.code(), "access.own-emergency");
 
     // Access is denied to another member, without a token, and to staff without a suitable role.
-    let machine = ward.alone.token_of(medproof_core::identity::MemberId(9), &[Staff::Machine], Purpose::Treat);
-    assert!(ward.alone.call("GET", &format!("/fhir/Patient/{ada}"), Some(&machine), "").await.status.is_client_error());
+    let machine = ward.server.token_of(medproof_core::identity::MemberId(9), &[Staff::Machine], Purpose::Treat);
+    assert!(
+        ward.server.call("GET", &format!("/fhir/Patient/{ada}"), Some(&machine), "").await.status.is_client_error()
+    );
     assert_eq!(
-        ward.alone.call("GET", &format!("/fhir/Patient/{ada}"), None, "").await.status,
+        ward.server.call("GET", &format!("/fhir/Patient/{ada}"), None, "").await.status,
         StatusCode::UNAUTHORIZED
     );
-    let goods_in = ward.alone.token(&[Staff::GoodsIn], Purpose::Hoperat);
+    let goods_in = ward.server.token(&[Staff::GoodsIn], Purpose::Hoperat);
     assert_eq!(
-        ward.alone.call("GET", &format!("/fhir/Patient/{ada}"), Some(&goods_in), "").await.status,
+        ward.server.call("GET", &format!("/fhir/Patient/{ada}"), Some(&goods_in), "").await.status,
         StatusCode::FORBIDDEN
     );
 }
 
 /// The commitment window is 15 minutes. The test commits at the due time, as the background task does.
 #[tokio::test(flavor = "multi_thread")]
-async fn chosen_fields_are_checked_against_the_ledger_and_nothing_else_is_there() {
+async fn disclosed_fields_verify_against_the_ledger_and_nothing_else_leaks() {
     let ward = Ward::new().await;
-    let ada = ward.enter("Patient", &patient(CANARY, "7")).await;
-    let record = ward.enter("MedicationDispense", &dispense(&ada)).await;
+    let ada = ward.create("Patient", &patient(CANARY, "7")).await;
+    let record = ward.create("MedicationDispense", &dispense(&ada)).await;
     let shown = ward
         .get(&format!("/fhir/MedicationDispense/{record}/$disclose?fields=status,medicationCodeableConcept.text"))
         .await;
@@ -256,40 +258,40 @@ async fn chosen_fields_are_checked_against_the_ledger_and_nothing_else_is_there(
     let nothing = ward.get(&format!("/fhir/Patient/{ada}/$disclose?fields=name")).await;
     assert_eq!((nothing.status.as_u16(), nothing.code().as_str()), (404, "record.not-committed"));
 
-    let anchor: Anchor = ward.alone.node.anchor().clone();
+    let anchor: Anchor = ward.server.node.anchor().clone();
     let verify = async || {
         let path = format!("/v1/proofs?have=0&record={}", to_hex(disclosure.record_id()));
-        let proof = ward.alone.call("GET", &path, None, "").await;
+        let proof = ward.server.call("GET", &path, None, "").await;
         assert_eq!(proof.status, StatusCode::OK, "{}", proof.text());
         let mut client = Client::new(&anchor.to_bytes()).expect("a client");
-        client.verify_record(&shown.body, &proof.body, ward.alone.now_ms()).expect("a proof")
+        client.verify_record(&shown.body, &proof.body, ward.server.now_ms()).expect("a proof")
     };
     assert_eq!(verify().await, None, "it waits for its moment");
-    let later = medproof_core::header::UnixMillis(ward.alone.now_ms() + 15 * 60_000);
-    assert!(ward.alone.app.commit_records(later).await.is_ok());
+    let later = medproof_core::header::UnixMillis(ward.server.now_ms() + 15 * 60_000);
+    assert!(ward.server.app.commit_records(later).await.is_ok());
     assert_eq!(verify().await, Some(true));
-    assert_eq!(ward.alone.app.records.due(later, None).expect("read"), []);
+    assert_eq!(ward.server.app.records.due(later, None).expect("read"), []);
 
     // Neither the public ledger nor any file on disk identifies the patient.
-    let events: Vec<u8> = (0..ward.alone.node.view().log_size().0)
-        .filter_map(|index| ward.alone.node.view().event(medproof_core::log::LeafIndex(index)).expect("read"))
+    let events: Vec<u8> = (0..ward.server.node.view().log_size().0)
+        .filter_map(|index| ward.server.node.view().event(medproof_core::log::LeafIndex(index)).expect("read"))
         .flat_map(|placed| placed.event)
         .collect();
     for word in [CANARY.as_bytes(), ada.as_bytes(), record.as_bytes(), b"urn:ward"] {
         assert!(!events.windows(word.len()).any(|window| window == word));
-        assert!(!holds(ward.alone.node.folder().path(), word));
+        assert!(!any_file_contains(ward.server.node.folder().path(), word));
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_erased_is_gone_and_its_key_with_it() {
+async fn erasure_removes_the_patient_and_the_old_key() {
     let ward = Ward::new().await;
     let (ada, eve) = (
-        ward.enter("Patient", &patient("Lovelace", "7")).await,
-        ward.enter("Patient", &patient("Moneypenny", "8")).await,
+        ward.create("Patient", &patient("Lovelace", "7")).await,
+        ward.create("Patient", &patient("Moneypenny", "8")).await,
     );
     let record = ward
-        .enter(
+        .create(
             "Immunization",
             &json!({
                 "resourceType": "Immunization", "status": "completed", "vaccineCode": { "text": "MMR" },
@@ -299,7 +301,7 @@ async fn what_is_erased_is_gone_and_its_key_with_it() {
         .await;
     let refused = ward.erase(&ada).await;
     assert_eq!((refused.status.as_u16(), refused.code().as_str()), (409, "record.retention"));
-    let keys = ward.alone.node.folder().keys();
+    let keys = ward.server.node.folder().keys();
     let old = fs::read(keys.join("records-1.key")).expect("the first epoch's");
 
     // Eve was registered by mistake and has no record under retention.
@@ -307,48 +309,48 @@ async fn what_is_erased_is_gone_and_its_key_with_it() {
     assert_eq!(ward.get(&format!("/fhir/Patient/{eve}")).await.status, StatusCode::NOT_FOUND);
     assert_eq!(ward.total("/fhir/Patient?name=money").await, 0);
     assert!(!keys.join("records-1.key").exists() && keys.join("records-2.key").exists());
-    assert!(!holds(ward.alone.node.folder().path(), old.trim_ascii()));
+    assert!(!any_file_contains(ward.server.node.folder().path(), old.trim_ascii()));
     // Other patients are unaffected, also after a restart.
-    let ward = Ward::of(ward.alone.restarted().await);
+    let ward = Ward::from_node(ward.server.restarted().await);
     assert_eq!(ward.total("/fhir/Patient?identifier=urn:ward%7C7").await, 1);
     assert_eq!(ward.get(&format!("/fhir/Immunization/{record}")).await.json()["vaccineCode"]["text"], "MMR");
-    assert_eq!(ward.enter("Patient", &patient("Moneypenny", "8")).await.len(), 32);
+    assert_eq!(ward.create("Patient", &patient("Moneypenny", "8")).await.len(), 32);
 
     // If the key file is missing, the node neither reports "no such patient" nor generates a new key.
     fs::rename(keys.join("records-2.key"), keys.join("away")).expect("moved");
-    let ward = Ward::of(ward.alone.restarted().await);
+    let ward = Ward::from_node(ward.server.restarted().await);
     let sealed = ward.get("/fhir/Patient?name=love").await;
     assert_eq!((sealed.status.as_u16(), sealed.code().as_str()), (503, "record.sealed"));
     assert_eq!(ward.post("/fhir/Patient", &patient("New", "9")).await.code(), "record.sealed");
-    assert_eq!(ward.alone.call("GET", "/health/ready", None, "").await.status, StatusCode::OK, "packs go on");
+    assert_eq!(ward.server.call("GET", "/health/ready", None, "").await.status, StatusCode::OK, "packs go on");
     fs::rename(keys.join("away"), keys.join("records-2.key")).expect("moved");
-    let ward = Ward::of(ward.alone.restarted().await);
+    let ward = Ward::from_node(ward.server.restarted().await);
     assert_eq!(ward.total("/fhir/Patient?name=love").await, 1);
 }
 
 /// A patient logs in with an invitation code from the counter and cannot see other patients.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_patient_sees_the_own_records_alone() {
+async fn patient_sees_only_own_records() {
     let ward = Ward::new().await;
-    let ada = ward.enter("Patient", &patient("Lovelace", "7")).await;
-    let eve = ward.enter("Patient", &patient("Lovelock", "8")).await;
-    let record = ward.enter("MedicationDispense", &dispense(&ada)).await;
-    let others = ward.enter("MedicationDispense", &dispense(&eve)).await;
+    let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
+    let eve = ward.create("Patient", &patient("Lovelock", "8")).await;
+    let record = ward.create("MedicationDispense", &dispense(&ada)).await;
+    let others = ward.create("MedicationDispense", &dispense(&eve)).await;
     let invitation = ward.post(&format!("/fhir/Patient/{ada}/$invite"), &json!({})).await.json();
     let code = invitation["code"].as_str().expect("a code");
     let json = [("content-type", "application/json")];
-    let come = async |code: &str| {
-        ward.alone.call_with("POST", "/v1/my/token", &json, &json!({ "code": code }).to_string()).await
+    let redeem = async |code: &str| {
+        ward.server.call_with("POST", "/v1/my/token", &json, &json!({ "code": code }).to_string()).await
     };
-    assert_eq!(come("000000000000").await.code(), "record.invitation");
+    assert_eq!(redeem("000000000000").await.code(), "record.invitation");
     // The code may be typed with spaces and in upper case.
-    let let_in = come(&format!("{} {}", &code[..4], code[4..].to_uppercase())).await.json();
-    assert_eq!(let_in["patient"], json!(ada));
-    let again = come(code).await;
+    let session = redeem(&format!("{} {}", &code[..4], code[4..].to_uppercase())).await.json();
+    assert_eq!(session["patient"], json!(ada));
+    let again = redeem(code).await;
     assert_eq!((again.status.as_u16(), again.code().as_str()), (403, "record.invitation"), "once");
 
-    let token = format!("Bearer {}", let_in["token"].as_str().expect("a token"));
-    let get = async |path: &str| ward.alone.call("GET", path, Some(&token), "").await;
+    let token = format!("Bearer {}", session["token"].as_str().expect("a token"));
+    let get = async |path: &str| ward.server.call("GET", path, Some(&token), "").await;
     assert_eq!(get(&format!("/fhir/Patient/{ada}")).await.json()["name"][0]["family"], "Lovelace");
     assert_eq!(get(&format!("/fhir/MedicationDispense?patient={ada}")).await.json()["total"], 1);
     assert_eq!(get(&format!("/fhir/MedicationDispense/{record}/$disclose?fields=status")).await.status, StatusCode::OK);
@@ -364,7 +366,7 @@ async fn a_patient_sees_the_own_records_alone() {
     ] {
         assert_eq!(get(&path).await.status, StatusCode::NOT_FOUND, "{path}");
     }
-    let written = ward.alone.call("POST", "/fhir/Patient", Some(&token), &patient("Mine", "9").to_string()).await;
+    let written = ward.server.call("POST", "/fhir/Patient", Some(&token), &patient("Mine", "9").to_string()).await;
     assert_eq!(written.status, StatusCode::FORBIDDEN);
     for path in ["/v1/stock", "/fhir/MedicationDispense?medication.lot-number=L1"] {
         assert_eq!(get(path).await.status, StatusCode::FORBIDDEN, "{path}");
@@ -373,9 +375,9 @@ async fn a_patient_sees_the_own_records_alone() {
 
 /// After a recall, staff can find the patients who received packs of the lot.
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_was_given_a_lot_is_found() {
+async fn finds_dispensings_by_lot() {
     let ward = Ward::new().await;
-    let ada = ward.enter("Patient", &patient("Lovelace", "7")).await;
+    let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let given = |lot: &str, code: &str| {
         let mut record = dispense(&ada);
         record["contained"] = json!([{ "resourceType": "Medication", "id": "pack", "batch": { "lotNumber": lot },
@@ -384,10 +386,10 @@ async fn whoever_was_given_a_lot_is_found() {
     };
     let mut expected = Vec::new();
     for _ in 0..3 {
-        expected.push(ward.enter("MedicationDispense", &given("L1", "09504000059101")).await);
+        expected.push(ward.create("MedicationDispense", &given("L1", "09504000059101")).await);
     }
-    ward.enter("MedicationDispense", &given("L2", "09504000059101")).await;
-    ward.enter("MedicationDispense", &given("L1", "09504000059118")).await;
+    ward.create("MedicationDispense", &given("L2", "09504000059101")).await;
+    ward.create("MedicationDispense", &given("L1", "09504000059118")).await;
     let mut found = Vec::new();
     let mut path =
         "/fhir/MedicationDispense?medication.lot-number=L1&medication.code=09504000059101&_count=2".to_owned();
@@ -420,11 +422,11 @@ async fn whoever_was_given_a_lot_is_found() {
 
 /// Some systems create a separate `Medication` resource and reference it from the record.
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_was_given_a_medicine_that_is_entered_by_itself_is_found_by_its_lot() {
+async fn finds_dispensings_by_lot_of_referenced_medication() {
     let ward = Ward::new().await;
-    let ada = ward.enter("Patient", &patient("Lovelace", "7")).await;
+    let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let medicine = |lot: &str| json!({ "resourceType": "Medication", "code": { "text": "Amoxicillin" }, "batch": { "lotNumber": lot } });
-    let entered = ward.enter("Medication", &medicine("L1")).await;
+    let entered = ward.create("Medication", &medicine("L1")).await;
     let mut record = dispense(&ada);
     record.as_object_mut().expect("an object").remove("medicationCodeableConcept");
     record["medicationReference"] = json!({ "reference": "Medication/med-1" });
@@ -432,7 +434,7 @@ async fn whoever_was_given_a_medicine_that_is_entered_by_itself_is_found_by_its_
     assert_eq!((refused.status.as_u16(), refused.code().as_str()), (400, "record.element"));
     assert!(refused.text().contains("medicationReference.reference (Medication/ID)"), "{}", refused.text());
     record["medicationReference"] = json!({ "reference": format!("Medication/{entered}") });
-    let given = ward.enter("MedicationDispense", &record).await;
+    let given = ward.create("MedicationDispense", &record).await;
     let found = async |lot: &str| {
         let bundle = ward.get(&format!("/fhir/MedicationDispense?medication.lot-number={lot}")).await.json();
         bundle["entry"][0]["resource"]["id"].clone()
@@ -443,21 +445,21 @@ async fn whoever_was_given_a_medicine_that_is_entered_by_itself_is_found_by_its_
         ward.put(&format!("/fhir/Medication/{entered}"), "W/\"1\"", &medicine("L2")).await.status,
         StatusCode::OK
     );
-    let ward = Ward::of(ward.alone.restarted().await);
+    let ward = Ward::from_node(ward.server.restarted().await);
     let bundle = ward.get("/fhir/MedicationDispense?medication.lot-number=l2").await.json();
     assert_eq!(bundle["entry"][0]["resource"]["id"], json!(given));
     assert_eq!(ward.get("/fhir/MedicationDispense?medication.lot-number=L1").await.json()["entry"], Value::Null);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_same_call_again_enters_nobody_twice_and_leaves_no_trace_of_the_patient() {
+async fn creating_a_patient_is_idempotent() {
     let ward = Ward::new().await;
     let headers = [("authorization", ward.nurse.as_str()), ("idempotency-key", "k-1")];
     let nameless = json!({ "resourceType": "Patient", "name": [{ "text": "Unknown, from the accident" }] }).to_string();
-    let first = ward.alone.call_with("POST", "/fhir/Patient", &headers, &nameless).await;
-    let again = ward.alone.call_with("POST", "/fhir/Patient", &headers, &nameless).await;
+    let first = ward.server.call_with("POST", "/fhir/Patient", &headers, &nameless).await;
+    let again = ward.server.call_with("POST", "/fhir/Patient", &headers, &nameless).await;
     assert_eq!((first.status, &first.headers["location"]), (again.status, &again.headers["location"]));
     assert_eq!(ward.total("/fhir/Patient?name=unknown").await, 1);
-    let metadata = ward.alone.call("GET", "/fhir/metadata", None, "").await.json();
+    let metadata = ward.server.call("GET", "/fhir/metadata", None, "").await.json();
     assert_eq!((&metadata["resourceType"], &metadata["fhirVersion"]), (&"CapabilityStatement".into(), &"4.0.1".into()));
 }

@@ -2,8 +2,8 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::http_alone::{Alone, ME};
-use medproof_consensus::{Block, Chain, Judgement, NodeName, Origin, Round};
+use crate::test_node::{ME, TestNode};
+use medproof_consensus::{Block, BlockValidity, Chain, NodeName, Origin, Round};
 use medproof_core::{encoding::Message, event::Event, hash::Digest, header::UnixMillis, keys::KeyNumber};
 use medproof_node::ledger::{
     author::Intent,
@@ -17,7 +17,7 @@ use medproof_node::ledger::{
     keyring::{self, MemberKey},
     node::{self, Node},
 };
-use medproof_node::service::{approval::Request, sent::Sent};
+use medproof_node::service::{approval::Request, in_flight::InFlightEvents};
 use medproof_rules::{
     RULES_VERSION,
     body::{Act, AuditAnchor, Body, RulesVersion, TradeId, TradeStep},
@@ -25,10 +25,10 @@ use medproof_rules::{
 use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_block_that_others_would_refuse_as_too_old_is_made_anew() {
-    let mut alone = Alone::made_before(1).await;
-    alone.stop_consensus().await;
-    let (ledger, clock) = (alone.node.ledger(), alone.node.clock());
+async fn stale_proposal_is_rebuilt() {
+    let mut server = TestNode::created_hours_ago(1).await;
+    server.stop_consensus().await;
+    let (ledger, clock) = (server.node.ledger(), server.node.clock());
     let height = ledger.next().await.expect("a height").height;
     let start = clock.now();
     let mut proposed = Vec::new();
@@ -45,14 +45,14 @@ async fn a_block_that_others_would_refuse_as_too_old_is_made_anew() {
 
 /// After a fast clock is corrected, blocks continue with strictly increasing times.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_clock_that_is_set_back_stops_no_chain() {
-    let alone = Alone::made_before(48).await;
-    let (node, start) = (&alone.node, alone.node.clock().now());
+async fn chain_continues_after_clock_is_set_back() {
+    let server = TestNode::created_hours_ago(48).await;
+    let (node, start) = (&server.node, server.node.clock().now());
     let mut times = Vec::new();
     for (first, hour) in [(1, 0), (2, 24), (3, 1)] {
         node.clock().set(UnixMillis(start.0 + hour * 3_600_000));
         let anchor = Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) });
-        let sent = tokio::time::timeout(Duration::from_secs(120), node.deed(ME, Role::Hospital, anchor)).await;
+        let sent = tokio::time::timeout(Duration::from_secs(120), node.submit_act(ME, Role::Hospital, anchor)).await;
         times.push(sent.expect("in time").expect("accepted").time);
     }
     assert!(times.is_sorted_by(|earlier, later| earlier < later), "{times:?}");
@@ -60,8 +60,8 @@ async fn a_clock_that_is_set_back_stops_no_chain() {
 
 /// Creates a node on a chain with two validators, neither of which is running.
 fn one_of_two() -> (Node, tempfile::TempDir) {
-    let place = tempfile::tempdir().expect("a folder");
-    let folder = Folder::new(place.path().join("data"));
+    let temp_dir = tempfile::tempdir().expect("a folder");
+    let folder = Folder::new(temp_dir.path().join("data"));
     // An injected clock cannot advance past the present.
     let now = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1);
     let (member, first) = node::founding_keys(&folder, ME).expect("keys");
@@ -72,13 +72,13 @@ fn one_of_two() -> (Node, tempfile::TempDir) {
     node::init_with(&folder, file).expect("made");
     let config = Config::load(&folder).expect("read");
     let clock = Clock::injected(UnixMillis(now.as_millisecond().try_into().expect("after 1970")));
-    (Node::open(folder, config, clock).expect("opened"), place)
+    (Node::open(folder, config, clock).expect("opened"), temp_dir)
 }
 
 /// Validators that are too slow for a block agree on a smaller one, and eventually on an empty one.
 #[tokio::test(flavor = "multi_thread")]
 async fn blocks_become_smaller_from_round_to_round() {
-    let (node, _place) = one_of_two();
+    let (node, _temp_dir) = one_of_two();
     let (ledger, clock) = (node.ledger(), node.clock());
     let height = ledger.next().await.expect("a height").height;
     let anchor =
@@ -99,64 +99,64 @@ async fn blocks_become_smaller_from_round_to_round() {
 
 /// Peers can gossip anything. The pool accepts only events that a member signed and that are not on the ledger yet.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_no_member_signed_takes_no_room() {
-    let mut alone = Alone::stocked(1).await;
+async fn pool_ignores_forged_and_committed_events() {
+    let mut server = TestNode::stocked(1).await;
     let anchor =
         |first| Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
-    let sign = |first| alone.node.sign(ME, Role::Hospital, &anchor(first)).expect("signed");
+    let sign = |first| server.node.sign(ME, Role::Hospital, &anchor(first)).expect("signed");
     let (known, fresh) = (sign(1), sign(2));
-    alone.node.submit(known.clone()).await.expect("accepted");
-    alone.stop_consensus().await;
+    server.node.submit(known.clone()).await.expect("accepted");
+    server.stop_consensus().await;
     let mut forged = fresh.to_bytes();
     *forged.last_mut().expect("a signature") ^= 1;
     let forged = Event::from_bytes(&forged).expect("well-formed");
-    let ledger = alone.node.ledger();
-    let spread = async |event: &Event| {
+    let ledger = server.node.ledger();
+    let gossip = async |event: &Event| {
         ledger.gossiped(NodeName([0; 32]), join(std::slice::from_ref(event)).into()).await;
         ledger.pool().len()
     };
-    assert_eq!((spread(&forged).await, spread(&known).await), (0, 0));
-    assert_eq!((spread(&fresh).await, spread(&fresh).await), (1, 1));
+    assert_eq!((gossip(&forged).await, gossip(&known).await), (0, 0));
+    assert_eq!((gossip(&fresh).await, gossip(&fresh).await), (1, 1));
 }
 
 /// A node requires an upgrade only if the validators approved the new rules. A peer cannot halt it just by claiming
 /// them.
 #[tokio::test(flavor = "multi_thread")]
-async fn rules_that_this_program_does_not_know_ask_for_an_upgrade() {
-    let mut alone = Alone::made_before(1).await;
-    alone.stop_consensus().await;
-    let (node, ledger, view) = (&alone.node, alone.node.ledger(), alone.node.view());
+async fn only_approved_newer_rules_require_an_upgrade() {
+    let mut server = TestNode::created_hours_ago(1).await;
+    server.stop_consensus().await;
+    let (node, ledger, view) = (&server.node, server.node.ledger(), server.node.view());
     let (height, now) = (ledger.next().await.unwrap().height, node.clock().now());
-    let judged = async |version, is_approved| {
+    let check_block = async |version, is_approved| {
         let mut body = Body::new(Digest::ZERO, Act::RulesVersion(RulesVersion { version, approval: None }));
         let intent = Intent { member: ME, role: Role::Regulator, kind: body.kind() };
         let at = node.author().next_to_approve(ME, &|path| Index::new(&view).leaf(path)).unwrap();
         let chain_id = node.genesis().chain_id();
         let mut request = Request::new(&chain_id, intent, at, now, &body, &signing_set(&view).unwrap());
         if is_approved {
-            let asked = request.read(&chain_id).unwrap();
-            request.sign(&asked, &node::validator_key(node.folder()).unwrap().key, now).unwrap();
-            body = request.approved(&asked).unwrap();
+            let proposal = request.read(&chain_id).unwrap();
+            request.sign(&proposal, &node::validator_key(node.folder()).unwrap().key, now).unwrap();
+            body = request.approved(&proposal).unwrap();
         }
         let event = node.author().sign_at(at, request.not_after(), intent, body.to_bytes()).unwrap();
         let mut fields = ledger.propose(height, Round(0)).await.unwrap().header.fields().unwrap();
         fields.rules_version = RULES_VERSION + 1;
         let block = Block { header: (&fields).into(), body: join(&[event]).into() };
-        ledger.check(&block, Origin::Synced).await.map_err(|fault| fault.to_string())
+        ledger.check(&block, Origin::Synced).await.map_err(|error| error.to_string())
     };
-    assert_eq!(judged(RULES_VERSION + 1, false).await, Ok(Judgement::Invalid));
-    assert_eq!(judged(RULES_VERSION, true).await, Ok(Judgement::Invalid));
-    assert!(judged(RULES_VERSION + 1, true).await.unwrap_err().starts_with("node.rules-newer"));
+    assert_eq!(check_block(RULES_VERSION + 1, false).await, Ok(BlockValidity::Invalid));
+    assert_eq!(check_block(RULES_VERSION, true).await, Ok(BlockValidity::Invalid));
+    assert!(check_block(RULES_VERSION + 1, true).await.unwrap_err().starts_with("node.rules-newer"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_call_that_is_merely_slow_is_not_told_that_there_is_no_quorum() {
-    let alone = Alone::made_before(1).await;
+async fn slow_request_is_not_reported_as_lost_quorum() {
+    let server = TestNode::created_hours_ago(1).await;
     for first in 1..100 {
         let body = Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
         // A block may be committed even before this zero timeout fires.
-        let sent = Sent::default().send(&alone.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
-        if let Some(code) = sent.err().map(|fault| fault.code().as_str()).filter(|code| *code != "node.busy") {
+        let sent = InFlightEvents::default().send(&server.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
+        if let Some(code) = sent.err().map(|error| error.code().as_str()).filter(|code| *code != "node.busy") {
             return assert_eq!(code, "node.slow");
         }
     }
@@ -166,7 +166,7 @@ async fn a_call_that_is_merely_slow_is_not_told_that_there_is_no_quorum() {
 /// A restarted node signs the same request again, with a different counter and trade ID.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_order_that_was_signed_twice_counts_once() {
-    let alone = Alone::region(&Default::default()).await;
+    let server = TestNode::region(&Default::default()).await;
     let sent = |trade| {
         let step = TradeStep {
             trade: TradeId([trade; 32]),
@@ -174,9 +174,9 @@ async fn an_order_that_was_signed_twice_counts_once() {
             counterparty: medproof_core::identity::MemberId(14),
         };
         let body = Body::new(Digest([1; 32]), Act::Order(step)).with_documents(vec![Digest([trade; 32])]);
-        alone.node.submit(alone.node.sign(medproof_node::demo::HOSPITAL, Role::Hospital, &body).unwrap())
+        server.node.submit(server.node.sign(medproof_node::demo::HOSPITAL, Role::Hospital, &body).unwrap())
     };
     let (first, second) = tokio::join!(sent(1), sent(2));
-    let codes = [first, second, sent(3).await].map(|sent| sent.err().map(|fault| fault.code().as_str()));
+    let codes = [first, second, sent(3).await].map(|sent| sent.err().map(|error| error.code().as_str()));
     assert_eq!(codes, [None, Some("request.key-reused"), Some("request.key-reused")]);
 }

@@ -28,7 +28,7 @@ fn releases() -> Vec<PathBuf> {
 }
 
 /// Returns the additional release data stored next to the external suites, or marks the test as skipped.
-fn outside_releases() -> Vec<PathBuf> {
+fn external_releases() -> Vec<PathBuf> {
     medproof_tests::suites::find("../released").map_or_else(Vec::new, |folder| folders(&folder))
 }
 

@@ -10,7 +10,7 @@ use medproof_core::{
     info::ProductInfo,
 };
 use medproof_node::{
-    api::fault::Fault,
+    api::error::NodeError,
     ledger::{
         clock::Clock,
         config::Config,
@@ -29,8 +29,8 @@ use std::{
 const ME: MemberId = MemberId(1);
 
 /// A validator that was backed up and then produced more blocks.
-struct Before {
-    place: tempfile::TempDir,
+struct BackedUpValidator {
+    temp_dir: tempfile::TempDir,
     /// `signing/` as it was when the backup was made.
     old_signing: PathBuf,
     backup: PathBuf,
@@ -38,10 +38,10 @@ struct Before {
     newest: Height,
 }
 
-impl Before {
+impl BackedUpValidator {
     async fn new() -> Self {
-        let place = tempfile::tempdir().expect("a folder");
-        let at = |name: &str| place.path().join(name);
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let at = |name: &str| temp_dir.path().join(name);
         let (data, backup, old_signing) = (Folder::new(at("data")), at("backup"), at("old-signing"));
         node::init(&data, "Hospital", jiff::Timestamp::now()).expect("made");
         let (node, consensus) = run(&data).await.expect("runs");
@@ -59,16 +59,16 @@ impl Before {
         let newest = height(&node);
         stop(node, consensus).await;
         assert!(backed_up < newest);
-        Self { place, old_signing, backup, backed_up, newest }
+        Self { temp_dir, old_signing, backup, backed_up, newest }
     }
 
     fn data(&self) -> Folder {
-        Folder::new(self.place.path().join("data"))
+        Folder::new(self.temp_dir.path().join("data"))
     }
 
     /// Creates a new directory with the backup and the keys but no signing state, as on another machine.
     fn restored(&self, name: &str) -> Folder {
-        let (from, to) = (self.data(), Folder::new(self.place.path().join(name)));
+        let (from, to) = (self.data(), Folder::new(self.temp_dir.path().join(name)));
         to.create().expect("made");
         for file in ["genesis.bin", "config.toml"] {
             fs::copy(from.path().join(file), to.path().join(file)).expect("copied");
@@ -80,9 +80,9 @@ impl Before {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_its_signing_state_it_refuses() {
-    let before = Before::new().await;
-    let restored = before.restored("restored");
+async fn refuses_to_start_without_signing_state() {
+    let fixture = BackedUpValidator::new().await;
+    let restored = fixture.restored("restored");
     assert_refuses(&restored, "node.signing.lost").await;
     // The used-key marker may be lost with the disk, but the chain also shows that the key has signed.
     fs::remove_file(restored.keys().join("validator.used")).expect("removed");
@@ -91,37 +91,37 @@ async fn without_its_signing_state_it_refuses() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn with_a_copy_of_its_signing_state_it_refuses() {
-    let before = Before::new().await;
-    let restored = before.restored("restored");
+async fn refuses_to_start_with_copied_signing_state() {
+    let fixture = BackedUpValidator::new().await;
+    let restored = fixture.restored("restored");
     fs::remove_dir_all(restored.signing()).expect("removed");
-    copy(&before.old_signing, &restored.signing());
+    copy(&fixture.old_signing, &restored.signing());
     let state = fs::read(restored.signing().join("signing.state")).expect("a state");
     assert_refuses(&restored, "node.signing.copied").await;
     assert_eq!(fs::read(restored.signing().join("signing.state")).expect("a state"), state, "it signed");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn in_its_own_folder_an_older_ledger_is_refused_twice() {
-    let before = Before::new().await;
-    let data = before.data();
+async fn refuses_older_ledger_by_newest_header_and_by_signing_state() {
+    let fixture = BackedUpValidator::new().await;
+    let data = fixture.data();
     write_newest(&data.newest(), &mark(&data)).expect("written");
     fs::remove_file(data.store()).expect("removed");
-    Store::restore(&before.backup, &data.store(), &key(&data)).expect("restored");
+    Store::restore(&fixture.backup, &data.store(), &key(&data)).expect("restored");
     // The newest-header file detects the rollback. If that file is deleted, the signing state detects it.
     assert_refuses(&data, "store.rolled-back").await;
     fs::remove_file(data.newest()).expect("removed");
     let signed = votes(&data);
     assert_refuses(&data, "node.signing.behind").await;
     assert_eq!(votes(&data), signed, "it signed");
-    assert_eq!(signed.0, before.newest);
+    assert_eq!(signed.0, fixture.newest);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_newest_ledger_goes_on_where_it_was() {
-    let before = Before::new().await;
-    let data = before.data();
-    let (backup, (height_before, votes_before)) = (before.place.path().join("newest"), votes(&data));
+async fn up_to_date_backup_resumes_the_chain() {
+    let fixture = BackedUpValidator::new().await;
+    let data = fixture.data();
+    let (backup, (height_before, votes_before)) = (fixture.temp_dir.path().join("newest"), votes(&data));
     let store = Store::open(&data.store(), &key(&data), &Default::default()).expect("opened");
     store.backup_to(&backup, &key(&data), &mut |_| {}).expect("copied");
     drop(store);
@@ -130,7 +130,7 @@ async fn the_newest_ledger_goes_on_where_it_was() {
     let (node, consensus) = run(&data).await.expect("runs");
     assert_eq!(consensus.role(), VoteRole::Validator);
     register(&node, 9).await;
-    assert!(height(&node) > before.newest && before.backed_up < before.newest);
+    assert!(height(&node) > fixture.newest && fixture.backed_up < fixture.newest);
     let hash = node.view().header(height_before).expect("read").expect("a header").hash();
     assert!(votes_before.iter().all(|(_, voted)| *voted == hash), "another block stands where it had voted");
     stop(node, consensus).await;
@@ -138,15 +138,15 @@ async fn the_newest_ledger_goes_on_where_it_was() {
 
 /// Asserts that the node refuses to start with `code`, and that the error has advice in both languages.
 async fn assert_refuses(data: &Folder, code: &str) {
-    let fault = run(data).await.map(|_| ()).expect_err("refused");
-    assert_eq!(fault.code().as_str(), code, "{fault:?}");
+    let error = run(data).await.map(|_| ()).expect_err("refused");
+    assert_eq!(error.code().as_str(), code, "{error:?}");
     for language in [medproof_node::api::messages::Language::English, medproof_node::api::messages::Language::Chinese] {
         let message = medproof_node::api::messages::find(code, language).expect("a message");
         assert!(!message.next.is_empty());
     }
 }
 
-async fn run(data: &Folder) -> Result<(Node, Handle), Fault> {
+async fn run(data: &Folder) -> Result<(Node, Handle), NodeError> {
     let mut config = Config::load(data).expect("read");
     config.consensus.listen.set_port(0);
     let node = Node::open(data.clone(), config, Clock::wall())?;
@@ -179,7 +179,7 @@ fn votes(data: &Folder) -> (Height, Vec<(u32, Digest)>) {
     (state.height(), state.votes().iter().map(|vote| (vote.round, vote.header_hash)).collect())
 }
 
-fn mark(data: &Folder) -> medproof_store::Mark {
+fn mark(data: &Folder) -> medproof_store::HeaderRef {
     let store = Store::open(&data.store(), &key(data), &Default::default()).expect("opened");
     store.view().mark().expect("blocks")
 }
@@ -205,11 +205,12 @@ async fn register(node: &Node, number: u32) {
         limits: None,
     };
     let mut digits = format!("0950400{number:06}");
-    let sum: u32 = digits.bytes().zip([3, 1].into_iter().cycle()).map(|(digit, by)| u32::from(digit - b'0') * by).sum();
+    let sum: u32 =
+        digits.bytes().zip([3, 1].into_iter().cycle()).map(|(digit, weight)| u32::from(digit - b'0') * weight).sum();
     digits.push_str(&((10 - sum % 10) % 10).to_string());
     let product = ProductCode::from_gtin14(&digits).expect("a GTIN");
     let register = ProductRegister { product, info, random_serials: false };
-    node.deed(ME, Role::Manufacturer, Act::ProductRegister(register)).await.expect("accepted");
+    node.submit_act(ME, Role::Manufacturer, Act::ProductRegister(register)).await.expect("accepted");
 }
 
 fn copy(from: &Path, to: &Path) {

@@ -16,7 +16,7 @@ fn medproof(language: &str, arguments: &[&str]) -> Output {
     command.env("LANG", language).env("MEDPROOF_DATA", "/nonexistent").args(arguments).output().expect("it runs")
 }
 
-fn exit(overall: &Value) -> Option<i32> {
+fn exit_code(overall: &Value) -> Option<i32> {
     Some(match overall.as_str()? {
         "ok" => 0,
         "warn" => 3,
@@ -26,12 +26,12 @@ fn exit(overall: &Value) -> Option<i32> {
 }
 
 #[test]
-fn each_proof_of_the_hospitals_story_is_verified_offline() {
-    let place = tempfile::tempdir().expect("a folder");
-    let out = place.path().join("story");
-    let told = medproof("C.UTF-8", &["scenario", "hospital", "--json", "--out", &out.display().to_string()]);
-    assert!(told.status.success(), "{}", String::from_utf8_lossy(&told.stderr));
-    let story: Value = serde_json::from_slice(&told.stdout).expect("JSON");
+fn each_proof_of_the_hospital_scenario_is_verified_offline() {
+    let temp_dir = tempfile::tempdir().expect("a folder");
+    let out = temp_dir.path().join("story");
+    let output = medproof("C.UTF-8", &["scenario", "hospital", "--json", "--out", &out.display().to_string()]);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let story: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let anchor = story["anchor"].as_str().expect("a path");
     let steps = story["steps"].as_array().expect("steps");
     let names: Vec<_> = steps.iter().map(|step| step["step"].as_str().expect("a name")).collect();
@@ -59,19 +59,22 @@ fn each_proof_of_the_hospitals_story_is_verified_offline() {
         let verified = verify(text("code"));
         let verdict: Value = serde_json::from_slice(&verified.stdout).expect("JSON");
         assert_eq!((&verdict["overall"], &verdict["reasons"]), (&proof["overall"], &proof["reasons"]), "{proof}");
-        assert_eq!((verified.status.code(), &verdict["axes"]["trust"]), (exit(&proof["overall"]), &json!("quorum")));
+        assert_eq!(
+            (verified.status.code(), &verdict["axes"]["trust"]),
+            (exit_code(&proof["overall"]), &json!("quorum"))
+        );
         // The same proof is not valid for another pack.
         assert_eq!(verify("(01)09504000000999(21)X").status.code(), Some(6), "{proof}");
     }
     let step = |name: &str| steps.iter().find(|step| step["step"] == name).expect("a step");
-    let figures = json!({
+    let counts = json!({
         "advised": 500, "arrived": 498, "agreed": 497, "missing": 2, "over": 1, "misaligned": 1,
     });
-    assert_eq!(step("discrepancy")["figures"], figures);
+    assert_eq!(step("discrepancy")["figures"], counts);
     assert_eq!(step("delivery")["refused"], json!([{ "code": "rules.holder.other", "emvs_alert": null }]));
     // One repeated scan at the dispensing site, and one copied code elsewhere.
     let alerts: Vec<_> =
-        step("dispense")["refused"].as_array().expect("a list").iter().map(|of| &of["emvs_alert"]).collect();
+        step("dispense")["refused"].as_array().expect("a list").iter().map(|refusal| &refusal["emvs_alert"]).collect();
     assert_eq!(alerts, ["A10", "A7"]);
     let stock = step("recall")["figures"]["stock"].as_array().expect("rows").clone();
     let packs = |member: u32, standing: &str| {
@@ -89,12 +92,12 @@ fn each_proof_of_the_hospitals_story_is_verified_offline() {
 #[test]
 fn the_guides_show_what_the_program_prints() {
     for (language, guide) in [("C.UTF-8", "scenario.en.md"), ("zh_CN.UTF-8", "scenario.zh.md")] {
-        let place = tempfile::tempdir().expect("a folder");
-        let out = place.path().join("story").display().to_string();
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let out = temp_dir.path().join("story").display().to_string();
         let guide = fs::read_to_string(Path::new("../docs").join(guide)).expect("a page");
-        let told = medproof(language, &["scenario", "hospital", "--out", &out]);
-        let table = String::from_utf8(told.stdout).expect("text");
-        assert!(told.status.success() && table.lines().count() > 15, "{table}");
+        let output = medproof(language, &["scenario", "hospital", "--out", &out]);
+        let table = String::from_utf8(output.stdout).expect("text");
+        assert!(output.status.success() && table.lines().count() > 15, "{table}");
         for row in table.lines().filter(|line| line.ends_with(".mproof")) {
             assert!(guide.contains(row), "{row}");
         }

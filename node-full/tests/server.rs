@@ -2,7 +2,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
-use crate::{http_alone::Alone, timeouts::node_with};
+use crate::{test_node::TestNode, timeouts::node_with};
 use medproof_node::{
     http::{limits::Quotas, server},
     ledger::config::{Api, Timeouts},
@@ -39,30 +39,30 @@ fn get(path: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn other_machines_are_served_over_tls_or_behind_a_proxy_only() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let refused = server::serve(alone.router.clone(), &api([0, 0, 0, 0])).await.map(|_| ());
-    assert_eq!(refused.map_err(|fault| fault.code().as_str()), Err("node.http.plain"));
+    let test_node = TestNode::new(&Quotas::default()).await;
+    let refused = server::serve(test_node.router.clone(), &api([0, 0, 0, 0])).await.map(|_| ());
+    assert_eq!(refused.map_err(|error| error.code().as_str()), Err("node.http.plain"));
     let proxied = Api { behind_proxy: true, ..api([0, 0, 0, 0]) };
-    server::serve(alone.router.clone(), &proxied).await.expect("served").stop().await;
+    server::serve(test_node.router.clone(), &proxied).await.expect("served").stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn tls_is_spoken_with_the_certificate_that_is_configured() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let place = tempfile::tempdir().expect("a folder");
-    let made = rcgen::generate_simple_self_signed(vec!["localhost".into()]).expect("made");
-    let (certificate, key) = (place.path().join("cert.pem"), place.path().join("key.pem"));
-    fs::write(&certificate, made.cert.pem()).expect("written");
-    fs::write(&key, made.key_pair.serialize_pem()).expect("written");
+async fn serves_tls_with_the_configured_certificate() {
+    let test_node = TestNode::new(&Quotas::default()).await;
+    let temp_dir = tempfile::tempdir().expect("a folder");
+    let generated = rcgen::generate_simple_self_signed(vec!["localhost".into()]).expect("made");
+    let (certificate, key) = (temp_dir.path().join("cert.pem"), temp_dir.path().join("key.pem"));
+    fs::write(&certificate, generated.cert.pem()).expect("written");
+    fs::write(&key, generated.key_pair.serialize_pem()).expect("written");
     let config = Api { tls_certificate: Some(certificate), tls_key: Some(key.clone()), ..api([127, 0, 0, 1]) };
     fs::set_permissions(&key, fs::Permissions::from_mode(0o644)).expect("set");
-    let refused = server::serve(alone.router.clone(), &config).await.map(|_| ());
-    assert_eq!(refused.map_err(|fault| fault.code().as_str()), Err("node.key.mode"));
+    let refused = server::serve(test_node.router.clone(), &config).await.map(|_| ());
+    assert_eq!(refused.map_err(|error| error.code().as_str()), Err("node.key.mode"));
     fs::set_permissions(&key, fs::Permissions::from_mode(0o600)).expect("set");
-    let serving = server::serve(alone.router.clone(), &config).await.expect("served");
+    let serving = server::serve(test_node.router.clone(), &config).await.expect("served");
 
     let mut roots = rustls::RootCertStore::empty();
-    roots.add(made.cert.der().clone()).expect("a root");
+    roots.add(generated.cert.der().clone()).expect("a root");
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let client =
         rustls::ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions().expect("versions");
@@ -78,30 +78,31 @@ async fn tls_is_spoken_with_the_certificate_that_is_configured() {
 }
 
 /// Opens 300 connections that never finish their headers, then one that never finishes its body.
-async fn slow_callers(address: SocketAddr) -> Vec<JoinHandle<String>> {
+async fn slow_clients(address: SocketAddr) -> Vec<JoinHandle<String>> {
     let body = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
     let requests = std::iter::repeat_n("GET /v1/anchor HT", 300).chain([body]);
-    let callers = requests.map(|request| tokio::spawn(exchange(address, request))).collect();
+    let clients = requests.map(|request| tokio::spawn(exchange(address, request))).collect();
     tokio::time::sleep(Duration::from_millis(300)).await;
-    callers
+    clients
 }
 
 /// Starts a node whose timeouts are too long to fire during a test.
-async fn serve_without_timeouts() -> (Alone, server::Serving) {
+async fn serve_without_timeouts() -> (TestNode, server::RunningServer) {
     let longest = 255.try_into().expect("seconds");
     let timeouts = Timeouts { header_s: longest, body_s: longest, ..Timeouts::default() };
-    let alone = node_with(timeouts).await;
-    let serving = server::serve(alone.router.clone(), &Api { timeouts, ..api([127, 0, 0, 1]) }).await.expect("served");
-    (alone, serving)
+    let test_node = node_with(timeouts).await;
+    let serving =
+        server::serve(test_node.router.clone(), &Api { timeouts, ..api([127, 0, 0, 1]) }).await.expect("served");
+    (test_node, serving)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn others_are_served_while_slow_callers_wait() {
-    let (_alone, serving) = serve_without_timeouts().await;
-    let slow = slow_callers(serving.address()).await;
+    let (_test_node, serving) = serve_without_timeouts().await;
+    let slow = slow_clients(serving.address()).await;
     for _ in 0..50 {
-        let answer = timeout(TIMEOUT, exchange(serving.address(), &get("/v1/anchor"))).await.expect("in time");
-        assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+        let response = timeout(TIMEOUT, exchange(serving.address(), &get("/v1/anchor"))).await.expect("in time");
+        assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     }
     assert!(!slow.iter().any(JoinHandle::is_finished), "the others were served only after the slow callers");
     slow.iter().for_each(JoinHandle::abort);
@@ -110,10 +111,10 @@ async fn others_are_served_while_slow_callers_wait() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn slow_callers_are_cut_off() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
+    let test_node = TestNode::new(&Quotas::default()).await;
+    let serving = server::serve(test_node.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
-    let mut slow = slow_callers(address).await;
+    let mut slow = slow_clients(address).await;
     // A client that trickles an oversized body is also disconnected.
     let head =
         "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100000000\r\n\r\n";
@@ -125,11 +126,11 @@ async fn slow_callers_are_cut_off() {
         }
     });
     let last = slow.pop().expect("one");
-    for caller in slow {
-        timeout(TIMEOUT, caller).await.expect("cut off").expect("ran");
+    for client in slow {
+        timeout(TIMEOUT, client).await.expect("cut off").expect("ran");
     }
-    let answer = timeout(TIMEOUT, last).await.expect("cut off").expect("ran");
-    assert!(answer.starts_with("HTTP/1.1 408") && answer.contains("request.slow"), "{answer}");
+    let response = timeout(TIMEOUT, last).await.expect("cut off").expect("ran");
+    assert!(response.starts_with("HTTP/1.1 408") && response.contains("request.slow"), "{response}");
     let mut start = [0; 12];
     timeout(TIMEOUT, reader.read_exact(&mut start)).await.expect("cut off").expect("an answer");
     assert_eq!(&start, b"HTTP/1.1 413");
@@ -138,37 +139,40 @@ async fn slow_callers_are_cut_off() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_too_long_is_refused_before_it_is_sent() {
-    let (_alone, serving) = serve_without_timeouts().await;
+async fn rejects_oversized_request_before_reading_it() {
+    let (_test_node, serving) = serve_without_timeouts().await;
     let head =
         "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100000000\r\n\r\n";
-    let answer = timeout(TIMEOUT, exchange(serving.address(), head)).await.expect("at once");
-    assert!(answer.starts_with("HTTP/1.1 413"), "{answer}");
+    let response = timeout(TIMEOUT, exchange(serving.address(), head)).await.expect("at once");
+    assert!(response.starts_with("HTTP/1.1 413"), "{response}");
     let header = format!("GET / HTTP/1.1\r\nhost: x\r\nx: {}\r\n\r\n", "y".repeat(40_000));
-    let answer = exchange(serving.address(), &header).await;
-    assert!(answer.starts_with("HTTP/1.1 431") || answer.starts_with("HTTP/1.1 400") || answer.is_empty(), "{answer}");
+    let response = exchange(serving.address(), &header).await;
+    assert!(
+        response.starts_with("HTTP/1.1 431") || response.starts_with("HTTP/1.1 400") || response.is_empty(),
+        "{response}"
+    );
     serving.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn under_load_everybody_gets_one_of_three_answers_and_afterwards_all_is_well() {
+async fn overload_yields_only_200_429_or_503_and_recovers() {
     let quotas = Quotas { light: 60, ..Quotas::default() };
-    let alone = Alone::new(&quotas).await;
-    let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
+    let test_node = TestNode::new(&quotas).await;
+    let serving = server::serve(test_node.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
-    let callers = (0..40).map(|_| {
+    let clients = (0..40).map(|_| {
         tokio::spawn(async move {
             let mut statuses = Vec::new();
             for _ in 0..25 {
-                let answer = timeout(TIMEOUT, exchange(address, &get("/v1/anchor"))).await.expect("in time");
-                statuses.push(answer.get(9..12).unwrap_or_default().to_owned());
+                let response = timeout(TIMEOUT, exchange(address, &get("/v1/anchor"))).await.expect("in time");
+                statuses.push(response.get(9..12).unwrap_or_default().to_owned());
             }
             statuses
         })
     });
     let mut statuses = Vec::new();
-    for caller in callers.collect::<Vec<_>>() {
-        statuses.extend(caller.await.expect("ran"));
+    for client in clients.collect::<Vec<_>>() {
+        statuses.extend(client.await.expect("ran"));
     }
     assert!(statuses.iter().all(|status| ["200", "429", "503"].contains(&status.as_str())), "{statuses:?}");
     assert!(statuses.iter().any(|status| status == "429") && statuses.iter().any(|status| status == "200"));
@@ -181,9 +185,9 @@ async fn under_load_everybody_gets_one_of_three_answers_and_afterwards_all_is_we
 
 /// Most clients send the whole body before they read the response.
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_sends_far_too_much_is_told_so() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let serving = server::serve(alone.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
+async fn client_receives_413_after_sending_a_huge_body() {
+    let test_node = TestNode::new(&Quotas::default()).await;
+    let serving = server::serve(test_node.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let length = 100 << 20;
     for (header, body) in [
         (format!("content-length: {length}"), " ".repeat(length)),
@@ -192,8 +196,8 @@ async fn whoever_sends_far_too_much_is_told_so() {
         let head = format!(
             "POST /v1/proofs HTTP/1.1\r\nhost: x\r\nconnection: close\r\ncontent-type: application/json\r\n{header}\r\n\r\n"
         );
-        let answer = exchange(serving.address(), &(head + &body)).await;
-        assert!(answer.starts_with("HTTP/1.1 413") && answer.contains("request.too-large"), "{header}: {answer}");
+        let response = exchange(serving.address(), &(head + &body)).await;
+        assert!(response.starts_with("HTTP/1.1 413") && response.contains("request.too-large"), "{header}: {response}");
     }
     serving.stop().await;
 }

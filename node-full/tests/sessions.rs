@@ -2,7 +2,7 @@
 
 use crate::{
     accounts::post,
-    http_alone::{Alone, GTIN},
+    test_node::{GTIN, TestNode},
 };
 use axum::{
     body::{Body, Bytes},
@@ -33,20 +33,21 @@ struct User {
 }
 
 impl User {
-    async fn create(alone: &Alone, name: &str, staff: &[&str]) -> Self {
-        let made = post(alone, "/v1/accounts", Some(&admin(alone)), json!({ "name": name, "staff": staff })).await;
-        Self::login(alone, name, made.json()["password"].clone()).await
+    async fn create(test_node: &TestNode, name: &str, staff: &[&str]) -> Self {
+        let created =
+            post(test_node, "/v1/accounts", Some(&admin(test_node)), json!({ "name": name, "staff": staff })).await;
+        Self::login(test_node, name, created.json()["password"].clone()).await
     }
 
-    async fn login(alone: &Alone, name: &str, password: Value) -> Self {
-        let session = post(alone, "/v1/login", None, json!({ "name": name, "password": password })).await.json();
+    async fn login(test_node: &TestNode, name: &str, password: Value) -> Self {
+        let session = post(test_node, "/v1/login", None, json!({ "name": name, "password": password })).await.json();
         let token = format!("Bearer {}", session["token"].as_str().expect("a token"));
         Self { name: name.into(), password, token, renewal: session["renewal"].clone() }
     }
 
     /// Ends the session in one of the [`ENDINGS`].
-    async fn end(&self, alone: &Alone, ending: &str) {
-        let (admin, account) = (admin(alone), format!("/v1/accounts/{}", self.name));
+    async fn end(&self, test_node: &TestNode, ending: &str) {
+        let (admin, account) = (admin(test_node), format!("/v1/accounts/{}", self.name));
         let own_password = json!({ "name": self.name, "password": self.password, "new": "three quiet words" });
         let (path, token, body) = match ending {
             "closed" => (&*account, Some(&*admin), json!({ "closed": true })),
@@ -56,19 +57,19 @@ impl User {
             "password" => ("/v1/login/password", None, own_password),
             _ => ("/v1/login/renew", None, json!({ "renewal": self.renewal, "end": true })),
         };
-        let answer = post(alone, path, token, body).await;
-        assert!(answer.status.is_success(), "{ending}: {}", answer.text());
+        let response = post(test_node, path, token, body).await;
+        assert!(response.status.is_success(), "{ending}: {}", response.text());
     }
 }
 
 const ENDINGS: [&str; 6] = ["closed", "role", "reset", "badge", "password", "logout"];
 
-fn admin(alone: &Alone) -> String {
-    alone.token(&[Staff::Admin], Purpose::Hoperat)
+fn admin(test_node: &TestNode) -> String {
+    test_node.token(&[Staff::Admin], Purpose::Hoperat)
 }
 
-async fn me(alone: &Alone, token: &str) -> StatusCode {
-    alone.call("GET", "/v1/me", Some(token), "").await.status
+async fn me(test_node: &TestNode, token: &str) -> StatusCode {
+    test_node.call("GET", "/v1/me", Some(token), "").await.status
 }
 
 fn request(method: &str, uri: &str, token: &str, body: Body) -> Request<Body> {
@@ -79,87 +80,95 @@ fn request(method: &str, uri: &str, token: &str, body: Body) -> Request<Body> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_ended_session_is_refused_on_the_next_request_and_after_a_restart() {
-    let alone = Alone::stocked(1).await;
-    let (colleague, shell_token) = (User::create(&alone, "colleague", &["nurse"]).await, admin(&alone));
+    let test_node = TestNode::stocked(1).await;
+    let (colleague, shell_token) = (User::create(&test_node, "colleague", &["nurse"]).await, admin(&test_node));
     let (pack, mut tokens) = (json!([format!("]d201{GTIN}21S00000")]), Vec::new());
     for ending in ENDINGS {
-        let user = User::create(&alone, ending, &["nurse"]).await;
+        let user = User::create(&test_node, ending, &["nurse"]).await;
         let renewal = json!({ "renewal": user.renewal });
-        let renewed = post(&alone, "/v1/login/renew", None, renewal.clone()).await.json();
+        let renewed = post(&test_node, "/v1/login/renew", None, renewal.clone()).await.json();
         let renewed = format!("Bearer {}", renewed["token"].as_str().expect("a token"));
-        assert_eq!((me(&alone, &user.token).await, me(&alone, &renewed).await), (StatusCode::OK, StatusCode::OK));
-        user.end(&alone, ending).await;
+        assert_eq!(
+            (me(&test_node, &user.token).await, me(&test_node, &renewed).await),
+            (StatusCode::OK, StatusCode::OK)
+        );
+        user.end(&test_node, ending).await;
         for token in [user.token, renewed] {
-            let read = alone.call("GET", "/fhir/Patient?name=li", Some(&token), "").await;
-            let dispensed = post(&alone, "/v1/packs/dispense", Some(&token), pack.clone()).await;
+            let read = test_node.call("GET", "/fhir/Patient?name=li", Some(&token), "").await;
+            let dispensed = post(&test_node, "/v1/packs/dispense", Some(&token), pack.clone()).await;
             assert_eq!([read.code(), dispensed.code()], ["token.revoked"; 2], "{ending}");
             tokens.push(token);
         }
-        assert_eq!(post(&alone, "/v1/login/renew", None, renewal).await.status, StatusCode::UNAUTHORIZED, "{ending}");
+        assert_eq!(
+            post(&test_node, "/v1/login/renew", None, renewal).await.status,
+            StatusCode::UNAUTHORIZED,
+            "{ending}"
+        );
     }
-    assert_eq!(post(&alone, "/v1/packs/dispense", Some(&colleague.token), pack).await.status, StatusCode::OK);
+    assert_eq!(post(&test_node, "/v1/packs/dispense", Some(&colleague.token), pack).await.status, StatusCode::OK);
     tokens.push(colleague.token);
-    let alone = alone.restarted().await;
+    let test_node = test_node.restarted().await;
     for token in tokens {
-        assert_eq!(me(&alone, &token).await, StatusCode::UNAUTHORIZED);
+        assert_eq!(me(&test_node, &token).await, StatusCode::UNAUTHORIZED);
     }
-    assert_eq!(me(&alone, &shell_token).await, StatusCode::OK);
+    assert_eq!(me(&test_node, &shell_token).await, StatusCode::OK);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn logging_out_leaves_the_accounts_other_sessions() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let first = User::create(&alone, "Ada", &["nurse"]).await;
-    let second = User::login(&alone, "Ada", first.password.clone()).await;
-    first.end(&alone, "logout").await;
-    assert_eq!([me(&alone, &first.token).await, me(&alone, &second.token).await], [401, 200]);
+    let test_node = TestNode::new(&Quotas::default()).await;
+    let first = User::create(&test_node, "Ada", &["nurse"]).await;
+    let second = User::login(&test_node, "Ada", first.password.clone()).await;
+    first.end(&test_node, "logout").await;
+    assert_eq!([me(&test_node, &first.token).await, me(&test_node, &second.token).await], [401, 200]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_closed_administrator_cannot_reopen_the_account_or_create_access() {
-    let alone = Alone::new(&Quotas::default()).await;
-    let boss = User::create(&alone, "boss", &["admin"]).await;
-    boss.end(&alone, "closed").await;
+    let test_node = TestNode::new(&Quotas::default()).await;
+    let boss = User::create(&test_node, "boss", &["admin"]).await;
+    boss.end(&test_node, "closed").await;
     for (path, body) in [
         ("/v1/accounts/boss", json!({ "closed": false })),
         ("/v1/accounts", json!({ "name": "twin", "staff": ["admin"] })),
         ("/v1/api-keys", json!({ "name": "spare", "staff": ["machine"] })),
     ] {
-        assert_eq!(post(&alone, path, Some(&boss.token), body).await.code(), "token.revoked", "{path}");
+        assert_eq!(post(&test_node, path, Some(&boss.token), body).await.code(), "token.revoked", "{path}");
     }
     let login = json!({ "name": "boss", "password": boss.password });
-    assert_eq!(post(&alone, "/v1/login", None, login).await.code(), "access.login");
+    assert_eq!(post(&test_node, "/v1/login", None, login).await.code(), "access.login");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_whose_body_arrives_after_the_account_was_closed_is_refused() {
-    let alone = Alone::stocked(1).await;
-    let user = User::create(&alone, "Ada", &["nurse"]).await;
+    let test_node = TestNode::stocked(1).await;
+    let user = User::create(&test_node, "Ada", &["nurse"]).await;
     let ((reading, is_reading), (closed, is_closed)) = (oneshot::channel(), oneshot::channel());
     let body = Body::from_stream(stream::once(async move {
         reading.send(()).expect("the test waits");
         is_closed.await.expect("closed");
         Ok::<_, Infallible>(Bytes::from(json!([format!("]d201{GTIN}21S00000")]).to_string()))
     }));
-    let response = tokio::spawn(alone.router.clone().oneshot(request("POST", "/v1/packs/dispense", &user.token, body)));
+    let response =
+        tokio::spawn(test_node.router.clone().oneshot(request("POST", "/v1/packs/dispense", &user.token, body)));
     is_reading.await.expect("the token was accepted");
-    user.end(&alone, "closed").await;
+    user.end(&test_node, "closed").await;
     closed.send(()).expect("the request waits");
     assert_eq!(response.await.expect("joined").expect("a response").status(), StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn event_streams_and_websockets_end_with_the_session() {
-    let alone = Alone::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&Quotas::default()).await;
     let api = Api { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..Api::default() };
-    let serving = server::serve(alone.router.clone(), &api).await.expect("served");
-    let machine = alone.token(&[Staff::Machine], Purpose::Hoperat);
-    let query = post(&alone, "/epcis/queries", Some(&machine), json!({ "name": "all", "query": {} })).await;
+    let serving = server::serve(test_node.router.clone(), &api).await.expect("served");
+    let machine = test_node.token(&[Staff::Machine], Purpose::Hoperat);
+    let query = post(&test_node, "/epcis/queries", Some(&machine), json!({ "name": "all", "query": {} })).await;
     assert!(query.status.is_success(), "{}", query.text());
     for ending in ["closed", "logout"] {
-        let user = User::create(&alone, ending, &["qa"]).await;
+        let user = User::create(&test_node, ending, &["qa"]).await;
         let events = request("GET", "/v1/events/stream", &user.token, Body::empty());
-        let events = alone.router.clone().oneshot(events).await.expect("a response");
+        let events = test_node.router.clone().oneshot(events).await.expect("a response");
         assert_eq!(events.status(), StatusCode::OK);
         let events = tokio::spawn(events.into_body().collect());
         let address = format!("ws://{}/epcis/queries/all/events?stream=true", serving.address());
@@ -167,7 +176,7 @@ async fn event_streams_and_websockets_end_with_the_session() {
         upgrade.headers_mut().insert("authorization", user.token.parse().expect("a header"));
         let (mut socket, _) = tokio_tungstenite::connect_async(upgrade).await.expect("connected");
         assert!(!events.is_finished());
-        user.end(&alone, ending).await;
+        user.end(&test_node, ending).await;
         timeout(TIMEOUT, events).await.expect("the stream ends").expect("joined").expect("a body");
         let close = timeout(TIMEOUT, async {
             loop {

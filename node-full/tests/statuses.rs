@@ -1,14 +1,14 @@
 //! The HTTP status of each error code. Clients depend on both, so neither may change.
 
 use medproof_core::scan::ScanError;
-use medproof_epcis::fault::Rule;
+use medproof_epcis::error::Rule;
 use medproof_node::api::{code::Code, problem::Problem};
 
 /// One status and code per line.
 const STATUSES: &str = include_str!("statuses.txt");
 
 #[test]
-fn every_code_keeps_its_status() {
+fn status_of_every_code_is_unchanged() {
     let mut changed = Vec::new();
     for (status, code) in STATUSES.lines().filter_map(|line| line.split_once(' ')) {
         let found = find(code).map(|code| Problem::new(code).status());

@@ -2,7 +2,7 @@
 
 use crate::{
     capture::{document, object},
-    http_alone::{Alone, GTIN},
+    test_node::{GTIN, TestNode},
 };
 use axum::{
     Router,
@@ -33,7 +33,7 @@ struct Receiver {
     refusals: Arc<Mutex<Vec<u16>>>,
     /// Larger bodies get 413.
     max_bytes: usize,
-    got: Arc<Mutex<Vec<(String, Value)>>>,
+    received: Arc<Mutex<Vec<(String, Value)>>>,
 }
 
 impl Receiver {
@@ -43,15 +43,15 @@ impl Receiver {
     }
 
     async fn start(refusals: Vec<u16>, max_bytes: usize) -> (Self, String) {
-        let receiver = Self { refusals: Arc::new(Mutex::new(refusals)), max_bytes, got: Arc::default() };
+        let receiver = Self { refusals: Arc::new(Mutex::new(refusals)), max_bytes, received: Arc::default() };
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = format!("http://{}/events", listener.local_addr().expect("an address"));
-        let router = Router::new().route("/events", post(Self::take)).with_state(receiver.clone());
+        let router = Router::new().route("/events", post(Self::handle)).with_state(receiver.clone());
         tokio::spawn(async move { axum::serve(listener, router).await });
         (receiver, address)
     }
 
-    async fn take(State(receiver): State<Self>, headers: HeaderMap, body: String) -> Response {
+    async fn handle(State(receiver): State<Self>, headers: HeaderMap, body: String) -> Response {
         if let Some(status) = receiver.refusals.lock().expect("unlocked").pop() {
             return (StatusCode::from_u16(status).expect("a status"), [("location", "/moved")]).into_response();
         }
@@ -60,20 +60,20 @@ impl Receiver {
         }
         let signature = headers.get("gs1-signature").map(|value| value.to_str().expect("text").to_owned());
         let document = serde_json::from_str(&body).expect("JSON");
-        receiver.got.lock().expect("unlocked").push((signature.unwrap_or_default(), document));
+        receiver.received.lock().expect("unlocked").push((signature.unwrap_or_default(), document));
         StatusCode::OK.into_response()
     }
 
     /// Waits until `count` documents have arrived and returns all received documents.
     async fn documents(&self, count: usize) -> Vec<(String, Value)> {
         for _ in 0..2_400 {
-            let got = self.got.lock().expect("unlocked").clone();
+            let got = self.received.lock().expect("unlocked").clone();
             if got.len() >= count {
                 return got;
             }
             sleep(Duration::from_millis(50)).await;
         }
-        panic!("{:?}", self.got.lock());
+        panic!("{:?}", self.received.lock());
     }
 }
 
@@ -85,29 +85,29 @@ fn serials(document: &Value) -> Vec<String> {
 }
 
 struct Member {
-    alone: Alone,
+    test_node: TestNode,
     token: String,
 }
 
 impl Member {
     /// Starts a node with a named query `storing`.
     async fn new() -> Self {
-        let alone = Alone::new(&Quotas::default()).await;
-        let member = Self { token: alone.token(&[Staff::Machine], Purpose::Hoperat), alone };
+        let test_node = TestNode::new(&Quotas::default()).await;
+        let member = Self { token: test_node.token(&[Staff::Machine], Purpose::Hoperat), test_node };
         let query = json!({ "name": "storing", "query": { "EQ_bizStep": ["storing"] } });
         assert_eq!(member.post("/epcis/queries", &query).await.0, 201);
         member
     }
 
     async fn post(&self, path: &str, body: &Value) -> (u16, Value) {
-        let answer = self.alone.call("POST", path, Some(&self.token), &body.to_string()).await;
-        (answer.status.as_u16(), if answer.body.is_empty() { Value::Null } else { answer.json() })
+        let response = self.test_node.call("POST", path, Some(&self.token), &body.to_string()).await;
+        (response.status.as_u16(), if response.body.is_empty() { Value::Null } else { response.json() })
     }
 
     async fn capture(&self, step: &str, serial: &str) {
         let epc = format!("https://id.gs1.org/01/{GTIN}/21/{serial}");
         let event = object("OBSERVE", step, "in_progress", &[epc]);
-        let job = self.alone.captured_by(&self.token, &document(&[event]), "rollback").await;
+        let job = self.test_node.capture_with_token(&self.token, &document(&[event]), "rollback").await;
         assert_eq!(job["success"], true, "{job}");
     }
 
@@ -116,61 +116,61 @@ impl Member {
         let mut event =
             object("OBSERVE", "storing", "in_progress", &[format!("https://id.gs1.org/01/{GTIN}/21/{serial}")]);
         event["https://erp.example/note"] = "x".repeat(len_bytes).into();
-        let job = self.alone.captured_by(&self.token, &document(&[event]), "rollback").await;
+        let job = self.test_node.capture_with_token(&self.token, &document(&[event]), "rollback").await;
         assert_eq!(job["success"], true, "{job}");
     }
 
     /// Waits until a subscription shows `field`, and returns it.
     async fn subscription_with(&self, subscription: &Value, field: &str) -> Value {
-        let place = format!("{PLACE}/{}", subscription["subscriptionID"].as_str().expect("an ID"));
+        let path = format!("{SUBSCRIPTIONS_PATH}/{}", subscription["subscriptionID"].as_str().expect("an ID"));
         for _ in 0..2_400 {
-            let shown = self.alone.call("GET", &place, Some(&self.token), "").await.json();
+            let shown = self.test_node.call("GET", &path, Some(&self.token), "").await.json();
             if !shown[field].is_null() {
                 return shown;
             }
             sleep(Duration::from_millis(50)).await;
         }
-        panic!("no {field} in {place}");
+        panic!("no {field} in {path}");
     }
 
-    async fn subscribe(&self, wish: Value) -> Value {
-        let (status, subscription) = self.post(PLACE, &wish).await;
+    async fn subscribe(&self, request: Value) -> Value {
+        let (status, subscription) = self.post(SUBSCRIPTIONS_PATH, &request).await;
         assert_eq!(status, 201, "{subscription}");
         subscription
     }
 }
 
-const PLACE: &str = "/epcis/queries/storing/subscriptions";
+const SUBSCRIPTIONS_PATH: &str = "/epcis/queries/storing/subscriptions";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_system_gets_each_new_event_however_often_it_was_away() {
+async fn subscriber_receives_each_new_event_after_outages() {
     let member = Member::new().await;
     let (receiver, dest) = Receiver::listening(2).await;
     member.capture("storing", "before").await;
-    let begun = member.subscribe(json!({ "dest": dest, "signatureToken": "a word", "stream": true })).await;
+    let created = member.subscribe(json!({ "dest": dest, "signatureToken": "a word", "stream": true })).await;
     assert_eq!(
-        (&begun["dest"], &begun["stream"], &begun["signatureToken"]),
+        (&created["dest"], &created["stream"], &created["signatureToken"]),
         (&json!(dest), &json!(true), &Value::Null)
     );
-    let keeping = tokio::spawn(Arc::clone(&member.alone.app.subscriptions).keep());
+    let delivery_task = tokio::spawn(Arc::clone(&member.test_node.app.subscriptions).run());
     member.capture("storing", "A1").await;
     member.capture("inspecting", "A2").await;
-    let (signature, told) = receiver.documents(1).await.remove(0);
-    assert_eq!(serials(&told), ["A1"]);
-    let results = &told["epcisBody"]["queryResults"];
-    assert_eq!((&results["queryName"], &results["subscriptionID"]), (&json!("storing"), &begun["subscriptionID"]));
+    let (signature, received) = receiver.documents(1).await.remove(0);
+    assert_eq!(serials(&received), ["A1"]);
+    let results = &received["epcisBody"]["queryResults"];
+    assert_eq!((&results["queryName"], &results["subscriptionID"]), (&json!("storing"), &created["subscriptionID"]));
     assert_eq!(signature.len(), 64);
     member.capture("storing", "A3").await;
     assert_eq!(serials(&receiver.documents(2).await[1].1), ["A3"]);
-    let place = format!("{PLACE}/{}", begun["subscriptionID"].as_str().expect("a name"));
-    let shown = member.alone.call("GET", &place, Some(&member.token), "").await.json();
+    let path = format!("{SUBSCRIPTIONS_PATH}/{}", created["subscriptionID"].as_str().expect("a name"));
+    let shown = member.test_node.call("GET", &path, Some(&member.token), "").await.json();
     assert!(shown["lastNotifiedAt"].is_string(), "{shown}");
-    assert_eq!(member.alone.call("DELETE", &place, Some(&member.token), "").await.status, 204);
-    assert_eq!(member.alone.call("GET", PLACE, Some(&member.token), "").await.json(), json!([]));
+    assert_eq!(member.test_node.call("DELETE", &path, Some(&member.token), "").await.status, 204);
+    assert_eq!(member.test_node.call("GET", SUBSCRIPTIONS_PATH, Some(&member.token), "").await.json(), json!([]));
     member.capture("storing", "A4").await;
     sleep(Duration::from_millis(2_500)).await;
     assert_eq!(receiver.documents(2).await.len(), 2, "nothing comes any more");
-    keeping.abort();
+    delivery_task.abort();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -184,7 +184,7 @@ async fn only_a_2xx_status_counts_as_delivered() {
     let (_moved, dest) = Receiver::start(vec![308; 100], usize::MAX).await;
     let stuck = member.subscribe(json!({ "dest": dest, "stream": true })).await;
     member.capture("storing", "D1").await;
-    let keeping = tokio::spawn(Arc::clone(&member.alone.app.subscriptions).keep());
+    let delivery_task = tokio::spawn(Arc::clone(&member.test_node.app.subscriptions).run());
     for (status, receiver, subscription) in subscribers {
         assert_eq!(serials(&receiver.documents(1).await[0].1), ["D1"], "{status}");
         let shown = member.subscription_with(&subscription, "lastNotifiedAt").await;
@@ -192,7 +192,7 @@ async fn only_a_2xx_status_counts_as_delivered() {
     }
     let shown = member.subscription_with(&stuck, "lastError").await;
     assert_eq!((&shown["lastError"], &shown["lastNotifiedAt"]), (&json!("HTTP 308"), &Value::Null));
-    keeping.abort();
+    delivery_task.abort();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -204,42 +204,42 @@ async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone(
     for (serial, len_bytes) in [("E1", 3_000), ("E2", 3_000), ("HUGE", 9_000), ("E3", 3_000), ("E4", 3_000)] {
         member.capture_padded(serial, len_bytes).await;
     }
-    let keeping = tokio::spawn(Arc::clone(&member.alone.app.subscriptions).keep());
+    let delivery_task = tokio::spawn(Arc::clone(&member.test_node.app.subscriptions).run());
     let delivered: Vec<_> = receiver.documents(4).await.iter().flat_map(|(_, document)| serials(document)).collect();
     assert_eq!(delivered, ["E1", "E2", "E3", "E4"]);
     let shown = member.subscription_with(&subscription, "skippedEvents").await;
     assert_eq!(shown["skippedEvents"]["count"], 1);
     let id = shown["skippedEvents"]["eventIDs"][0].as_str().expect("an ID");
     let path = format!("/epcis/events/{}", medproof_node::http::path_segment(id));
-    let skipped = member.alone.call("GET", &path, Some(&member.token), "").await;
+    let skipped = member.test_node.call("GET", &path, Some(&member.token), "").await;
     assert!(skipped.status == 200 && skipped.text().contains("/21/HUGE"), "{}", skipped.text());
-    keeping.abort();
+    delivery_task.abort();
 }
 
 /// Rewrites the rows as an earlier version stored them, without arrival numbers.
-fn forget_arrivals(alone: &Alone) {
-    let rows = |table| alone.app.rows.from(table, &[], usize::MAX).expect("read");
+fn forget_arrivals(test_node: &TestNode) {
+    let rows = |table| test_node.app.rows.from(table, &[], usize::MAX).expect("read");
     let mut changes: Vec<Change> =
         rows("epcis-arrival").into_iter().map(|(key, _)| Change { table: "epcis-arrival", key, value: None }).collect();
     for (key, value) in rows("epcis-event") {
-        let mut kept: Value = serde_json::from_slice(&value).expect("JSON");
-        assert!(kept.as_object_mut().expect("members").remove("arrival").is_some());
-        changes.push(Change { table: "epcis-event", key, value: Some(kept.to_string().into_bytes()) });
+        let mut stored: Value = serde_json::from_slice(&value).expect("JSON");
+        assert!(stored.as_object_mut().expect("members").remove("arrival").is_some());
+        changes.push(Change { table: "epcis-event", key, value: Some(stored.to_string().into_bytes()) });
     }
-    alone.app.rows.put(changes).expect("written");
+    test_node.app.rows.put(changes).expect("written");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn events_of_an_earlier_version_come_first_and_a_schedule_says_that_there_is_nothing() {
+async fn legacy_events_come_first_and_schedule_reports_empty_results() {
     let member = Member::new().await;
-    let keeping = tokio::spawn(Arc::clone(&member.alone.app.subscriptions).keep());
+    let delivery_task = tokio::spawn(Arc::clone(&member.test_node.app.subscriptions).run());
     member.capture("storing", "B1").await;
     member.capture("storing", "B2").await;
-    forget_arrivals(&member.alone);
+    forget_arrivals(&member.test_node);
     let ((early, from_then), (late, from_now)) = (Receiver::listening(0).await, Receiver::listening(0).await);
-    let wish = |dest, since: &str| json!({ "dest": dest, "initialRecordTime": since, "stream": true });
-    member.subscribe(wish(from_then, "2020-01-01T00:00:00+08:00")).await;
-    member.subscribe(wish(from_now, &jiff::Timestamp::now().to_string())).await;
+    let request = |dest, since: &str| json!({ "dest": dest, "initialRecordTime": since, "stream": true });
+    member.subscribe(request(from_then, "2020-01-01T00:00:00+08:00")).await;
+    member.subscribe(request(from_now, &jiff::Timestamp::now().to_string())).await;
     assert_eq!(serials(&early.documents(1).await[0].1), ["B1", "B2"]);
     member.capture("storing", "B3").await;
     assert_eq!(serials(&early.documents(2).await[1].1), ["B3"]);
@@ -249,14 +249,14 @@ async fn events_of_an_earlier_version_come_first_and_a_schedule_says_that_there_
     member.subscribe(json!({ "dest": dest, "reportIfEmpty": true, "schedule": { "second": "[0-59]" } })).await;
     let nothing: [String; 0] = [];
     assert_eq!(serials(&receiver.documents(1).await[0].1), nothing);
-    keeping.abort();
+    delivery_task.abort();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_asks_for_what_cannot_be_is_told_why() {
+async fn rejects_invalid_subscription_requests() {
     let member = Member::new().await;
     let here = "http://127.0.0.1:9/";
-    for (wish, code) in [
+    for (request, code) in [
         (json!({ "dest": "https://other.example/", "stream": true }), "request.webhook"),
         (json!({ "dest": "http://127.0.0.1@other.example/", "stream": true }), "request.webhook"),
         (json!({ "dest": "http://127.0.0.1:80@other.example/", "stream": true }), "request.webhook"),
@@ -268,8 +268,8 @@ async fn who_asks_for_what_cannot_be_is_told_why() {
         (json!({ "dest": here, "stream": true, "initialRecordTime": "yesterday" }), "request.parameter"),
         (json!({ "stream": true }), "request.body"),
     ] {
-        let (status, refused) = member.post(PLACE, &wish).await;
-        assert_eq!((status, refused["code"].as_str()), (400, Some(code)), "{wish} {refused}");
+        let (status, refused) = member.post(SUBSCRIPTIONS_PATH, &request).await;
+        assert_eq!((status, refused["code"].as_str()), (400, Some(code)), "{request} {refused}");
     }
     assert_eq!(
         member.post("/epcis/queries/nothing/subscriptions", &json!({ "dest": here, "stream": true })).await.0,
@@ -278,36 +278,36 @@ async fn who_asks_for_what_cannot_be_is_told_why() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_holds_a_connection_is_told_until_the_token_ends() {
+async fn websocket_delivers_events_until_the_token_expires() {
     let member = Member::new().await;
     let api = Api { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..Api::default() };
-    let serving = server::serve(member.alone.router.clone(), &api).await.expect("served");
+    let serving = server::serve(member.test_node.router.clone(), &api).await.expect("served");
     let connect = async |query: &str, token: &str| {
         let address = format!("ws://{}/epcis/queries/storing/events?{query}", serving.address());
         let mut request = address.into_client_request().expect("an address");
         request.headers_mut().insert("authorization", token.parse().expect("a header"));
         tokio_tungstenite::connect_async(request).await
     };
-    let token = member.alone.ending_token(&[Staff::Auditor], Purpose::Hoperat, 5);
+    let token = member.test_node.expiring_token(&[Staff::Auditor], Purpose::Hoperat, 5);
     let (mut socket, _) = connect("stream=true", &token).await.expect("connected");
     member.capture("storing", "C1").await;
-    let mut told = Vec::new();
+    let mut received = Vec::new();
     let reason = loop {
         match socket.next().await.expect("a message").expect("read") {
-            Message::Text(text) => told.push(serde_json::from_str::<Value>(&text).expect("JSON")),
+            Message::Text(text) => received.push(serde_json::from_str::<Value>(&text).expect("JSON")),
             Message::Close(frame) => break frame.expect("a reason").reason.to_string(),
             other => assert!(matches!(other, Message::Ping(_)), "{other}"),
         }
     };
-    assert_eq!(told.len(), 1);
-    let name = &told[0]["epcisBody"]["queryResults"]["queryName"];
-    assert_eq!((serials(&told[0]), name, reason.as_str()), (vec!["C1".into()], &json!("storing"), "token.expired"));
+    assert_eq!(received.len(), 1);
+    let name = &received[0]["epcisBody"]["queryResults"]["queryName"];
+    assert_eq!((serials(&received[0]), name, reason.as_str()), (vec!["C1".into()], &json!("storing"), "token.expired"));
     for (query, token, status) in
         [("", &*member.token, 400), ("hour=99", &member.token, 400), ("stream=true", "Bearer x", 401)]
     {
         let refused = connect(query, token).await.expect_err("refused");
-        let tokio_tungstenite::tungstenite::Error::Http(answer) = refused else { panic!("{refused}") };
-        assert_eq!(answer.status(), status, "{query}");
+        let tokio_tungstenite::tungstenite::Error::Http(response) = refused else { panic!("{refused}") };
+        assert_eq!(response.status(), status, "{query}");
     }
     drop(socket);
     serving.stop().await;

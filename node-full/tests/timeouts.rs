@@ -1,8 +1,8 @@
 //! `[api.timeouts]`: each setting replaces its default.
 
 use crate::{
-    http_alone::{Alone, GTIN},
     server::{TIMEOUT, api, exchange},
+    test_node::{GTIN, TestNode},
 };
 use axum::{Router, body::Body, routing::get};
 use futures_util::stream;
@@ -39,20 +39,20 @@ async fn after<T>(default: Seconds, start: Instant, wait: impl Future<Output = T
     result
 }
 
-pub(crate) async fn node_with(timeouts: Timeouts) -> Alone {
-    let alone = Alone::stocked(1).await;
-    Config { api: Api { timeouts, ..Api::default() }, ..Config::default() }.save(alone.node.folder()).unwrap();
-    alone.reopened().await
+pub(crate) async fn node_with(timeouts: Timeouts) -> TestNode {
+    let test_node = TestNode::stocked(1).await;
+    Config { api: Api { timeouts, ..Api::default() }, ..Config::default() }.save(test_node.node.folder()).unwrap();
+    test_node.reopened().await
 }
 
-async fn serve(router: Router, timeouts: Timeouts) -> server::Serving {
+async fn serve(router: Router, timeouts: Timeouts) -> server::RunningServer {
     server::serve(router, &Api { timeouts, ..api([127, 0, 0, 1]) }).await.unwrap()
 }
 
 #[test]
 fn a_timeout_is_from_1_to_255_seconds_and_is_saved_only_if_set() {
-    let place = tempfile::tempdir().unwrap();
-    let folder = Folder::new(place.path());
+    let temp_dir = tempfile::tempdir().unwrap();
+    let folder = Folder::new(temp_dir.path());
     Config::default().save(&folder).unwrap();
     assert!(!fs::read_to_string(folder.config()).unwrap().contains("timeouts"));
     let load = |seconds: i64| {
@@ -62,14 +62,14 @@ fn a_timeout_is_from_1_to_255_seconds_and_is_saved_only_if_set() {
     };
     assert_eq!([load(1), load(255)], [Ok([10, 1, 20, 20]), Ok([10, 255, 20, 20])]);
     for seconds in [-1, 0, 256, 15_000] {
-        let fault: medproof_node::api::fault::Fault = load(seconds).unwrap_err();
-        let told = fault.to_string();
-        assert!(told.contains("line 2: a timeout is from 1 to 255 seconds"), "{told}");
+        let error: medproof_node::api::error::NodeError = load(seconds).unwrap_err();
+        let message = error.to_string();
+        assert!(message.contains("line 2: a timeout is from 1 to 255 seconds"), "{message}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_caller_who_does_not_end_the_header_is_disconnected() {
+async fn header_timeout_disconnects_the_client() {
     let default = Timeouts::default();
     let serving = serve(Router::new(), Timeouts { header_s: longer_than(default.header_s), ..default }).await;
     assert_eq!(after(default.header_s, Instant::now(), exchange(serving.address(), "GET / HT")).await, "");
@@ -77,22 +77,22 @@ async fn a_caller_who_does_not_end_the_header_is_disconnected() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_caller_who_does_not_end_the_body_is_told_so() {
+async fn body_timeout_returns_408() {
     let default = Timeouts::default();
-    let alone = node_with(Timeouts { body_s: longer_than(default.body_s), ..default }).await;
-    let serving = serve(alone.router.clone(), default).await;
+    let test_node = node_with(Timeouts { body_s: longer_than(default.body_s), ..default }).await;
+    let serving = serve(test_node.router.clone(), default).await;
     let call = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
-    let answer = after(default.body_s, Instant::now(), exchange(serving.address(), call)).await;
-    assert!(answer.starts_with("HTTP/1.1 408") && answer.contains("request.slow"), "{answer}");
+    let response = after(default.body_s, Instant::now(), exchange(serving.address(), call)).await;
+    assert!(response.starts_with("HTTP/1.1 408") && response.contains("request.slow"), "{response}");
     serving.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_caller_who_takes_no_answer_is_disconnected() {
-    let (answers, mut begun) = mpsc::unbounded_channel();
+async fn write_timeout_disconnects_the_client() {
+    let (sender, mut begun) = mpsc::unbounded_channel();
     let endless = async move || {
         let (held, ended) = oneshot::channel::<()>();
-        answers.send(ended).unwrap();
+        sender.send(ended).unwrap();
         Body::from_stream(stream::repeat_with(move || {
             let _held = &held;
             Ok::<_, Infallible>(vec![0; 1 << 16])
@@ -103,20 +103,21 @@ async fn a_caller_who_takes_no_answer_is_disconnected() {
         serve(Router::new().route("/", get(endless)), Timeouts { write_s: longer_than(default.write_s), ..default })
             .await;
     let start = Instant::now();
-    let mut caller = TcpStream::connect(serving.address()).await.unwrap();
-    caller.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
+    let mut client = TcpStream::connect(serving.address()).await.unwrap();
+    client.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
     let ended = begun.recv().await.unwrap();
     after(default.write_s, start, ended).await.expect_err("the server drops the answer");
     serving.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_change_that_no_block_takes_is_answered() {
+async fn change_timeout_returns_503() {
     let default = Timeouts::default();
-    let alone = node_with(Timeouts { change_s: longer_than(default.change_s), ..default }).await;
-    let token = alone.token(&[Staff::Pharmacist], Purpose::Treat);
+    let test_node = node_with(Timeouts { change_s: longer_than(default.change_s), ..default }).await;
+    let token = test_node.token(&[Staff::Pharmacist], Purpose::Treat);
     let scans = format!(r#"["]d201{GTIN}21S00000"]"#);
-    let answer =
-        after(default.change_s, Instant::now(), alone.call("POST", "/v1/packs/put-away", Some(&token), &scans)).await;
-    assert_eq!((answer.status.as_u16(), answer.code().as_str()), (503, "node.quorum"));
+    let response =
+        after(default.change_s, Instant::now(), test_node.call("POST", "/v1/packs/put-away", Some(&token), &scans))
+            .await;
+    assert_eq!((response.status.as_u16(), response.code().as_str()), (503, "node.quorum"));
 }

@@ -20,11 +20,11 @@ use medproof_node::{
         index::Index,
         items::{self, Canonical, Subject},
         keyring::{self, MemberKey},
-        node::{self, Acted, Node},
+        node::{self, Node, SubmitStatus},
         pool::{Bundle, Outcome},
     },
 };
-use medproof_rules::body::{Act, AtSite, Body, Capacity, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_rules::body::{Act, Body, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};
 use medproof_tests::calendar;
 use std::{
     net::{SocketAddr, TcpListener},
@@ -34,18 +34,18 @@ use std::{
 };
 
 const ME: MemberId = MemberId(1);
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-struct Place {
+struct NetworkNode {
     node: Arc<Node>,
     handle: Handle,
-    _place: tempfile::TempDir,
+    _temp_dir: tempfile::TempDir,
 }
 
 /// Starts a follower that holds the member's key (index 0) and three validators.
-async fn network() -> Vec<Place> {
-    let places: Vec<_> = (0..4).map(|_| tempfile::tempdir().expect("a folder")).collect();
-    let folders: Vec<_> = places.iter().map(|place| Folder::new(place.path().join("data"))).collect();
+async fn network() -> Vec<NetworkNode> {
+    let temp_dirs: Vec<_> = (0..4).map(|_| tempfile::tempdir().expect("a folder")).collect();
+    let folders: Vec<_> = temp_dirs.iter().map(|temp_dir| Folder::new(temp_dir.path().join("data"))).collect();
     let member = MemberKey::new(ME, KeyNumber(1), &[9; 32]);
     let mut file = GenesisFile::new("Region", jiff::Timestamp::now());
     file.members.push(MemberEntry::new(&member, &Role::ALL, "Hospital"));
@@ -66,19 +66,19 @@ async fn network() -> Vec<Place> {
     let path = keyring::member_file(&folders[0].keys(), ME, KeyNumber(1));
     keyring::write_secret(&path, &member.secret()).expect("written");
     let mut nodes = Vec::new();
-    for (number, (folder, place)) in folders.into_iter().zip(places).enumerate() {
-        nodes.push(started(folder, place, &file, number, &peers).await);
+    for (number, (folder, temp_dir)) in folders.into_iter().zip(temp_dirs).enumerate() {
+        nodes.push(start_node(folder, temp_dir, &file, number, &peers).await);
     }
     nodes
 }
 
-async fn started(
+async fn start_node(
     folder: Folder,
-    place: tempfile::TempDir,
+    temp_dir: tempfile::TempDir,
     file: &GenesisFile,
     number: usize,
     peers: &[(NodeName, SocketAddr)],
-) -> Place {
+) -> NetworkNode {
     node::init_with(&folder, file.clone()).expect("made");
     let mut config = Config::load(&folder).expect("read");
     config.consensus.listen = peers[number].1;
@@ -86,7 +86,7 @@ async fn started(
     config.consensus.peers = others.map(|(_, (name, address))| format!("{name}@{address}")).collect();
     let node = Arc::new(Node::open(folder, config, Clock::wall()).expect("opened"));
     let handle = node.start().await.expect("started");
-    Place { node, handle, _place: place }
+    NetworkNode { node, handle, _temp_dir: temp_dir }
 }
 
 /// Builds the acts that register a product, a lot and its packs.
@@ -101,7 +101,7 @@ fn goods(product: &ProductCode, lot: &Lot, serials: Vec<Serial>) -> [Act; 3] {
 
 /// A follower cannot propose blocks, so its events must reach the validators by gossip.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_follower_takes_reaches_the_validators_and_counts_once() {
+async fn event_from_follower_reaches_validators_and_is_recorded_once() {
     let nodes = network().await;
     let follower = &nodes[0].node;
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
@@ -116,45 +116,45 @@ async fn what_a_follower_takes_reaches_the_validators_and_counts_once() {
     for act in goods(&product, &lot, vec![Serial::new("S1").expect("a serial")]) {
         // Events gossiped before the connections are up are lost, and are gossiped again later.
         let event = signed(act);
-        let taken = tokio::time::timeout(PATIENCE, follower.submit(event.clone())).await.expect("in time");
-        last = Some((event, taken.expect("accepted")));
+        let outcome = tokio::time::timeout(TIMEOUT, follower.submit(event.clone())).await.expect("in time");
+        last = Some((event, outcome.expect("accepted")));
     }
     let (event, _) = last.expect("events");
     let long = Bundle::new(vec![signed(register(10_001, 20_000)), signed(register(20_001, 30_000))]);
-    let taken = tokio::time::timeout(PATIENCE, follower.hand_in(long)).await.expect("in time");
-    let Ok(Outcome::Accepted(receipts)) = taken else { panic!("{taken:?}") };
+    let outcome = tokio::time::timeout(TIMEOUT, follower.submit_bundle(long)).await.expect("in time");
+    let Ok(Outcome::Accepted(receipts)) = outcome else { panic!("{outcome:?}") };
     let receipt = receipts[1];
     let size = follower.view().log_size();
-    tokio::time::timeout(PATIENCE, async {
-        for place in &nodes {
-            let mut tip = place.node.ledger().tip();
+    tokio::time::timeout(TIMEOUT, async {
+        for peer in &nodes {
+            let mut tip = peer.node.ledger().tip();
             while tip.borrow_and_update().height() < receipt.height {
                 let _ = tip.changed().await;
             }
-            assert_eq!(place.node.view().log_size(), size);
+            assert_eq!(peer.node.view().log_size(), size);
         }
     })
     .await
     .expect("all have it");
     // Resubmitting it to a validator changes nothing. It is rejected, or gets its receipt if it is still being removed
     // from the pool.
-    match tokio::time::timeout(PATIENCE, nodes[1].node.submit(event.clone())).await.expect("in time") {
+    match tokio::time::timeout(TIMEOUT, nodes[1].node.submit(event.clone())).await.expect("in time") {
         Ok(known) => assert_eq!(known.id, event.head().id()),
-        Err(fault) => assert_eq!(fault.code().as_str(), "rules.event.number-used"),
+        Err(error) => assert_eq!(error.code().as_str(), "rules.event.number-used"),
     }
     assert_eq!(nodes[1].node.view().log_size(), size);
 }
 
 /// Followers are not notified of refusals. If blocks arrive without the event, the follower checks the event itself.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_the_validators_refuse_is_refused_at_a_follower() {
+async fn follower_detects_that_validators_refused_an_event() {
     let nodes = network().await;
     let follower = &nodes[0].node;
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     let (lot, expiry) = (Lot::new("L1").expect("a lot"), calendar::expiry_day());
     // There is no such product.
     let act = Act::LotRelease(LotRelease { product, lot, expiry });
-    let refused = follower.deed(ME, Role::Manufacturer, act);
+    let refused = follower.submit_act(ME, Role::Manufacturer, act);
     let others = async {
         tokio::time::sleep(Duration::from_secs(3)).await;
         // Another event makes sure that a block is produced.
@@ -164,7 +164,7 @@ async fn what_the_validators_refuse_is_refused_at_a_follower() {
         nodes[1].node.submit(event).await
     };
     let (refused, accepted) =
-        tokio::time::timeout(PATIENCE, async { tokio::join!(refused, others) }).await.expect("in time");
+        tokio::time::timeout(TIMEOUT, async { tokio::join!(refused, others) }).await.expect("in time");
     assert!(accepted.is_ok(), "{accepted:?}");
     assert_eq!(refused.expect_err("no such product").code().as_str(), "rules.product.absent");
 }
@@ -174,25 +174,25 @@ async fn stocked(node: &Node) -> (PackId, Act) {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     let (lot, serial) = (Lot::new("L1").expect("a lot"), Serial::new("S1").expect("a serial"));
     for act in goods(&product, &lot, vec![serial.clone()]) {
-        let done = tokio::time::timeout(PATIENCE, node.deed(ME, Role::Manufacturer, act)).await.expect("in time");
+        let done = tokio::time::timeout(TIMEOUT, node.submit_act(ME, Role::Manufacturer, act)).await.expect("in time");
         done.expect("accepted");
     }
     let (pack, view) = (PackId { product, serial }, node.view());
-    let named = items::name(&Index::new(&view), Capacity::Holder, &[Subject::Pack(pack.clone())]).expect("named");
-    (pack, Act::Dispense(AtSite { site: Site(1), items: named.items }))
+    let named = items::resolve(&Index::new(&view), Capacity::Holder, &[Subject::Pack(pack.clone())]).expect("named");
+    (pack, Act::Dispense(ItemsAtSite { site: Site(1), items: named.items }))
 }
 
 /// Other validators may commit an event that a node sent just before it crashed, so the node must persist the event
 /// before sending it.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_node_of_several_gives_out_is_kept_before_it_is_sent() {
+async fn dispensing_is_persisted_before_it_is_gossiped() {
     let nodes = network().await;
     let follower = &nodes[0].node;
-    let (pack, given) = stocked(follower).await;
-    let body = Body::new(Digest([1; 32]), given);
+    let (pack, dispense) = stocked(follower).await;
+    let body = Body::new(Digest([1; 32]), dispense);
     let app = AppState::new(Arc::clone(follower)).expect("a state");
     let held = app.outbox.hold(&[Canonical::Pack(pack)]).await.expect("free");
-    let kept = async {
+    let stored = async {
         loop {
             if let Some(waiting) = app.outbox.of_member(ME).expect("read").pop() {
                 return waiting.event.head().id();
@@ -200,41 +200,41 @@ async fn what_a_node_of_several_gives_out_is_kept_before_it_is_sent() {
             tokio::task::yield_now().await;
         }
     };
-    let given = app.outbox.enter(&held, (ME, Role::Pharmacy), &body, PATIENCE);
-    let both = tokio::time::timeout(PATIENCE, async { tokio::join!(given, kept) });
-    let (given, kept) = both.await.expect("in time");
-    let Ok(Acted::Accepted(receipt)) = given else { panic!("{given:?}") };
-    assert_eq!(receipt.id, kept);
+    let dispense = app.outbox.submit(&held, (ME, Role::Pharmacy), &body, TIMEOUT);
+    let both = tokio::time::timeout(TIMEOUT, async { tokio::join!(dispense, stored) });
+    let (dispense, stored) = both.await.expect("in time");
+    let Ok(SubmitStatus::Accepted(receipt)) = dispense else { panic!("{dispense:?}") };
+    assert_eq!(receipt.id, stored);
     assert_eq!(app.outbox.of_member(ME).expect("read"), []);
 }
 
 /// A dispensing that was queued on a disconnected follower and has since become invalid does not stay queued forever.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_waits_in_vain_at_a_follower_is_told() {
+async fn follower_reports_refusal_of_queued_event() {
     let mut nodes = network().await;
-    let Place { node: follower, handle, _place } = nodes.remove(0);
-    let (pack, given) = stocked(&follower).await;
+    let NetworkNode { node: follower, handle, _temp_dir } = nodes.remove(0);
+    let (pack, dispense) = stocked(&follower).await;
     handle.stop().await.expect("stopped");
     let app = AppState::new(Arc::clone(&follower)).expect("a state");
     let held = app.outbox.hold(&[Canonical::Pack(pack)]).await.expect("free");
-    let body = Body::new(Digest([1; 32]), given.clone());
-    let waits = app.outbox.enter(&held, (ME, Role::Pharmacy), &body, Duration::from_millis(100)).await;
-    assert!(matches!(waits, Ok(Acted::Waiting(_))), "{waits:?}");
+    let body = Body::new(Digest([1; 32]), dispense.clone());
+    let waits = app.outbox.submit(&held, (ME, Role::Pharmacy), &body, Duration::from_millis(100)).await;
+    assert!(matches!(waits, Ok(SubmitStatus::Waiting(_))), "{waits:?}");
     drop(held);
-    let tend = async || app.outbox.tend(|_, _| Ok(Vec::new())).await.expect("tended");
+    let tend = async || app.outbox.retry_all(|_, _| Ok(Vec::new())).await.expect("tended");
     assert_eq!(tend().await, []);
     // Meanwhile the pack is dispensed through a connected node.
-    let other = follower.sign(ME, Role::Pharmacy, &Body::new(Digest([2; 32]), given)).expect("signed");
-    tokio::time::timeout(PATIENCE, nodes[0].node.submit(other)).await.expect("in time").expect("accepted");
+    let other = follower.sign(ME, Role::Pharmacy, &Body::new(Digest([2; 32]), dispense)).expect("signed");
+    tokio::time::timeout(TIMEOUT, nodes[0].node.submit(other)).await.expect("in time").expect("accepted");
     let _handle = follower.start().await.expect("started");
     let refused = async {
         loop {
-            if let Some((_, fault)) = tend().await.pop() {
-                return fault;
+            if let Some((_, error)) = tend().await.pop() {
+                return error;
             }
         }
     };
-    let refused = tokio::time::timeout(PATIENCE, refused).await.expect("in time");
+    let refused = tokio::time::timeout(TIMEOUT, refused).await.expect("in time");
     assert_eq!(refused.code().as_str(), "rules.state.dispensed-pack");
     assert_eq!(app.outbox.of_member(ME).expect("read"), []);
 }
@@ -242,7 +242,7 @@ async fn what_waits_in_vain_at_a_follower_is_told() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_third_large_call_is_refused_and_a_small_one_is_not() {
     let mut nodes = network().await;
-    let Place { node, handle, _place } = nodes.remove(0);
+    let NetworkNode { node, handle, _temp_dir } = nodes.remove(0);
     let (PackId { product, .. }, _) = stocked(&node).await;
     handle.stop().await.expect("stopped");
     let app = AppState::new(Arc::clone(&node)).expect("a state");
@@ -251,8 +251,8 @@ async fn the_third_large_call_is_refused_and_a_small_one_is_not() {
         let [.., register] = goods(&product, &Lot::new("L1").expect("a lot"), serials);
         Body::new(Digest::ZERO, register)
     });
-    let send = |body, patience| Box::pin(app.sent.send(&node, (ME, Role::Manufacturer), body, patience));
-    let mut waiting: Vec<_> = (0..2).map(|_| send(&bodies[0], PATIENCE)).collect();
+    let send = |body, timeout| Box::pin(app.sent.send(&node, (ME, Role::Manufacturer), body, timeout));
+    let mut waiting: Vec<_> = (0..2).map(|_| send(&bodies[0], TIMEOUT)).collect();
     for call in &mut waiting {
         assert!(tokio::time::timeout(Duration::ZERO, call).await.is_err());
     }

@@ -1,6 +1,6 @@
 //! Verification requests as defined by the GS1 Lightweight Messaging Standard 1.1.
 
-use crate::http_alone::{Alone, GTIN};
+use crate::test_node::{GTIN, TestNode};
 use medproof_node::{
     ledger::config::{Config, Member},
     service::access::{Purpose, Staff},
@@ -8,34 +8,34 @@ use medproof_node::{
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 
-const ASKS: &str = "linkType=verificationService&context=dscsaSaleableReturn&reqGLN=0321012345676";
+const COMMON_PARAMS: &str = "linkType=verificationService&context=dscsaSaleableReturn&reqGLN=0321012345676";
 const UUID: &str = "21EC2020-3AEA-4069-A2DD-08002B30309D";
 
-async fn with_gln() -> Alone {
-    let alone = Alone::stocked(2).await;
+async fn with_gln() -> TestNode {
+    let server = TestNode::stocked(2).await;
     let member = Member { site: 614_141_000_005, ..Member::default() };
-    Config { member, ..Config::default() }.save(alone.node.folder()).expect("written");
-    alone.restarted().await
+    Config { member, ..Config::default() }.save(server.node.folder()).expect("written");
+    server.restarted().await
 }
 
-async fn asked(alone: &Alone, path: &str) -> (u16, Value) {
-    let answer = alone.call("GET", path, None, "").await;
-    (answer.status.as_u16(), answer.json())
+async fn get_json(server: &TestNode, path: &str) -> (u16, Value) {
+    let response = server.call("GET", path, None, "").await;
+    (response.status.as_u16(), response.json())
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_returned_pack_is_verified_by_what_is_printed_on_it() {
-    let alone = with_gln().await;
+    let server = with_gln().await;
     let verify = async |lot: &str, serial: &str, expiry: &str| {
-        let path = format!("/verify/gtin/{GTIN}/lot/{lot}/ser/{serial}?exp={expiry}&{ASKS}&corrUUID={UUID}");
-        let (status, answer) = asked(&alone, &path).await;
+        let path = format!("/verify/gtin/{GTIN}/lot/{lot}/ser/{serial}?exp={expiry}&{COMMON_PARAMS}&corrUUID={UUID}");
+        let (status, response) = get_json(&server, &path).await;
         assert_eq!(
-            (status, &answer["corrUUID"], &answer["responderGLN"]),
+            (status, &response["corrUUID"], &response["responderGLN"]),
             (200, &json!(UUID), &json!("0614141000005"))
         );
-        let time = answer["verificationTimestamp"].as_str().expect("a time");
+        let time = response["verificationTimestamp"].as_str().expect("a time");
         assert!(time.len() == "2018-08-14T23:29:00.000Z".len() && time.ends_with('Z'), "{time}");
-        answer["data"].clone()
+        response["data"].clone()
     };
     let (exp, wrong) = (calendar::expiry_yymmdd(), calendar::expiry_yymmdd().replace("0531", "0630"));
     let failed = |reason: &str| json!({ "verified": false, "verificationFailureReason": reason });
@@ -46,15 +46,15 @@ async fn a_returned_pack_is_verified_by_what_is_printed_on_it() {
     assert_eq!(verify("L2", "S00000", &wrong).await, failed("No_match_GTIN_Serial_Lot_Expiry"));
     assert_eq!(verify("L1", "nobody", &exp).await, failed("No_match_GTIN_Serial"));
     // A recalled pack still matches, but the response flags the recall.
-    let qa = alone.token(&[Staff::Qa], Purpose::Hoperat);
+    let qa = server.token(&[Staff::Qa], Purpose::Hoperat);
     let recall = json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1 }).to_string();
-    assert_eq!(alone.call("POST", "/v1/recalls", Some(&qa), &recall).await.status, 201);
+    assert_eq!(server.call("POST", "/v1/recalls", Some(&qa), &recall).await.status, 201);
     assert_eq!(verify("L1", "S00001", &exp).await, json!({ "verified": true, "additionalInfo": "Recalled" }));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_literal_fields_of_a_request_are_verified() {
-    let alone = with_gln().await;
+    let server = with_gln().await;
     let exp = calendar::expiry_yymmdd();
     let no_match = json!({ "verified": false, "verificationFailureReason": "No_match_GTIN_Serial" });
     for (gtin, lot, serial) in [
@@ -66,46 +66,46 @@ async fn only_the_literal_fields_of_a_request_are_verified() {
         (GTIN, "L121S00000", "A1"),
         (GTIN, "l1", "s00000"),
     ] {
-        let path = format!("/verify/gtin/{gtin}/lot/{lot}/ser/{serial}?exp={exp}&{ASKS}&corrUUID={UUID}");
-        let (status, answer) = asked(&alone, &path).await;
-        assert_eq!((status, &answer["data"]), (200, &no_match), "{path}");
+        let path = format!("/verify/gtin/{gtin}/lot/{lot}/ser/{serial}?exp={exp}&{COMMON_PARAMS}&corrUUID={UUID}");
+        let (status, response) = get_json(&server, &path).await;
+        assert_eq!((status, &response["data"]), (200, &no_match), "{path}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_an_old_state_does_not_verify() {
-    let alone = Alone::made_before(1).await;
-    alone.stock(GTIN, 1).await;
+    let server = TestNode::created_hours_ago(1).await;
+    server.stock(GTIN, 1).await;
     let member = Member { site: 614_141_000_005, ..Member::default() };
-    Config { member, ..Config::default() }.save(alone.node.folder()).expect("written");
+    Config { member, ..Config::default() }.save(server.node.folder()).expect("written");
     // Without consensus, no newer block is produced.
-    let alone = alone.reopened().await;
+    let server = server.reopened().await;
     let exp = calendar::expiry_yymmdd();
-    let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000?exp={exp}&{ASKS}&corrUUID={UUID}");
-    let (status, answer) = asked(&alone, &path).await;
-    assert_eq!((status, answer["type"].as_str()), (503, Some("node.outdated")), "{answer}");
+    let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000?exp={exp}&{COMMON_PARAMS}&corrUUID={UUID}");
+    let (status, response) = get_json(&server, &path).await;
+    assert_eq!((status, response["type"].as_str()), (503, Some("node.outdated")), "{response}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_request_that_lacks_something_is_told_what() {
-    let alone = with_gln().await;
+async fn error_names_the_missing_or_invalid_parameter() {
+    let server = with_gln().await;
     let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000");
     for (path, name) in [
         (format!("{path}?exp=300531&corrUUID={UUID}"), "reqGLN"),
-        (format!("{path}?exp=300531&{ASKS}"), "corrUUID"),
-        (format!("{path}?exp=300531&{ASKS}&corrUUID=21EC2020-3AEA-1069-A2DD-08002B30309D"), "corrUUID"),
-        (format!("{path}?exp=2030&{ASKS}&corrUUID={UUID}"), "exp"),
-        (format!("/verify/gtin/12345/lot/L1/ser/S1?exp=300531&{ASKS}&corrUUID={UUID}"), "gtin"),
+        (format!("{path}?exp=300531&{COMMON_PARAMS}"), "corrUUID"),
+        (format!("{path}?exp=300531&{COMMON_PARAMS}&corrUUID=21EC2020-3AEA-1069-A2DD-08002B30309D"), "corrUUID"),
+        (format!("{path}?exp=2030&{COMMON_PARAMS}&corrUUID={UUID}"), "exp"),
+        (format!("/verify/gtin/12345/lot/L1/ser/S1?exp=300531&{COMMON_PARAMS}&corrUUID={UUID}"), "gtin"),
         (format!("/checkConnectivity?gtin={GTIN}"), "reqGLN"),
     ] {
-        let (status, answer) = asked(&alone, &path).await;
-        assert_eq!((status, answer["type"].as_str()), (400, Some("request.parameter")), "{path}");
-        assert!(answer["detail"].as_str().expect("text").contains(name), "{answer}");
+        let (status, response) = get_json(&server, &path).await;
+        assert_eq!((status, response["type"].as_str()), (400, Some("request.parameter")), "{path}");
+        assert!(response["detail"].as_str().expect("text").contains(name), "{response}");
     }
-    let connected = asked(&alone, &format!("/checkConnectivity?gtin={GTIN}&{ASKS}")).await;
+    let connected = get_json(&server, &format!("/checkConnectivity?gtin={GTIN}&{COMMON_PARAMS}")).await;
     assert_eq!(connected, (200, json!({ "responderGLN": "0614141000005" })));
     // A node without a GLN returns a specific error.
-    let other = Alone::stocked(1).await;
-    let (status, answer) = asked(&other, &format!("/checkConnectivity?gtin={GTIN}&{ASKS}")).await;
-    assert_eq!((status, answer["type"].as_str()), (404, Some("node.member.gln")));
+    let other = TestNode::stocked(1).await;
+    let (status, response) = get_json(&other, &format!("/checkConnectivity?gtin={GTIN}&{COMMON_PARAMS}")).await;
+    assert_eq!((status, response["type"].as_str()), (404, Some("node.member.gln")));
 }

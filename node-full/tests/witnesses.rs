@@ -3,7 +3,7 @@
 //! `cargo xtask test witness` builds these tools and passes their directory in `MEDPROOF_TLOG_PROGRAMS`.
 
 use crate::{
-    place::Running,
+    cli_fixture::RunningNode,
     testnet::{Member, until},
 };
 use serde_json::Value;
@@ -15,35 +15,35 @@ use std::{
 };
 
 /// Builds a shell command that runs in `dir` with the tools on `PATH`.
-fn shell(place: &Path, line: &str) -> Command {
+fn shell(dir: &Path, line: &str) -> Command {
     let mut shell = Command::new("sh");
     shell
         .args(["-c", &format!("PATH=\"$MEDPROOF_TLOG_PROGRAMS:$PATH\"; {line}")])
-        .current_dir(place)
+        .current_dir(dir)
         .env("SSH_AUTH_SOCK", "litewitness.sock");
     shell
 }
 
-fn printed(place: &Path, line: &str) -> String {
-    let output = shell(place, line).output().unwrap();
+fn stdout_of(dir: &Path, line: &str) -> String {
+    let output = shell(dir, line).output().unwrap();
     assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap().trim().to_owned()
 }
 
 /// Starts the witness and the SSH agent that holds its key. Returns both processes, the witness's URL and its verifier
 /// key.
-fn witness(place: &Path) -> ([Running; 2], String, String) {
-    let agent = Running(shell(place, "exec ssh-agent -D -a litewitness.sock > agent.log").spawn().unwrap());
-    until("the agent listens", || fs::read(place.join("agent.log")).is_ok_and(|log| !log.is_empty()));
-    let print =
-        printed(place, "ssh-keygen -q -t ed25519 -N '' -f key && ssh-add -q key && ssh-keygen -lf key | cut -d' ' -f2");
+fn witness(dir: &Path) -> ([RunningNode; 2], String, String) {
+    let agent = RunningNode(shell(dir, "exec ssh-agent -D -a litewitness.sock > agent.log").spawn().unwrap());
+    until("the agent listens", || fs::read(dir.join("agent.log")).is_ok_and(|log| !log.is_empty()));
+    let fingerprint =
+        stdout_of(dir, "ssh-keygen -q -t ed25519 -N '' -f key && ssh-add -q key && ssh-keygen -lf key | cut -d' ' -f2");
     // The witness does not report its port, so choose one for it.
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    let line = format!("exec litewitness -name witness.example -key {print} -listen {address} 2> witness.log");
-    let witness = Running(shell(place, &line).spawn().unwrap());
+    let line = format!("exec litewitness -name witness.example -key {fingerprint} -listen {address} 2> witness.log");
+    let witness = RunningNode(shell(dir, &line).spawn().unwrap());
     let key = || {
         Some(
-            fs::read_to_string(place.join("witness.log"))
+            fs::read_to_string(dir.join("witness.log"))
                 .ok()?
                 .split_once("vkey=")?
                 .1
@@ -56,8 +56,8 @@ fn witness(place: &Path) -> ([Running; 2], String, String) {
     ([witness, agent], format!("http://{address}"), key().unwrap())
 }
 
-fn run(node: &Member) -> Running {
-    let running = Running(node.command("run").stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+fn run(node: &Member) -> RunningNode {
+    let running = RunningNode(node.command("run").stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
     until("the node runs", || node.running().is_some());
     node.stock();
     running
@@ -77,16 +77,15 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
         return medproof_tests::report::skipped("`cargo xtask test witness` runs it");
     }
     let folder = tempfile::tempdir().unwrap();
-    let place = folder.path();
-    let ([node, twin], (_witness, url, witness_key)) =
-        ([1, 2].map(|number| Member::new(place, number)), witness(place));
+    let dir = folder.path();
+    let ([node, twin], (_witness, url, witness_key)) = ([1, 2].map(|number| Member::new(dir, number)), witness(dir));
     node.json("init");
     let config = format!(
         "api.listen = '127.0.0.1:0'\nconsensus.listen = '127.0.0.1:0'\n[[witness]]\nurl = '{url}'\nkey = '{witness_key}'\n"
     );
     fs::write(node.data.join("config.toml"), config).unwrap();
     // Clone the validator, so that the twin serves a conflicting log.
-    printed(place, "cp -a node-1 node-2");
+    stdout_of(dir, "cp -a node-1 node-2");
     let _nodes = [run(&node), run(&twin)];
     let [key, twin_key] = [&node, &twin].map(|node| {
         serde_json::from_slice::<Value>(&node.get("/v1/anchor").unwrap().1).unwrap()["checkpoint_key"]
@@ -100,22 +99,22 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
         let text = checkpoint(&node);
         text.contains("witness.example") && text.lines().nth(1).unwrap().parse::<usize>().unwrap() >= size
     };
-    node.says("status", "The call to the witness witness.example failed: HTTP 403");
-    printed(place, &format!("witnessctl add-log -origin {origin} && witnessctl add-key -origin {origin} -key {key}"));
+    node.wait_for_output("status", "The call to the witness witness.example failed: HTTP 403");
+    stdout_of(dir, &format!("witnessctl add-log -origin {origin} && witnessctl add-key -origin {origin} -key {key}"));
     let size = grow(&node, 0..3);
     until("the witness cosigns", || is_cosigned(size));
 
-    printed(place, &format!("witnessctl add-key -origin {origin} -key {twin_key}"));
-    twin.says("status", "has seen events that this node lacks");
+    stdout_of(dir, &format!("witnessctl add-key -origin {origin} -key {twin_key}"));
+    twin.wait_for_output("status", "has seen events that this node lacks");
     grow(&twin, 0..6);
-    twin.says("status", "has seen a log that contradicts this node's");
+    twin.wait_for_output("status", "has seen a log that contradicts this node's");
     assert!(!checkpoint(&twin).contains("witness.example"));
 
     // More than one full tile.
     let size = grow(&node, 3..260);
     until("the witness cosigns again", || is_cosigned(size));
     let read: usize =
-        printed(place, &format!("tlog {} {key} {witness_key}", node.running().unwrap()["api"])).parse().unwrap();
+        stdout_of(dir, &format!("tlog {} {key} {witness_key}", node.running().unwrap()["api"])).parse().unwrap();
     assert!(read >= size && node.call("status").status.success(), "{read}");
     println!("{read} entries verified");
 }

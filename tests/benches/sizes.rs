@@ -25,9 +25,9 @@ const SAMPLES: usize = 2_000;
 const BOUND_BYTES: usize = 2_860;
 
 fn main() {
-    let kept = qr_forms();
+    let is_within_bound = qr_forms();
     multiproofs();
-    if !kept {
+    if !is_within_bound {
         eprintln!("the 99th percentile of the QR form is over {BOUND_BYTES} bytes");
         std::process::exit(1);
     }

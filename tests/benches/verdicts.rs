@@ -9,21 +9,21 @@ use medproof_core::{
     verdict::{Mode, Overall, Policy, Purpose},
 };
 use medproof_tests::{
-    crowd::{asked_serials, crowded, loose_serials},
+    crowd::{crowded, loose_serials, pallet_serials},
     ledger::{Block, Ledger, Quorum},
     stock::{pack_scan, unit_scan},
 };
 use std::{hint::black_box, time::Duration};
 
 /// Scans, their proof and the time of verification.
-struct Question {
+struct VerifyInput {
     client: Client,
     scans: Vec<Scan>,
     proof: Vec<u8>,
     now: UnixMillis,
 }
 
-impl Question {
+impl VerifyInput {
     fn new(ledger: &Ledger, client: Client, block: &Block, scans: &[String]) -> Self {
         let texts: Vec<&str> = scans.iter().map(String::as_str).collect();
         let proof = ledger.prove(block, &texts).to_bytes();
@@ -31,7 +31,7 @@ impl Question {
         Self { client, scans, proof, now: UnixMillis(block.header.time().0 + 1_000) }
     }
 
-    fn answer(&self, client: &mut Client) -> Overall {
+    fn verify(&self, client: &mut Client) -> Overall {
         let policy = Policy::new(Purpose::Receiver, Mode::Online);
         let many = client.verify_many(&self.scans, &self.proof, self.now, &policy);
         let worst = many.verdicts.iter().find(|verdict| verdict.overall != Overall::Ok);
@@ -50,15 +50,15 @@ fn verdicts(criterion: &mut Criterion) {
         let block = ledger.seal(1_000);
         let signatures = block.certificate.signers().iter().count();
         let scans: Vec<String> = loose_serials(1).iter().map(|serial| pack_scan(1, serial)).collect();
-        let question = Question::new(&ledger, client, &block, &scans);
+        let input = VerifyInput::new(&ledger, client, &block, &scans);
         group.bench_function(format!("first, {signatures} signatures"), |bencher| {
-            let fresh = || question.client.clone();
-            bencher.iter_batched_ref(fresh, |client| question.answer(client), BatchSize::SmallInput);
+            let fresh = || input.client.clone();
+            bencher.iter_batched_ref(fresh, |client| input.verify(client), BatchSize::SmallInput);
         });
         if signatures == 7 {
-            let mut known = question.client.clone();
-            question.answer(&mut known);
-            group.bench_function("next under the same header", |bencher| bencher.iter(|| question.answer(&mut known)));
+            let mut known = input.client.clone();
+            input.verify(&mut known);
+            group.bench_function("next under the same header", |bencher| bencher.iter(|| input.verify(&mut known)));
         }
     }
     group.finish();
@@ -69,14 +69,14 @@ fn pallet(criterion: &mut Criterion) {
     let mut ledger = crowded(1 << 16, Quorum::new("bench", &[1; 10]));
     let client = Client::new(ledger.anchor());
     let block = ledger.seal(1_000);
-    let scans = std::iter::once(unit_scan(1)).chain(asked_serials().into_iter().map(|serial| pack_scan(1, &serial)));
-    let question = Question::new(&ledger, client, &block, &scans.collect::<Vec<_>>());
-    println!("1,000 packs of one pallet, with it: {} bytes", question.proof.len());
+    let scans = std::iter::once(unit_scan(1)).chain(pallet_serials().into_iter().map(|serial| pack_scan(1, &serial)));
+    let input = VerifyInput::new(&ledger, client, &block, &scans.collect::<Vec<_>>());
+    println!("1,000 packs of one pallet, with it: {} bytes", input.proof.len());
     let mut group = criterion.benchmark_group("pallet");
     group.sample_size(20);
     group.bench_function("first, 1,000 packs", |bencher| {
-        let fresh = || question.client.clone();
-        bencher.iter_batched_ref(fresh, |client| question.answer(client), BatchSize::SmallInput);
+        let fresh = || input.client.clone();
+        bencher.iter_batched_ref(fresh, |client| input.verify(client), BatchSize::SmallInput);
     });
     group.finish();
 }

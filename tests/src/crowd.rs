@@ -14,11 +14,11 @@ use medproof_core::{
 pub const LOT_PACKS: u32 = 10_000;
 
 /// The number of packs on the pallet that the benchmarks query.
-pub const ASKED: usize = 1_000;
+pub const PALLET_PACKS: usize = 1_000;
 
 /// Builds a ledger in which product 1 has `packs` packs, and ten other products have the same number in total.
 ///
-/// The first [`ASKED`] packs of product 1 are on pallet 1. The others are loose.
+/// The first [`PALLET_PACKS`] packs of product 1 are on pallet 1. The others are loose.
 pub fn crowded(packs: u32, quorum: Quorum) -> Ledger {
     let mut ledger = Ledger::new("crowd", quorum);
     let mut rng = Rng(20_260_101);
@@ -27,25 +27,25 @@ pub fn crowded(packs: u32, quorum: Quorum) -> Ledger {
     }
     fill(&mut ledger, 1, packs, &mut Rng(1));
     let pallet = Place::Inside(parent(1, 1));
-    for serial in asked_serials() {
+    for serial in pallet_serials() {
         let leaf = medproof_core::leaf::Pack { place: pallet, ..pack(&ledger, 1, MemberId(3)) };
         ledger.put_pack(1, &serial, leaf);
     }
     let holder = UnitPlace::Holder(crate::stock::commitment(MemberId(3)));
-    ledger.put_unit(1, 1, unit(ASKED as u32, holder));
+    ledger.put_unit(1, 1, unit(PALLET_PACKS as u32, holder));
     ledger
 }
 
 /// Returns the serials of product 1 that are on the pallet.
-pub fn asked_serials() -> Vec<String> {
+pub fn pallet_serials() -> Vec<String> {
     let mut rng = Rng(1);
-    (0..ASKED).map(|_| rng.serial()).collect()
+    (0..PALLET_PACKS).map(|_| rng.serial()).collect()
 }
 
 /// Returns the next `count` serials of product 1, which belong to loose packs.
 pub fn loose_serials(count: usize) -> Vec<String> {
     let mut rng = Rng(1);
-    (0..ASKED + count).map(|_| rng.serial()).skip(ASKED).collect()
+    (0..PALLET_PACKS + count).map(|_| rng.serial()).skip(PALLET_PACKS).collect()
 }
 
 /// Adds product `n` with `packs` packs and their lots.

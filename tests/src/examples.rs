@@ -52,9 +52,9 @@ fn cut(bytes: &[u8], fields: &[(&str, usize)], last: &str) -> Vec<(String, Vec<u
     let mut rest = bytes;
     let mut cut = Vec::new();
     for (label, len) in fields {
-        let (field, behind) = rest.split_at(*len);
+        let (field, remainder) = rest.split_at(*len);
         cut.push(((*label).to_string(), field.to_vec()));
-        rest = behind;
+        rest = remainder;
     }
     if !rest.is_empty() {
         cut.push((last.to_string(), rest.to_vec()));

@@ -4,7 +4,7 @@
 //! earlier findings.
 
 use crate::{
-    honest::Honest,
+    honest::HonestChain,
     rng::Rng,
     seeded,
     stock::{gtin, pack_scan, unit_scan},
@@ -22,75 +22,75 @@ use std::sync::LazyLock;
 
 /// The kind of check that a target performs.
 #[derive(Clone, Copy, Debug)]
-pub enum Work {
+pub enum TargetKind {
     /// Decodes the input and, if that succeeds, checks that it encodes to the same bytes.
     Decode,
     /// A custom check that panics on a bug, and a function that returns its seeds.
-    Own(fn(&[u8]), fn() -> Vec<Vec<u8>>),
+    Custom(fn(&[u8]), fn() -> Vec<Vec<u8>>),
 }
 
 /// All fuzz targets. Decoding targets are named after their wire type.
-pub const TARGETS: &[(&str, Work)] = &[
-    ("genesis", Work::Decode),
-    ("header", Work::Decode),
-    ("anchor", Work::Decode),
-    ("update", Work::Decode),
-    ("proof", Work::Decode),
-    ("qr-proof", Work::Decode),
-    ("fork", Work::Decode),
-    ("disclosure", Work::Decode),
-    ("event", Work::Decode),
-    ("product-info", Work::Decode),
-    ("memory", Work::Decode),
-    ("bucket", Work::Decode),
-    ("bundle", Work::Decode),
-    ("notice", Work::Decode),
-    ("member-info", Work::Decode),
-    ("state-proof", Work::Decode),
-    ("bucket-proof", Work::Decode),
-    ("log-proof", Work::Decode),
-    ("custody-chain", Work::Decode),
-    ("key", Work::Decode),
-    ("leaf", Work::Own(|value| _ = seeded::LEAVES[0].accepts(value), leaf_seeds)),
-    ("text", Work::Own(check_text, text_seeds)),
-    ("scan", Work::Own(check_scan, scan_seeds)),
-    ("advance", Work::Own(|update| HONEST.check_update(update), || vec![HONEST.update.to_bytes()])),
-    ("verify", Work::Own(check_verify, proof_seeds)),
-    ("plain", Work::Own(check_plain, plain_seeds)),
+pub const TARGETS: &[(&str, TargetKind)] = &[
+    ("genesis", TargetKind::Decode),
+    ("header", TargetKind::Decode),
+    ("anchor", TargetKind::Decode),
+    ("update", TargetKind::Decode),
+    ("proof", TargetKind::Decode),
+    ("qr-proof", TargetKind::Decode),
+    ("fork", TargetKind::Decode),
+    ("disclosure", TargetKind::Decode),
+    ("event", TargetKind::Decode),
+    ("product-info", TargetKind::Decode),
+    ("memory", TargetKind::Decode),
+    ("bucket", TargetKind::Decode),
+    ("bundle", TargetKind::Decode),
+    ("notice", TargetKind::Decode),
+    ("member-info", TargetKind::Decode),
+    ("state-proof", TargetKind::Decode),
+    ("bucket-proof", TargetKind::Decode),
+    ("log-proof", TargetKind::Decode),
+    ("custody-chain", TargetKind::Decode),
+    ("key", TargetKind::Decode),
+    ("leaf", TargetKind::Custom(|value| _ = seeded::LEAVES[0].accepts(value), leaf_seeds)),
+    ("text", TargetKind::Custom(check_text, text_seeds)),
+    ("scan", TargetKind::Custom(check_scan, scan_seeds)),
+    ("advance", TargetKind::Custom(|update| HONEST.check_update(update), || vec![HONEST.update.to_bytes()])),
+    ("verify", TargetKind::Custom(check_verify, proof_seeds)),
+    ("plain", TargetKind::Custom(check_plain, plain_seeds)),
 ];
 
 /// The maximum length of a seed.
 const MAX_SEED_BYTES: usize = 2_500;
 
-static HONEST: LazyLock<Honest> = LazyLock::new(Honest::default);
+static HONEST: LazyLock<HonestChain> = LazyLock::new(HonestChain::default);
 
 /// Runs `target` on `input`.
 pub fn run(target: &str, input: &[u8]) {
-    match work(target) {
-        Work::Decode => _ = seeded::named(target).accepts(input),
-        Work::Own(check, _) => check(input),
+    match target_kind(target) {
+        TargetKind::Decode => _ = seeded::named(target).accepts(input),
+        TargetKind::Custom(check, _) => check(input),
     }
 }
 
 /// Returns the target's seed inputs, which are deterministic.
 pub fn seeds(target: &str) -> Vec<Vec<u8>> {
-    match work(target) {
-        Work::Decode => {
-            let of = seeded::named(target);
-            let seeds = (0..40).map(|seed| (of.seeded)(&mut Rng(seed)));
+    match target_kind(target) {
+        TargetKind::Decode => {
+            let wire_type = seeded::named(target);
+            let seeds = (0..40).map(|seed| (wire_type.seeded)(&mut Rng(seed)));
             seeds.filter(|seed| seed.len() <= MAX_SEED_BYTES).take(5).collect()
         }
-        Work::Own(_, seeds) => seeds(),
+        TargetKind::Custom(_, seeds) => seeds(),
     }
 }
 
-fn work(target: &str) -> Work {
+fn target_kind(target: &str) -> TargetKind {
     let known = TARGETS.iter().find(|(name, _)| *name == target);
     known.unwrap_or_else(|| panic!("there is no fuzz target `{target}`")).1
 }
 
 fn leaf_seeds() -> Vec<Vec<u8>> {
-    let seeds = |of: seeded::WireType| (0..2).map(move |seed| (of.seeded)(&mut Rng(seed)));
+    let seeds = |wire_type: seeded::WireType| (0..2).map(move |seed| (wire_type.seeded)(&mut Rng(seed)));
     seeded::LEAVES.into_iter().flat_map(seeds).collect()
 }
 
@@ -109,8 +109,8 @@ fn check_text(data: &[u8]) {
 
 fn text_seeds() -> Vec<Vec<u8>> {
     let texts = ["MP1:", "MP1:%69 VD92EX0", "mp1=", "mp1=Zm9vYg", "mp1=-_8"];
-    let of_messages = [to_qr_text(b"MPRF\x06\x00\x01"), to_fragment(b"MPRF\x06\x00\x01")];
-    texts.into_iter().map(String::from).chain(of_messages).map(String::into_bytes).collect()
+    let encoded = [to_qr_text(b"MPRF\x06\x00\x01"), to_fragment(b"MPRF\x06\x00\x01")];
+    texts.into_iter().map(String::from).chain(encoded).map(String::into_bytes).collect()
 }
 
 fn check_scan(data: &[u8]) {
@@ -180,35 +180,35 @@ fn proof_seeds() -> Vec<Vec<u8>> {
 
 /// Exercises the API that the bindings call. The first byte selects the function, and the rest is its argument.
 fn check_plain(data: &[u8]) {
-    let Some((what, data)) = data.split_first() else { return };
+    let Some((selector, data)) = data.split_first() else { return };
     let anchor = HONEST.anchor.to_bytes();
     let mut client = plain::Client::new(&anchor).expect("the honest anchor");
     let now = HONEST.now.0;
     let (_, scan, proof) = &HONEST.proofs[0];
-    match what % 13 {
+    match selector % 13 {
         0 => drop(plain::Client::new(data).map(|client| (client.anchor(), client.memory()))),
         1 => drop(
             plain::Client::resume(&anchor, data).map(|client| (client.height(), client.history_size(), client.fork())),
         ),
         2 => drop(client.advance(data, now)),
-        3 => drop(client.verify(scan, data, now, &plain_policy(*what))),
-        4 => drop(client.verify(&String::from_utf8_lossy(data), &proof.to_bytes(), now, &plain_policy(*what))),
+        3 => drop(client.verify(scan, data, now, &plain_policy(*selector))),
+        4 => drop(client.verify(&String::from_utf8_lossy(data), &proof.to_bytes(), now, &plain_policy(*selector))),
         5 => drop(plain::check_fork(data)),
-        6 => drop(plain::parse_scan(&String::from_utf8_lossy(data), what % 20 == 6)),
-        7 => drop(client.verify_bucket(scan, data, now, &plain_policy(*what))),
-        8 => drop(client.verify_bundle(scan, data, now, &plain_policy(*what))),
+        6 => drop(plain::parse_scan(&String::from_utf8_lossy(data), selector % 20 == 6)),
+        7 => drop(client.verify_bucket(scan, data, now, &plain_policy(*selector))),
+        8 => drop(client.verify_bundle(scan, data, now, &plain_policy(*selector))),
         9 => drop(client.verify_record(data, &proof.to_bytes(), now)),
         10 => drop(plain::message_from_text(&String::from_utf8_lossy(data))),
-        11 => drop(client.verify_seller("shop.example", data, now, &plain_policy(*what))),
+        11 => drop(client.verify_seller("shop.example", data, now, &plain_policy(*selector))),
         _ => drop(client.verify_notice("1:09504000059101", Some("L1"), data, now)),
     }
 }
 
-fn plain_policy(what: u8) -> plain::Policy {
+fn plain_policy(selector: u8) -> plain::Policy {
     plain::Policy {
-        purpose: ["holder", "buyer", "dispenser", "receiver"][usize::from(what / 8 % 4)].to_string(),
-        mode: ["online", "carried"][usize::from(what / 32 % 2)].to_string(),
-        max_age_online_ms: (what & 64 != 0).then_some(0),
+        purpose: ["holder", "buyer", "dispenser", "receiver"][usize::from(selector / 8 % 4)].to_string(),
+        mode: ["online", "carried"][usize::from(selector / 32 % 2)].to_string(),
+        max_age_online_ms: (selector & 64 != 0).then_some(0),
         max_age_carried_ms: None,
         clock_tolerance_ms: None,
     }
@@ -234,5 +234,5 @@ fn plain_seeds() -> Vec<Vec<u8>> {
         bundle,
         notice,
     ]);
-    (0..).zip(arguments).map(|(what, argument)| [&[what][..], &argument].concat()).collect()
+    (0..).zip(arguments).map(|(selector, argument)| [&[selector][..], &argument].concat()).collect()
 }

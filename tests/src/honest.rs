@@ -23,7 +23,7 @@ use medproof_core::{
 
 /// A chain with proofs of several shapes, an update, and an anchor that precedes them all.
 #[derive(Debug)]
-pub struct Honest {
+pub struct HonestChain {
     pub anchor: Anchor,
     /// A time at which all proofs are fresh.
     pub now: UnixMillis,
@@ -35,13 +35,13 @@ pub struct Honest {
     pub update: Update,
     hand_overs: Vec<HandOver>,
     /// A client that has already verified all proofs.
-    experienced: Client,
+    warm_client: Client,
 }
 
 /// The policy used for every check in this module.
 pub const POLICY: Policy = Policy::new(Purpose::Dispenser, Mode::Online);
 
-impl Default for Honest {
+impl Default for HonestChain {
     /// Derives the validators' keys from everything that they sign, so corpus entries from another version of this
     /// chain never carry valid signatures.
     fn default() -> Self {
@@ -52,7 +52,7 @@ impl Default for Honest {
     }
 }
 
-impl Honest {
+impl HonestChain {
     fn signed_by(label: &str) -> Self {
         let mut rng = Rng(3);
         let quorum = |name: &str, powers: &[u32]| Quorum::new(&format!("{label}/{name}"), powers);
@@ -92,12 +92,12 @@ impl Honest {
         let update = ledger.update(hand_overs.clone(), &block, Some(first_size));
         let now = UnixMillis(block.header.time().0 + 1_000);
         let experienced = Client::new(anchor.clone());
-        let mut honest = Self { anchor, now, proofs, buckets, update, hand_overs, experienced };
+        let mut honest = Self { anchor, now, proofs, buckets, update, hand_overs, warm_client: experienced };
         let mut client = honest.client();
         for (_, scan, proof) in &honest.proofs {
             honest.verify(&mut client, scan, &proof.to_bytes());
         }
-        honest.experienced = client;
+        honest.warm_client = client;
         honest
     }
 
@@ -122,7 +122,7 @@ impl Honest {
     }
 
     /// Returns true if a fresh client accepts the update.
-    pub fn takes(&self, update: &[u8]) -> bool {
+    pub fn accepts_update(&self, update: &[u8]) -> bool {
         Update::from_bytes(update).is_ok_and(|update| self.client().advance(&update, self.now).is_ok())
     }
 
@@ -133,7 +133,7 @@ impl Honest {
                 assert!(self.is_known(bytes, true), "{name}: a proof that nobody made is trusted");
             }
             // A client does not check the certificate of a header that it has already verified.
-            if is_trusted(&self.verify(&mut self.experienced.clone(), scan, bytes)) {
+            if is_trusted(&self.verify(&mut self.warm_client.clone(), scan, bytes)) {
                 assert!(self.is_known(bytes, false), "{name}: leaves that nobody proved are trusted");
             }
         }

@@ -55,17 +55,17 @@ impl Quorum {
     }
 
     /// Returns the indices of a smallest set of validators that forms a quorum.
-    pub fn fewest(&self) -> Vec<u16> {
+    pub fn minimal_signers(&self) -> Vec<u16> {
         let mut by_power: Vec<(u32, u16)> = self.set.validators().iter().map(|v| v.power).zip(0..).collect();
-        by_power.sort_by_key(|(power, place)| (std::cmp::Reverse(*power), *place));
+        by_power.sort_by_key(|(power, index)| (std::cmp::Reverse(*power), *index));
         let mut signers = Vec::new();
         let mut power = 0;
-        for (of, place) in by_power {
+        for (validator_power, index) in by_power {
             if self.set.is_quorum(power) {
                 break;
             }
-            power += u64::from(of);
-            signers.push(place);
+            power += u64::from(validator_power);
+            signers.push(index);
         }
         signers.sort_unstable();
         signers
@@ -75,7 +75,7 @@ impl Quorum {
     pub fn certify(&self, header: &Header, signers: &[u16]) -> Certificate {
         let (height, hash) = (header.height(), header.hash());
         let message = precommit_message(header.chain_id(), height, 0, &hash);
-        let sign = |place: &u16| (*place, Signature(self.keys[usize::from(*place)].sign(&message).to_bytes()));
+        let sign = |index: &u16| (*index, Signature(self.keys[usize::from(*index)].sign(&message).to_bytes()));
         let signatures: Vec<_> = signers.iter().map(sign).collect();
         let signers = Signers::new(self.keys.len() as u16, &signatures).expect("ascending places");
         Certificate::new(height, 0, hash, signers)
@@ -171,7 +171,7 @@ impl Ledger {
     /// Seals the next block, `after_ms` after the newest one, with a minimal quorum of signatures.
     pub fn seal(&mut self, after_ms: u64) -> Block {
         let header = Header::from(&self.next_fields(after_ms, *self.quorum.set.hash()));
-        let certificate = self.quorum.certify(&header, &self.quorum.fewest());
+        let certificate = self.quorum.certify(&header, &self.quorum.minimal_signers());
         self.newest = header.clone();
         Block { header, certificate }
     }
@@ -181,7 +181,7 @@ impl Ledger {
         let path = self.paths().validators();
         self.put(path, &Leaf::Validators(*next.set.hash()));
         let header = Header::from(&self.next_fields(after_ms, *next.set.hash()));
-        let certificate = self.quorum.certify(&header, &self.quorum.fewest());
+        let certificate = self.quorum.certify(&header, &self.quorum.minimal_signers());
         self.newest = header.clone();
         self.quorum = next;
         HandOver { header, certificate, new_set: self.quorum.set.clone() }

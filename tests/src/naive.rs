@@ -13,12 +13,12 @@ impl Rng {
     pub fn path(&mut self) -> Path {
         let mut stem = Rng(self.below(4)).bytes32();
         let noise = self.bytes32();
-        let kept = match self.below(3) {
+        let shared_bits = match self.below(3) {
             0 => 0,
             1 => self.below(40) as usize,
             _ => self.below(220) as usize,
         };
-        for bit in kept..256 {
+        for bit in shared_bits..256 {
             let mask = 0x80 >> (bit % 8);
             stem[bit / 8] = stem[bit / 8] & !mask | noise[bit / 8] & mask;
         }
@@ -43,7 +43,7 @@ pub fn random_leaves(rng: &mut Rng, count: u64) -> Leaves {
 }
 
 /// Returns paths to query, about half of them present and the rest random.
-pub fn random_asked(rng: &mut Rng, leaves: &Leaves, count: u64) -> Vec<Path> {
+pub fn random_queries(rng: &mut Rng, leaves: &Leaves, count: u64) -> Vec<Path> {
     let present: Vec<Path> = leaves.keys().copied().collect();
     (0..count)
         .map(|_| {
@@ -57,13 +57,13 @@ pub fn random_asked(rng: &mut Rng, leaves: &Leaves, count: u64) -> Vec<Path> {
 }
 
 #[derive(Clone, Debug)]
-pub enum Naive {
+pub enum NaiveTree {
     Empty,
     Leaf(Path, Vec<u8>),
-    Node(Box<(Naive, Naive)>),
+    Node(Box<(NaiveTree, NaiveTree)>),
 }
 
-impl Naive {
+impl NaiveTree {
     pub fn of(leaves: &[(Path, Vec<u8>)], depth: usize) -> Self {
         match leaves {
             [] => Self::Empty,
@@ -106,9 +106,9 @@ impl Naive {
     }
 
     /// Builds the full form of a proof for `queried`, which must be sorted.
-    pub fn prove(&self, asked: &[Path]) -> Vec<u8> {
+    pub fn prove(&self, queried: &[Path]) -> Vec<u8> {
         let mut parts = Parts::default();
-        self.visit(0, asked, &mut parts);
+        self.visit(0, queried, &mut parts);
         let mut out = u16::try_from(parts.count).unwrap().to_be_bytes().to_vec();
         out.extend(&parts.ends);
         out.extend(
@@ -121,9 +121,9 @@ impl Naive {
         out
     }
 
-    fn visit(&self, depth: usize, asked: &[Path], parts: &mut Parts) {
+    fn visit(&self, depth: usize, queried: &[Path], parts: &mut Parts) {
         if let Self::Node(children) = self {
-            let (left, right) = asked.split_at(asked.partition_point(|path| !path.bit(depth)));
+            let (left, right) = queried.split_at(queried.partition_point(|path| !path.bit(depth)));
             if right.is_empty() {
                 parts.sibling(children.1.root());
             } else if left.is_empty() {
@@ -140,7 +140,7 @@ impl Naive {
         parts.count += 1;
         let depth_byte = u8::try_from(depth).unwrap();
         match self {
-            Self::Leaf(path, value) if asked.contains(path) => {
+            Self::Leaf(path, value) if queried.contains(path) => {
                 parts.ends.extend([1, depth_byte]);
                 parts.ends.extend(path.as_bytes());
                 parts.ends.extend((value.len() as u16).to_be_bytes());
@@ -153,7 +153,7 @@ impl Naive {
             }
             _ => {
                 parts.ends.extend([0, depth_byte]);
-                let first = asked[0].truncated(depth);
+                let first = queried[0].truncated(depth);
                 parts.ends.extend(&first.as_bytes()[..depth.div_ceil(8)]);
             }
         }

@@ -6,7 +6,7 @@ use std::{env, path::PathBuf};
 
 /// Finds the folder or file `name` among the suites. If it is missing, marks the current test as skipped.
 pub fn find(name: &str) -> Option<PathBuf> {
-    let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| BESIDE.into(), PathBuf::from);
+    let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| DEFAULT_DIR.into(), PathBuf::from);
     let path = suites.join(name);
     if path.exists() {
         return Some(path);
@@ -22,4 +22,4 @@ pub fn from_hex(digits: &str) -> Vec<u8> {
 }
 
 /// The default location. It is absolute because each crate's tests run in that crate's directory.
-const BESIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/suites");
+const DEFAULT_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/suites");

@@ -105,7 +105,7 @@ impl Chain {
     fn seal(&self, keys: Vec<Key>, state: StateProof, rng: &mut Rng) -> Proof {
         let root = state.root().expect("a simulated proof folds");
         let header = self.header(Height(123_456_789), root, rng);
-        let certificate = self.quorum.certify(&header, &self.quorum.fewest());
+        let certificate = self.quorum.certify(&header, &self.quorum.minimal_signers());
         Proof::new(keys, Vec::new(), header, certificate, state).expect("the proof's parts fit")
     }
 

@@ -2,7 +2,6 @@
 
 mod api;
 mod client_absence;
-mod client_alone;
 mod client_basic;
 mod client_bucket;
 mod client_certificate;
@@ -15,6 +14,7 @@ mod client_many;
 mod client_memory;
 mod client_required;
 mod client_required_qr;
+mod client_single_reading;
 mod client_support;
 mod client_upgrade;
 mod decoders;
@@ -22,7 +22,7 @@ mod format_page;
 mod fuzz_seeds;
 mod inquiry;
 mod liar;
-mod log_twin;
+mod log_reference;
 mod messages;
 mod pages;
 mod plain;

@@ -1,8 +1,8 @@
 //! Proofs of absence, both honest and forged.
 
 use crate::client_support::{
-    Scene, ask, assert_refused, assert_says,
-    parts::{Parts, QrParts, What},
+    Scene, ask, assert_refused, assert_verdict,
+    parts::{EndContent, QrParts, StateProofParts},
     policy, prove_paths, qr, shapes,
 };
 use medproof_core::{
@@ -50,21 +50,21 @@ fn absence_is_proved_for_each_level_in_both_forms() {
 /// Builds a proof for `paths` whose last end is forged into an absence, keyed for the scan `text`.
 fn forged(scene: &Scene, text: &str, paths: &[Path]) -> Proof {
     let honest = scene.prove_paths(text, paths);
-    let mut parts = Parts::of(honest.state());
+    let mut parts = StateProofParts::from_proof(honest.state());
     parts.forge_last();
     let (header, certificate) = (honest.header().clone(), honest.certificate().clone());
     Proof::new(honest.keys().to_vec(), Vec::new(), header, certificate, parts.to_proof()).expect("sorted keys")
 }
 
 /// Asserts that both forms of the forged proof are rejected and leave the client unchanged.
-fn refuse(scene: &Scene, text: &str, paths: &[Path]) {
+fn assert_forgery_rejected(scene: &Scene, text: &str, paths: &[Path]) {
     let proof = forged(scene, text, paths);
     let client = scene.warm_client();
     let short = QrProof::from_proof(&proof).expect("what a careless verifier would ask");
     for bytes in [proof.to_bytes(), short.to_bytes()] {
-        let mut asked = client.clone();
-        assert_refused(&ask(&mut asked, text, &bytes, scene.now(), &policy(Purpose::Dispenser)), FORGED);
-        assert_eq!(asked.to_bytes(), client.to_bytes());
+        let mut verifier = client.clone();
+        assert_refused(&ask(&mut verifier, text, &bytes, scene.now(), &policy(Purpose::Dispenser)), FORGED);
+        assert_eq!(verifier.to_bytes(), client.to_bytes());
     }
 }
 
@@ -86,8 +86,8 @@ fn absence_forged_for_1000_packs_is_refused() {
     let (scene, serials) = crowd(1_000);
     let paths = scene.ledger.paths();
     for serial in &serials {
-        let asked = [paths.product(&product_code(1)), paths.pack(&pack_id(1, serial))];
-        refuse(&scene, &pack_scan(1, serial), &asked);
+        let queried = [paths.product(&product_code(1)), paths.pack(&pack_id(1, serial))];
+        assert_forgery_rejected(&scene, &pack_scan(1, serial), &queried);
     }
     println!("client\tforged absence refused, packs\t{0} of {0}", serials.len());
     ran("client: forged absence of packs, two forms", 2 * serials.len());
@@ -99,10 +99,10 @@ fn absence_forged_for_products_lots_and_units_is_refused() {
     let paths = scene.ledger.paths();
     for n in 0..250 {
         let product = paths.product(&product_code(100 + n));
-        refuse(&scene, &format!("]d201{}", gtin(100 + n)), &[product]);
+        assert_forgery_rejected(&scene, &format!("]d201{}", gtin(100 + n)), &[product]);
         let lot = paths.lot(&product_code(100 + n), &medproof_tests::stock::lot().lot);
-        refuse(&scene, &format!("]d201{}10{LOT}", gtin(100 + n)), &[product, lot]);
-        refuse(&scene, &unit_scan(u64::from(n)), &[paths.unit_head(sscc(u64::from(n)))]);
+        assert_forgery_rejected(&scene, &format!("]d201{}10{LOT}", gtin(100 + n)), &[product, lot]);
+        assert_forgery_rejected(&scene, &unit_scan(u64::from(n)), &[paths.unit_head(sscc(u64::from(n)))]);
     }
     ran("client: forged absence of products, lots and units, two forms", 1_500);
 }
@@ -115,9 +115,9 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     let paths = scene.ledger.paths();
     let (product, own) = (paths.product(&product_code(1)), paths.pack(&pack_id(1, "LOOSE")));
     let honest = scene.prove_paths(&text, &[product, own]);
-    let parts = Parts::of(honest.state());
+    let parts = StateProofParts::from_proof(honest.state());
     let at = parts.ends.iter().position(|end| end.path == own).expect("the pack's end");
-    let with = |change: &dyn Fn(&mut Parts)| {
+    let with = |change: &dyn Fn(&mut StateProofParts)| {
         let mut changed = parts.clone();
         change(&mut changed);
         let (header, certificate) = (honest.header().clone(), honest.certificate().clone());
@@ -129,29 +129,29 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
         path[byte] ^= 1;
         Path::new(path)
     };
-    let What::Leaf(value) = parts.ends[at].what.clone() else { panic!("the pack is present") };
+    let EndContent::Leaf(value) = parts.ends[at].content.clone() else { panic!("the pack is present") };
     let hash = *ValueHash::of(&value).as_bytes();
     // Replace the leaf with an empty end, with its hash only, and with its value under another path. (No real tree has
     // an empty end next to the pack's sibling leaf.)
-    assert_refused(&with(&|parts| parts.ends[at].what = What::Nothing), FORGED);
-    assert_refused(&with(&|parts| parts.ends[at].what = What::Other(hash)), "trust.proof.incomplete");
+    assert_refused(&with(&|parts| parts.ends[at].content = EndContent::Nothing), FORGED);
+    assert_refused(&with(&|parts| parts.ends[at].content = EndContent::Other(hash)), "trust.proof.incomplete");
     for byte in [8, 31] {
-        let other = |parts: &mut Parts| {
+        let other = |parts: &mut StateProofParts| {
             parts.ends[at].path = neighbour(byte);
-            parts.ends[at].what = What::Other(hash);
+            parts.ends[at].content = EndContent::Other(hash);
         };
         assert_refused(&with(&other), "trust.state.root");
-        let leaf = |parts: &mut Parts| parts.ends[at].path = neighbour(byte);
+        let leaf = |parts: &mut StateProofParts| parts.ends[at].path = neighbour(byte);
         assert_refused(&with(&leaf), "trust.state.root");
     }
     // A valid proof of a neighbour's absence, presented under this pack's key.
-    let beside = prove_paths(&scene.ledger.tree, &scene.block, &text, &[product, neighbour(8)]);
-    assert_refused(&scene.ask(&text, &beside.to_bytes()), "trust.proof.incomplete");
+    let neighbour_proof = prove_paths(&scene.ledger.tree, &scene.block, &text, &[product, neighbour(8)]);
+    assert_refused(&scene.ask(&text, &neighbour_proof.to_bytes()), "trust.proof.incomplete");
     let absent = scene.prove(&pack_scan(1, "NONE"));
     assert_refused(&scene.ask(&text, &absent.to_bytes()), "trust.proof.other-scan");
     // The QR form with an empty answer.
     let whole = scene.prove(&text);
-    let mut short = QrParts::of(&qr(&whole));
+    let mut short = QrParts::from_bytes(&qr(&whole));
     short.answers.truncate(2);
     short.answers[1].clear();
     let verdict = scene.ask(&text, &short.to_bytes());
@@ -161,7 +161,7 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
 
 /// A proof of absence from before the registration is valid, and the verdict notes that its header is older.
 #[test]
-fn absence_from_before_the_registration_is_old_news() {
+fn absence_before_registration_is_flagged_as_older_header() {
     let mut scene = Scene::new(|ledger| ledger.add_product(1));
     let text = pack_scan(1, "LATE");
     let before = scene.prove(&text).to_bytes();
@@ -170,8 +170,12 @@ fn absence_from_before_the_registration_is_old_news() {
     let mut client = scene.warm_client();
     let verdict = ask(&mut client, &text, &before, scene.now(), &policy(Purpose::Buyer));
     let reasons = ["trust.older-header", "identifier.absent-pack"];
-    assert_says(&verdict, Overall::DoNotUse, &reasons);
+    assert_verdict(&verdict, Overall::DoNotUse, &reasons);
     let after = scene.prove(&text).to_bytes();
-    assert_says(&ask(&mut client, &text, &after, scene.now(), &policy(Purpose::Buyer)), Overall::Ok, &["state.active"]);
+    assert_verdict(
+        &ask(&mut client, &text, &after, scene.now(), &policy(Purpose::Buyer)),
+        Overall::Ok,
+        &["state.active"],
+    );
     ran("client: absence before registration", 2);
 }

@@ -1,6 +1,6 @@
 //! Certificate checks: the signers, their voting power and the signed message.
 
-use crate::client_support::{Scene, assert_refused, assert_says, rival};
+use crate::client_support::{Scene, assert_refused, assert_verdict, rival};
 use ed25519_dalek::Signer;
 use medproof_core::{
     certificate::{Certificate, CertificateError, Signers, VoteKind, precommit_message, vote_message},
@@ -25,8 +25,8 @@ const BAD: &str = "trust.certificate.signature";
 /// Checks the quorum independently: the signers' power must exceed twice the power of the others.
 fn is_enough(powers: &[u32], signers: u16) -> bool {
     let mut balance = 0_i128;
-    for (place, power) in powers.iter().enumerate() {
-        balance += if signers >> place & 1 == 1 { i128::from(*power) } else { -2 * i128::from(*power) };
+    for (index, power) in powers.iter().enumerate() {
+        balance += if signers >> index & 1 == 1 { i128::from(*power) } else { -2 * i128::from(*power) };
     }
     balance > 0
 }
@@ -56,7 +56,7 @@ fn every_set_of_signers_up_to_twelve_validators() {
     let mut rng = Rng(5);
     for count in 1..=12_u16 {
         let equal = vec![1; usize::from(count)];
-        let mixed = (0..count).map(|place| 1 + u32::from(place) % 3).collect();
+        let mixed = (0..count).map(|index| 1 + u32::from(index) % 3).collect();
         let random = (0..count).map(|_| 1 + rng.below(3) as u32).collect();
         for powers in [equal, mixed, random] {
             let (quorum, block) = block(&powers);
@@ -90,16 +90,16 @@ fn one_bad_signature_among_enough_good_ones_refuses() {
     for count in 2..=12_u16 {
         let (quorum, block) = block(&vec![1; usize::from(count)]);
         let good: Vec<_> = (0..).zip(signatures(&quorum, &block)).take(usize::from(count)).collect();
-        for place in 0..count {
-            let own = good[usize::from(place)].1;
+        for index in 0..count {
+            let own = good[usize::from(index)].1;
             let mut flipped = own;
             flipped.0[40] ^= 1;
-            let anothers = good[usize::from((place + 1) % count)].1;
-            for bad in [flipped, anothers, Signature([0; 64])] {
+            let other_signature = good[usize::from((index + 1) % count)].1;
+            for bad in [flipped, other_signature, Signature([0; 64])] {
                 let mut signers = good.clone();
-                signers[usize::from(place)].1 = bad;
+                signers[usize::from(index)].1 = bad;
                 let found = certificate(&block, count, &signers).verify(&block.header, &quorum.set);
-                assert_eq!(found, Err(CertificateError::Signature { validator: place }));
+                assert_eq!(found, Err(CertificateError::Signature { validator: index }));
                 cases += 1;
             }
         }
@@ -112,12 +112,12 @@ fn a_repeated_signature_counts_once() {
     let (quorum, block) = block(&[1; 4]);
     let all = signatures(&quorum, &block);
     // The same signature at every index is valid for only one validator.
-    let everywhere: Vec<_> = (0..4).map(|place| (place, all[0])).collect();
+    let everywhere: Vec<_> = (0..4).map(|index| (index, all[0])).collect();
     let found = certificate(&block, 4, &everywhere).verify(&block.header, &quorum.set);
     assert_eq!(found, Err(CertificateError::Signature { validator: 1 }));
     // A signer list cannot repeat an index.
-    for places in [[0, 0], [1, 0]] {
-        let twice = places.map(|place| (place, all[0]));
+    for indices in [[0, 0], [1, 0]] {
+        let twice = indices.map(|index| (index, all[0]));
         assert_eq!(Signers::new(4, &twice), Err(DecodeError::Order));
     }
     // A set cannot contain a validator twice, with the same or another power.
@@ -149,8 +149,8 @@ fn bitmaps_of_another_length_and_padding_are_refused() {
         let good = certificate(&block, count, &signers);
         let wire = good.to_wire();
         for other in (1..=20).filter(|other| *other != count) {
-            let kept: Vec<_> = signers.iter().copied().filter(|(place, _)| *place < other).collect();
-            let found = certificate(&block, other, &kept).verify(&block.header, &quorum.set);
+            let remaining: Vec<_> = signers.iter().copied().filter(|(index, _)| *index < other).collect();
+            let found = certificate(&block, other, &remaining).verify(&block.header, &quorum.set);
             assert_eq!(found, Err(CertificateError::SetLength { expected: count, found: other }));
             cases += 1;
         }
@@ -232,15 +232,15 @@ fn a_signature_over_anything_else_is_refused() {
     ];
     let text = pack_scan(1, "S");
     let honest = scene.prove(&text);
-    assert_says(&scene.ask(&text, &honest.to_bytes()), Overall::Ok, &["state.active"]);
+    assert_verdict(&scene.ask(&text, &honest.to_bytes()), Overall::Ok, &["state.active"]);
     for (name, message) in &messages {
         // First all four validators sign the wrong message, then only one of them.
         for bad in [0..4, 2..3] {
-            let sign = |place: u16| {
-                let key = &quorum.keys[usize::from(place)];
+            let sign = |index: u16| {
+                let key = &quorum.keys[usize::from(index)];
                 let good = precommit_message(&chain, height, 0, &hash);
-                let message = if bad.contains(&place) { message } else { &good };
-                (place, Signature(key.sign(message).to_bytes()))
+                let message = if bad.contains(&index) { message } else { &good };
+                (index, Signature(key.sign(message).to_bytes()))
             };
             let signers: Vec<_> = (0..4).map(sign).collect();
             let certificate = certificate(&scene.block, 4, &signers);

@@ -23,13 +23,13 @@ use medproof_tests::{
 use proptest::prelude::*;
 
 /// A chain of a few blocks, from which conflicting blocks can be derived.
-struct Split {
+struct ForkFixture {
     ledger: Ledger,
     client: Client,
     blocks: Vec<Block>,
 }
 
-impl Split {
+impl ForkFixture {
     fn new() -> Self {
         let mut ledger = Ledger::new("fork", Quorum::new("v", &[1; 4]));
         let client = Client::new(ledger.anchor());
@@ -44,21 +44,21 @@ impl Split {
     }
 
     /// Returns a conflicting block at the same height.
-    fn other(&self, place: usize) -> Block {
-        rival(&self.ledger.quorum, &self.blocks[place].header, |fields| fields.parent_hash = sha256(b"branch"))
+    fn conflicting_block(&self, index: usize) -> Block {
+        rival(&self.ledger.quorum, &self.blocks[index].header, |fields| fields.parent_hash = sha256(b"branch"))
     }
 
     /// Presents a block to the client as an update, a full proof or a QR proof.
-    fn show(&self, client: &mut Client, block: &Block, how: How) -> Result<(), &'static str> {
+    fn show(&self, client: &mut Client, block: &Block, form: MessageForm) -> Result<(), &'static str> {
         let text = pack_scan(1, "S");
         let proof = self.ledger.prove(block, &[&text]);
-        let bytes = match how {
-            How::Update => {
+        let bytes = match form {
+            MessageForm::Update => {
                 let update = self.ledger.update(Vec::new(), block, None);
                 return client.advance(&update, self.now()).map(|_| ()).map_err(|error| error.code());
             }
-            How::Proof => proof.to_bytes(),
-            How::Qr => qr(&proof),
+            MessageForm::Proof => proof.to_bytes(),
+            MessageForm::Qr => qr(&proof),
         };
         let verdict = ask(client, &text, &bytes, self.now(), &policy(Purpose::Buyer));
         if verdict.reasons.contains(&"state.active") { Ok(()) } else { Err(verdict.reasons[0]) }
@@ -72,8 +72,8 @@ impl Split {
             assert_eq!(client.forked_at(), Some(height));
             assert_eq!(client.fork().is_some(), has_evidence);
             for block in &self.blocks {
-                for how in HOW {
-                    assert_eq!(self.show(&mut client.clone(), block, how), Err("trust.fork"));
+                for form in FORMS {
+                    assert_eq!(self.show(&mut client.clone(), block, form), Err("trust.fork"));
                 }
             }
             let far = UnixMillis(u64::MAX);
@@ -98,39 +98,42 @@ fn unreadable() -> medproof_core::scan::ScanError {
 }
 
 #[derive(Clone, Copy, Debug)]
-enum How {
+enum MessageForm {
     Update,
     Proof,
     Qr,
 }
 
-const HOW: [How; 3] = [How::Update, How::Proof, How::Qr];
+const FORMS: [MessageForm; 3] = [MessageForm::Update, MessageForm::Proof, MessageForm::Qr];
 
 #[test]
 fn two_certified_headers_of_one_height() {
-    let split = Split::new();
+    let fixture = ForkFixture::new();
     let mut cases = 0;
-    for first in HOW {
-        for second in HOW {
+    for first in FORMS {
+        for second in FORMS {
             // Fork at the newest height, with either branch first.
-            for (one, two) in [(split.blocks[3].clone(), split.other(3)), (split.other(3), split.blocks[3].clone())] {
-                let mut client = split.client.clone();
-                assert_eq!(split.show(&mut client, &one, first), Ok(()));
-                assert_eq!(split.show(&mut client, &two, second), Err("trust.fork"));
+            for (one, two) in [
+                (fixture.blocks[3].clone(), fixture.conflicting_block(3)),
+                (fixture.conflicting_block(3), fixture.blocks[3].clone()),
+            ] {
+                let mut client = fixture.client.clone();
+                assert_eq!(fixture.show(&mut client, &one, first), Ok(()));
+                assert_eq!(fixture.show(&mut client, &two, second), Err("trust.fork"));
                 assert_eq!(client.newest(), &one.header);
-                split.assert_forked(&client, one.header.height(), true);
+                fixture.assert_forked(&client, one.header.height(), true);
                 cases += 1;
             }
             // Fork at an older height that the client has seen.
-            let mut client = split.client.clone();
-            assert_eq!(split.show(&mut client, &split.blocks[1], first), Ok(()));
-            assert_eq!(split.show(&mut client, &split.blocks[3], first), Ok(()));
-            let answer = split.show(&mut client, &split.other(1), second);
-            if matches!(second, How::Update) {
-                assert_eq!((answer, client.forked_at()), (Err("trust.older-header"), None));
+            let mut client = fixture.client.clone();
+            assert_eq!(fixture.show(&mut client, &fixture.blocks[1], first), Ok(()));
+            assert_eq!(fixture.show(&mut client, &fixture.blocks[3], first), Ok(()));
+            let result = fixture.show(&mut client, &fixture.conflicting_block(1), second);
+            if matches!(second, MessageForm::Update) {
+                assert_eq!((result, client.forked_at()), (Err("trust.older-header"), None));
             } else {
-                assert_eq!(answer, Err("trust.fork"));
-                split.assert_forked(&client, Height(2), true);
+                assert_eq!(result, Err("trust.fork"));
+                fixture.assert_forked(&client, Height(2), true);
             }
             cases += 1;
         }
@@ -140,42 +143,42 @@ fn two_certified_headers_of_one_height() {
 
 #[test]
 fn a_header_that_is_not_certified_is_no_fork() {
-    let split = Split::new();
+    let fixture = ForkFixture::new();
     let mut cases = 0;
-    let quorum = &split.ledger.quorum;
-    let other = split.other(3).header;
+    let quorum = &fixture.ledger.quorum;
+    let other = fixture.conflicting_block(3).header;
     let stranger = Quorum::new("stranger", &[1; 4]);
     for (certificate, code) in [
         (quorum.certify(&other, &[0, 1]), "trust.certificate.power-short"),
         (quorum.certify(&other, &[]), "trust.certificate.power-short"),
         (stranger.certify(&other, &[0, 1, 2]), "trust.certificate.signature"),
-        (split.blocks[3].certificate.clone(), "trust.certificate.header-hash"),
+        (fixture.blocks[3].certificate.clone(), "trust.certificate.header-hash"),
     ] {
         let other = Block { header: other.clone(), certificate };
-        let mut client = split.client.clone();
-        assert_eq!(split.show(&mut client, &split.blocks[3], How::Update), Ok(()));
-        for how in [How::Update, How::Proof] {
-            assert_eq!(split.show(&mut client, &other, how), Err(code));
+        let mut client = fixture.client.clone();
+        assert_eq!(fixture.show(&mut client, &fixture.blocks[3], MessageForm::Update), Ok(()));
+        for form in [MessageForm::Update, MessageForm::Proof] {
+            assert_eq!(fixture.show(&mut client, &other, form), Err(code));
             assert_eq!((client.forked_at(), client.fork()), (None, None));
             cases += 1;
         }
-        assert_eq!(split.show(&mut client, &split.blocks[3], How::Proof), Ok(()));
+        assert_eq!(fixture.show(&mut client, &fixture.blocks[3], MessageForm::Proof), Ok(()));
     }
     // The same header, certified in another round by other signers, is not a fork.
-    let header = &split.blocks[3].header;
+    let header = &fixture.blocks[3].header;
     let message = precommit_message(header.chain_id(), header.height(), 7, &header.hash());
-    let sign = |place: &u16| {
+    let sign = |index: &u16| {
         use ed25519_dalek::Signer;
-        (*place, Signature(quorum.keys[usize::from(*place)].sign(&message).to_bytes()))
+        (*index, Signature(quorum.keys[usize::from(*index)].sign(&message).to_bytes()))
     };
     let signers = Signers::new(4, &[1, 2, 3].iter().map(sign).collect::<Vec<_>>()).expect("ascending places");
     let certificate = Certificate::new(header.height(), 7, header.hash(), signers);
     let again = Block { header: header.clone(), certificate };
-    for (one, two) in [(&split.blocks[3], &again), (&again, &split.blocks[3])] {
-        let mut client = split.client.clone();
-        for how in HOW {
-            assert_eq!(split.show(&mut client, one, how), Ok(()));
-            assert_eq!(split.show(&mut client, two, how), Ok(()));
+    for (one, two) in [(&fixture.blocks[3], &again), (&again, &fixture.blocks[3])] {
+        let mut client = fixture.client.clone();
+        for form in FORMS {
+            assert_eq!(fixture.show(&mut client, one, form), Ok(()));
+            assert_eq!(fixture.show(&mut client, two, form), Ok(()));
             cases += 2;
         }
         assert_eq!(client.forked_at(), None);
@@ -191,12 +194,13 @@ fn a_fork_against_the_anchor_has_no_evidence_but_counts() {
     ledger.seal(1_000);
     let client = Client::new(ledger.anchor());
     let blocks: Vec<Block> = (0..4).map(|_| ledger.seal(1_000)).collect();
-    let split = Split { ledger, client: client.clone(), blocks };
-    let other = rival(&split.ledger.quorum, client.anchor().header(), |fields| fields.parent_hash = sha256(b"branch"));
-    for how in HOW {
+    let fixture = ForkFixture { ledger, client: client.clone(), blocks };
+    let other =
+        rival(&fixture.ledger.quorum, client.anchor().header(), |fields| fields.parent_hash = sha256(b"branch"));
+    for form in FORMS {
         let mut client = client.clone();
-        assert_eq!(split.show(&mut client, &other, how), Err("trust.fork"));
-        split.assert_forked(&client, other.header.height(), false);
+        assert_eq!(fixture.show(&mut client, &other, form), Err("trust.fork"));
+        fixture.assert_forked(&client, other.header.height(), false);
     }
     ran("client: forks against the anchor", 3);
 }
@@ -204,33 +208,33 @@ fn a_fork_against_the_anchor_has_no_evidence_but_counts() {
 /// A branch changes the validator set at a height where the client knows another header.
 #[test]
 fn a_fork_by_a_hand_over() {
-    let split = Split::new();
-    let quorum = split.ledger.quorum.clone();
+    let fixture = ForkFixture::new();
+    let quorum = fixture.ledger.quorum.clone();
     let taken = Quorum::new("taken", &[1; 4]);
     let mut cases = 0;
-    for place in [1, 3] {
-        let change = rival(&quorum, &split.blocks[place].header, |fields| fields.next_set_hash = *taken.set.hash());
+    for index in [1, 3] {
+        let change = rival(&quorum, &fixture.blocks[index].header, |fields| fields.next_set_hash = *taken.set.hash());
         let hand_over = HandOver {
             header: change.header.clone(),
             certificate: change.certificate.clone(),
             new_set: taken.set.clone(),
         };
-        let next = rival(&taken, &split.blocks[3].header, |fields| {
+        let next = rival(&taken, &fixture.blocks[3].header, |fields| {
             (fields.height, fields.time) = (Height(9), UnixMillis(fields.time.0 + 1_000));
             (fields.set_hash, fields.next_set_hash) = (*taken.set.hash(), *taken.set.hash());
         });
-        let update = split.ledger.update(vec![hand_over.clone()], &next, None);
+        let update = fixture.ledger.update(vec![hand_over.clone()], &next, None);
         let text = pack_scan(1, "S");
-        let proof = split.ledger.prove_after(vec![hand_over], &next, &[&text]).to_bytes();
-        let mut client = split.client.clone();
-        assert_eq!(split.show(&mut client, &split.blocks[place], How::Proof), Ok(()));
-        assert_eq!(split.show(&mut client, &split.blocks[3], How::Proof), Ok(()));
+        let proof = fixture.ledger.prove_after(vec![hand_over], &next, &[&text]).to_bytes();
+        let mut client = fixture.client.clone();
+        assert_eq!(fixture.show(&mut client, &fixture.blocks[index], MessageForm::Proof), Ok(()));
+        assert_eq!(fixture.show(&mut client, &fixture.blocks[3], MessageForm::Proof), Ok(()));
         let mut updated = client.clone();
-        assert_eq!(updated.advance(&update, split.now()).map_err(|error| error.code()), Err("trust.fork"));
-        split.assert_forked(&updated, change.header.height(), true);
-        let verdict = ask(&mut client, &text, &proof, split.now(), &policy(Purpose::Buyer));
+        assert_eq!(updated.advance(&update, fixture.now()).map_err(|error| error.code()), Err("trust.fork"));
+        fixture.assert_forked(&updated, change.header.height(), true);
+        let verdict = ask(&mut client, &text, &proof, fixture.now(), &policy(Purpose::Buyer));
         assert_refused(&verdict, "trust.fork");
-        split.assert_forked(&client, change.header.height(), true);
+        fixture.assert_forked(&client, change.header.height(), true);
         cases += 2;
     }
     ran("client: forks by a hand-over", cases);
@@ -238,7 +242,7 @@ fn a_fork_by_a_hand_over() {
 
 /// The client sees one hand-over's header in a proof, and then a different hand-over at that height.
 #[test]
-fn two_changes_of_one_height() {
+fn two_hand_overs_at_one_height() {
     let (a, b, c) = (Quorum::new("a", &[1; 3]), Quorum::new("b", &[1; 3]), Quorum::new("c", &[1; 3]));
     let mut ledger = Ledger::new("changes", a.clone());
     let client = Client::new(ledger.anchor());
@@ -246,7 +250,8 @@ fn two_changes_of_one_height() {
     ledger.add_pack(1, "S");
     let text = pack_scan(1, "S");
     let first = ledger.hand_over(1_000, b);
-    let as_block = |of: &HandOver| Block { header: of.header.clone(), certificate: of.certificate.clone() };
+    let as_block =
+        |hand_over: &HandOver| Block { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
     let second = rival(&a, &first.header, |fields| fields.next_set_hash = *c.set.hash());
     let second = HandOver { header: second.header, certificate: second.certificate, new_set: c.set.clone() };
     let next = rival(&c, &first.header, |fields| {
@@ -283,9 +288,9 @@ fn two_changes_of_one_height() {
 
 #[test]
 fn evidence_decodes_only_in_one_form_and_checks_itself() {
-    let split = Split::new();
-    let (one, two) = (split.blocks[3].clone(), split.other(3));
-    let set = &split.ledger.quorum.set;
+    let fixture = ForkFixture::new();
+    let (one, two) = (fixture.blocks[3].clone(), fixture.conflicting_block(3));
+    let set = &fixture.ledger.quorum.set;
     let side = |block: &Block| (block.header.clone(), block.certificate.clone());
     let fork = Fork::new(set.clone(), [side(&one), side(&two)]).expect("a fork");
     assert_eq!(Fork::new(set.clone(), [side(&two), side(&one)]).as_ref(), Ok(&fork));
@@ -303,10 +308,10 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
     }
     // Sides that do not belong together.
     let other_set = Quorum::new("w", &[1; 4]);
-    let elsewhere = rival(&split.ledger.quorum, &one.header, |fields| fields.chain_id = sha256(b"elsewhere"));
-    let named = rival(&split.ledger.quorum, &one.header, |fields| fields.set_hash = *other_set.set.hash());
+    let elsewhere = rival(&fixture.ledger.quorum, &one.header, |fields| fields.chain_id = sha256(b"elsewhere"));
+    let named = rival(&fixture.ledger.quorum, &one.header, |fields| fields.set_hash = *other_set.set.hash());
     for (set, sides) in [
-        (set, [side(&one), side(&split.blocks[2])]),
+        (set, [side(&one), side(&fixture.blocks[2])]),
         (set, [side(&one), side(&elsewhere)]),
         (set, [side(&one), side(&named)]),
         (&other_set.set, [side(&one), side(&two)]),
@@ -314,7 +319,7 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
         assert_eq!(Fork::new(set.clone(), sides), Err(DecodeError::Value));
     }
     // Sides that the quorum did not sign.
-    let few = (two.header.clone(), split.ledger.quorum.certify(&two.header, &[0, 1]));
+    let few = (two.header.clone(), fixture.ledger.quorum.certify(&two.header, &[0, 1]));
     let found = Fork::new(set.clone(), [side(&one), few]).expect("well-formed").verify();
     assert_eq!(found, Err(CertificateError::PowerShort { total: 4, found: 2 }));
     let foreign = certified(&other_set, two.header.clone());
@@ -324,10 +329,10 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
     let found = Fork::new(set.clone(), [side(&one), mixed]).expect("well-formed").verify();
     assert_eq!(found, Err(CertificateError::HeaderHash));
     // Flipping any byte gives evidence that fails to decode or to verify.
-    for place in 0..bytes.len() {
+    for offset in 0..bytes.len() {
         let mut flipped = bytes.clone();
-        flipped[place] ^= 1;
-        assert!(Fork::from_bytes(&flipped).map_or(true, |fork| fork.verify().is_err()), "byte {place}");
+        flipped[offset] ^= 1;
+        assert!(Fork::from_bytes(&flipped).map_or(true, |fork| fork.verify().is_err()), "byte {offset}");
     }
     ran("client: fork evidence", 2 * bytes.len() + 10);
 }

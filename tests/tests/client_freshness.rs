@@ -1,7 +1,7 @@
 //! Freshness limits to the millisecond, and their effect on the verdict.
 
 use crate::client_support;
-use crate::client_support::{Scene, after, ask, assert_refused, assert_says};
+use crate::client_support::{Scene, after, ask, assert_refused, assert_verdict};
 use medproof_core::{
     encoding::Message,
     header::UnixMillis,
@@ -19,7 +19,7 @@ fn fill(ledger: &mut Ledger) {
 }
 
 /// Returns the expected verdict for a fresh proof, written out independently of core's table.
-fn current_answer(state: State, purpose: Purpose) -> Overall {
+fn fresh_verdict(state: State, purpose: Purpose) -> Overall {
     use Purpose::{Buyer, Dispenser, Holder, Receiver};
     match (state, purpose) {
         (State::Active, Holder) => Overall::Warn,
@@ -53,7 +53,7 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
                         (false, Mode::Carried) => Freshness::Carried { age_ms },
                     };
                     assert_eq!(verdict.freshness, Some(expected));
-                    let current = current_answer(state, purpose);
+                    let current = fresh_verdict(state, purpose);
                     let is_good = matches!(current, Overall::Ok | Overall::Warn);
                     let overall = if is_stale && is_good { Overall::CannotTell } else { current };
                     let mut reasons = match (is_stale, mode) {
@@ -66,7 +66,7 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
                     if state == State::Active && purpose == Purpose::Holder {
                         reasons.push("state.not-dispensed");
                     }
-                    assert_says(&verdict, overall, &reasons);
+                    assert_verdict(&verdict, overall, &reasons);
                     cases += 1;
                 }
             }
@@ -76,7 +76,7 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
 }
 
 #[test]
-fn a_time_from_the_future_is_its_own_answer() {
+fn future_header_has_its_own_verdict() {
     let scene = Scene::new(fill);
     let time = scene.block.header.time().0;
     let mut cases = 0;
@@ -94,7 +94,7 @@ fn a_time_from_the_future_is_its_own_answer() {
                         (false, Mode::Carried) => Freshness::Carried { age_ms: 0 },
                     };
                     assert_eq!(verdict.freshness, Some(expected));
-                    let current = current_answer(state, purpose);
+                    let current = fresh_verdict(state, purpose);
                     let is_good = matches!(current, Overall::Ok | Overall::Warn);
                     let overall = if ahead_ms > 30_000 && is_good { Overall::CannotTell } else { current };
                     assert_eq!(verdict.overall, overall);
@@ -113,7 +113,7 @@ fn a_time_from_the_future_is_its_own_answer() {
 }
 
 #[test]
-fn the_callers_own_limits_count() {
+fn custom_policy_limits_are_applied() {
     let scene = Scene::new(fill);
     let text = pack_scan(1, "active");
     let proof = scene.prove(&text).to_bytes();
@@ -121,17 +121,17 @@ fn the_callers_own_limits_count() {
     (policy.max_age_online_ms, policy.max_age_carried_ms, policy.clock_tolerance_ms) = (0, u64::MAX, 0);
     let at = |now: UnixMillis, policy: &Policy| ask(&mut scene.client(), &text, &proof, now, policy);
     let time = scene.block.header.time();
-    assert_says(&at(time, &policy), Overall::Ok, &["state.active"]);
+    assert_verdict(&at(time, &policy), Overall::Ok, &["state.active"]);
     let stale = ["freshness.stale", "state.active"];
-    assert_says(&at(UnixMillis(time.0 + 1), &policy), Overall::CannotTell, &stale);
+    assert_verdict(&at(UnixMillis(time.0 + 1), &policy), Overall::CannotTell, &stale);
     let future = ["freshness.future", "state.active"];
-    assert_says(&at(UnixMillis(time.0 - 1), &policy), Overall::CannotTell, &future);
-    assert_says(&at(UnixMillis(0), &policy), Overall::CannotTell, &future);
+    assert_verdict(&at(UnixMillis(time.0 - 1), &policy), Overall::CannotTell, &future);
+    assert_verdict(&at(UnixMillis(0), &policy), Overall::CannotTell, &future);
     policy.clock_tolerance_ms = u64::MAX;
-    assert_says(&at(UnixMillis(0), &policy), Overall::Ok, &["state.active"]);
+    assert_verdict(&at(UnixMillis(0), &policy), Overall::Ok, &["state.active"]);
     policy.mode = Mode::Carried;
     let carried = ["freshness.carried", "state.active"];
-    assert_says(&at(UnixMillis(time.0 + 80 * 86_400_000), &policy), Overall::Ok, &carried);
+    assert_verdict(&at(UnixMillis(time.0 + 80 * 86_400_000), &policy), Overall::Ok, &carried);
     // A custom limit cannot extend the trusting period.
     assert_refused(&at(UnixMillis(u64::MAX), &policy), "trust.needs-new-anchor");
     ran("client: the caller's limits", 7);
@@ -154,7 +154,7 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
             let mut client = scene.warm_client();
             // The client knows the newest header but not this pack's new state, so it only notes the older header.
             let verdict = ask(&mut client, &text, &older, scene.now(), &policy);
-            assert_eq!(verdict.overall, current_answer(State::Active, purpose));
+            assert_eq!(verdict.overall, fresh_verdict(State::Active, purpose));
             assert_eq!(verdict.reasons[0], "trust.older-header");
             // An older header has the same age limit: one millisecond more and it is stale.
             let time = scene.block.header.time().0 - 1_000;
@@ -176,7 +176,7 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
                 assert_eq!(verdict.freshness.map(|freshness| freshness.name()), Some("stale"));
             }
             let verdict = ask(&mut client, &other, &older_other, scene.now(), &policy);
-            assert_eq!(verdict.overall, current_answer(State::InTransit, purpose));
+            assert_eq!(verdict.overall, fresh_verdict(State::InTransit, purpose));
             assert!(!verdict.reasons.contains(&"freshness.superseded"));
             cases += 7;
         }
@@ -196,10 +196,10 @@ fn a_pack_is_superseded_under_each_of_its_codes() {
     let own = pack_scan(1, "OTHER");
     let newer = scene.prove(&own).to_bytes();
     let policy = Policy::new(Purpose::Buyer, Mode::Online);
-    assert_says(&ask(&mut client, &own, &newer, scene.now(), &policy), Overall::DoNotUse, &["state.stolen-pack"]);
+    assert_verdict(&ask(&mut client, &own, &newer, scene.now(), &policy), Overall::DoNotUse, &["state.stolen-pack"]);
     let verdict = ask(&mut client, &alias, &older, scene.now(), &policy);
     let reasons = ["trust.older-header", "freshness.superseded", "state.active"];
-    assert_says(&verdict, Overall::CannotTell, &reasons);
+    assert_verdict(&verdict, Overall::CannotTell, &reasons);
     ran("client: superseded under another code", 2);
 }
 

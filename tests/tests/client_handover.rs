@@ -1,7 +1,7 @@
 //! Validator set changes: accepted only in order, one at a time, and from the current set.
 
 use crate::client_support;
-use crate::client_support::{after, ask, assert_refused, assert_says, certified, policy, rival};
+use crate::client_support::{after, ask, assert_refused, assert_verdict, certified, policy, rival};
 use medproof_core::{
     anchor::Anchor,
     client::{Client, TrustError, Update},
@@ -73,22 +73,22 @@ impl Chain {
 
     /// Asserts that `client` rejects the hand-overs with `code`, both in an update and in a proof.
     #[track_caller]
-    fn refuse(&self, client: &Client, hand_overs: &[HandOver], block: &Block, code: &str) {
+    fn assert_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &Block, code: &str) {
         let update = self.ledger.update(hand_overs.to_vec(), block, None);
         let mut updated = client.clone();
         let error = updated.advance(&update, self.now()).expect_err("refused");
         assert_eq!(error.code(), code, "as an update");
         assert_eq!(updated.newest(), client.newest());
-        self.refuse_proof(client, hand_overs, block, code);
+        self.assert_proof_rejected(client, hand_overs, block, code);
     }
 
     #[track_caller]
-    fn refuse_proof(&self, client: &Client, hand_overs: &[HandOver], block: &Block, code: &str) {
-        let mut asked = client.clone();
+    fn assert_proof_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &Block, code: &str) {
+        let mut verifier = client.clone();
         let text = pack_scan(1, "S");
         let proof = self.ledger.prove_after(hand_overs.to_vec(), block, &[&text]).to_bytes();
-        assert_refused(&ask(&mut asked, &text, &proof, self.now(), &policy(Purpose::Buyer)), code);
-        assert_eq!(asked.newest(), client.newest());
+        assert_refused(&ask(&mut verifier, &text, &proof, self.now(), &policy(Purpose::Buyer)), code);
+        assert_eq!(verifier.newest(), client.newest());
     }
 }
 
@@ -105,7 +105,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
     let proof = chain.ledger.prove_after(chain.hand_overs.clone(), &chain.newest, &[&text]).to_bytes();
     for mut client in [chain.client(), client] {
         let verdict = ask(&mut client, &text, &proof, chain.now(), &policy(Purpose::Buyer));
-        assert_says(&verdict, Overall::Ok, &["state.active"]);
+        assert_verdict(&verdict, Overall::Ok, &["state.active"]);
         assert_eq!(client.newest(), &chain.newest.header);
     }
     // Apply them one at a time, and in chunks of several sizes.
@@ -130,71 +130,92 @@ fn hand_overs_left_out_out_of_order_or_twice() {
     let all = &chain.hand_overs;
     let client = chain.client();
     let mut cases = 0;
-    for place in 0..all.len() {
+    for index in 0..all.len() {
         let mut fewer = all.clone();
-        fewer.remove(place);
-        let is_last = place + 1 == all.len();
+        fewer.remove(index);
+        let is_last = index + 1 == all.len();
         let update = chain.ledger.update(fewer.clone(), &chain.newest, None);
         let error = client.clone().advance(&update, chain.now()).expect_err("refused");
         assert_eq!(error.code(), if is_last { "trust.hand-over.missing" } else { "trust.header.set-unknown" });
-        chain.refuse_proof(&client, &fewer, &chain.newest, "trust.header.set-unknown");
+        chain.assert_proof_rejected(&client, &fewer, &chain.newest, "trust.header.set-unknown");
         let mut twice = all.clone();
-        twice.insert(place, all[place].clone());
-        chain.refuse(&client, &twice, &chain.newest, "trust.hand-over.order");
-        for other in 0..place {
+        twice.insert(index, all[index].clone());
+        chain.assert_rejected(&client, &twice, &chain.newest, "trust.hand-over.order");
+        for other in 0..index {
             let mut swapped = all.clone();
-            swapped.swap(place, other);
-            chain.refuse(&client, &swapped, &chain.newest, "trust.hand-over.order");
+            swapped.swap(index, other);
+            chain.assert_rejected(&client, &swapped, &chain.newest, "trust.hand-over.order");
             cases += 2;
         }
         cases += 4;
     }
     let mut reversed = all.clone();
     reversed.reverse();
-    chain.refuse(&client, &reversed, &chain.newest, "trust.hand-over.order");
+    chain.assert_rejected(&client, &reversed, &chain.newest, "trust.hand-over.order");
     ran("client: hand-overs left out, reordered, repeated", cases + 2);
 }
 
 /// Re-signs the first hand-over with various changes and signers.
 #[test]
-fn a_wrong_hand_over_says_what_is_wrong() {
+fn invalid_hand_over_reports_the_specific_error() {
     let chain = Chain::new(2, 4);
     let client = chain.client();
     let [old, new, third] = [0, 1, 2].map(|n| chain.quorums[n].clone());
     let first = chain.hand_overs[0].clone();
     let with = |changed: HandOver| vec![changed, chain.hand_overs[1].clone()];
-    let of = |block: Block, new_set| HandOver { header: block.header, certificate: block.certificate, new_set };
+    let hand_over_from =
+        |block: Block, new_set| HandOver { header: block.header, certificate: block.certificate, new_set };
 
     let wrong_set = HandOver { new_set: third.set.clone(), ..first.clone() };
-    chain.refuse(&client, &with(wrong_set), &chain.newest, "trust.hand-over.set");
+    chain.assert_rejected(&client, &with(wrong_set), &chain.newest, "trust.hand-over.set");
     let idle = rival(&old, &first.header, |fields| fields.next_set_hash = *old.set.hash());
-    chain.refuse(&client, &with(of(idle, old.set.clone())), &chain.newest, "trust.hand-over.idle");
+    chain.assert_rejected(&client, &with(hand_over_from(idle, old.set.clone())), &chain.newest, "trust.hand-over.idle");
     let other_chain = rival(&old, &first.header, |fields| fields.chain_id = sha256(b"another chain"));
-    chain.refuse(&client, &with(of(other_chain, new.set.clone())), &chain.newest, "trust.header.other-chain");
+    chain.assert_rejected(
+        &client,
+        &with(hand_over_from(other_chain, new.set.clone())),
+        &chain.newest,
+        "trust.header.other-chain",
+    );
     // Signed only by the new set, claiming to be the old set or itself, or by too few of the old set.
-    let by_new = of(certified(&new, first.header.clone()), new.set.clone());
-    chain.refuse(&client, &with(by_new), &chain.newest, "trust.certificate.signature");
+    let by_new = hand_over_from(certified(&new, first.header.clone()), new.set.clone());
+    chain.assert_rejected(&client, &with(by_new), &chain.newest, "trust.certificate.signature");
     let as_new = rival(&new, &first.header, |fields| {
         (fields.set_hash, fields.next_set_hash) = (*new.set.hash(), *third.set.hash());
     });
-    chain.refuse(&client, &with(of(as_new, third.set.clone())), &chain.newest, "trust.header.set-unknown");
+    chain.assert_rejected(
+        &client,
+        &with(hand_over_from(as_new, third.set.clone())),
+        &chain.newest,
+        "trust.header.set-unknown",
+    );
     let few = HandOver { certificate: old.certify(&first.header, &[0, 1]), ..first.clone() };
-    chain.refuse(&client, &with(few), &chain.newest, "trust.certificate.power-short");
+    chain.assert_rejected(&client, &with(few), &chain.newest, "trust.certificate.power-short");
     // The time is not later than the trusted header's.
     for earlier_ms in [0, 1, HOUR_MS] {
         let time = UnixMillis(chain.anchor.header().time().0 - earlier_ms);
         let early = rival(&old, &first.header, |fields| fields.time = time);
-        chain.refuse(&client, &with(of(early, new.set.clone())), &chain.newest, "trust.header.time-order");
+        chain.assert_rejected(
+            &client,
+            &with(hand_over_from(early, new.set.clone())),
+            &chain.newest,
+            "trust.header.time-order",
+        );
     }
     // The time is not earlier than the next hand-over's.
     for later_ms in [0, 1] {
         let time = after(&chain.hand_overs[1].header, later_ms);
         let late = rival(&old, &first.header, |fields| fields.time = time);
-        chain.refuse(&client, &with(of(late, new.set.clone())), &chain.newest, "trust.header.time-order");
+        chain.assert_rejected(
+            &client,
+            &with(hand_over_from(late, new.set.clone())),
+            &chain.newest,
+            "trust.header.time-order",
+        );
     }
     // A different header at the anchor's height, signed by the anchor's set, is a fork rather than an ordering error.
     let low = rival(&old, &first.header, |fields| fields.height = chain.anchor.header().height());
-    chain.refuse(&client, &with(of(low, new.set.clone())), &chain.newest, "trust.fork");
+    chain.assert_rejected(&client, &with(hand_over_from(low, new.set.clone())), &chain.newest, "trust.fork");
     // Below its newest header, a client accepts only the hand-overs that it already knows.
     let client = chain.advanced();
     let known = [first.clone(), chain.hand_overs[1].clone()];
@@ -206,12 +227,12 @@ fn a_wrong_hand_over_says_what_is_wrong() {
             fields.set_hash = *signer.set.hash();
             fields.next_set_hash = *third.set.hash();
         });
-        chain.refuse(&client, &[of(other, third.set.clone())], &chain.newest, code);
+        chain.assert_rejected(&client, &[hand_over_from(other, third.set.clone())], &chain.newest, code);
     }
     let uncertified = HandOver { certificate: old.certify(&first.header, &[]), ..first.clone() };
-    chain.refuse(&client, &[uncertified], &chain.newest, "trust.certificate.power-short");
+    chain.assert_rejected(&client, &[uncertified], &chain.newest, "trust.certificate.power-short");
     let other_set = HandOver { new_set: third.set.clone(), ..first };
-    chain.refuse(&client, &[other_set], &chain.newest, "trust.hand-over.order");
+    chain.assert_rejected(&client, &[other_set], &chain.newest, "trust.hand-over.order");
     ran("client: wrong hand-overs", 35);
 }
 
@@ -257,7 +278,7 @@ fn a_set_signs_only_where_it_is_in_force() {
 
 /// The long-retired first set builds another history, starting at the first block.
 #[test]
-fn keys_of_a_forgotten_set_say_nothing_at_the_anchors_height() {
+fn forgotten_set_cannot_sign_at_the_anchor_height() {
     let chain = Chain::new(3, 3);
     let (header, old) = (chain.anchor.header(), &chain.quorums[0]);
     let anchor = Anchor::new("hand-over", true, header.clone(), old.set.clone(), 4 * HOUR_MS).expect("they belong");
@@ -270,7 +291,7 @@ fn keys_of_a_forgotten_set_say_nothing_at_the_anchors_height() {
         (fields.height, fields.time) = (header.height(), header.time());
         (fields.set_hash, fields.next_set_hash) = (*old.set.hash(), *old.set.hash());
     });
-    chain.refuse_proof(&client, &[], &block, "trust.before-anchor");
+    chain.assert_proof_rejected(&client, &[], &block, "trust.before-anchor");
     let text = pack_scan(1, "S");
     let proof = chain.ledger.prove_after(Vec::new(), &block, &[&text]).to_bytes();
     let verdict = ask(&mut Client::new(anchor), &text, &proof, after(header, 1_000), &policy(Purpose::Buyer));
@@ -308,7 +329,7 @@ fn retired_keys_rewrite_nothing() {
         let Block { header, certificate } = block;
         let proof = Proof::new(honest.keys().to_vec(), Vec::new(), header, certificate, honest.state().clone());
         let proof = proof.expect("sorted keys").to_bytes();
-        for (which, client) in clients.iter().enumerate() {
+        for (client_index, client) in clients.iter().enumerate() {
             let newest = client.newest();
             let inside = client.clone().advance(&update, chain.now()).expect_err("refused").code();
             let expected = match height.cmp(&newest.height()) {
@@ -316,12 +337,12 @@ fn retired_keys_rewrite_nothing() {
                 Ordering::Equal => "trust.hand-over.order",
                 Ordering::Greater if time <= newest.time() => "trust.header.time-order",
                 Ordering::Greater if new_set == &old.set => "trust.hand-over.idle",
-                Ordering::Greater if which == 0 => "trust.header.set-retired",
+                Ordering::Greater if client_index == 0 => "trust.header.set-retired",
                 Ordering::Greater => "trust.header.set-unknown",
             };
-            assert_eq!(inside, expected, "client {which}, height {height:?}");
+            assert_eq!(inside, expected, "client {client_index}, height {height:?}");
             let verdict = ask(&mut client.clone(), &text, &proof, chain.now(), &policy(Purpose::Holder));
-            let expected = match which {
+            let expected = match client_index {
                 0 if height.0 == first_change && time == chain.hand_overs[0].header.time() => "trust.fork",
                 0 if height.0 == first_change => "trust.header.time-order",
                 0 => "trust.header.set-retired",
@@ -353,7 +374,7 @@ fn the_trusting_period_ends_to_the_millisecond() {
         assert!(client.clone().advance(&update, until).is_ok());
         assert_eq!(client.clone().advance(&update, over), Err(TrustError::NeedsNewAnchor { until }));
         let verdict = ask(&mut client.clone(), &text, &proof, until, &policy(Purpose::Buyer));
-        assert_says(&verdict, Overall::CannotTell, &["freshness.stale", "state.active"]);
+        assert_verdict(&verdict, Overall::CannotTell, &["freshness.stale", "state.active"]);
         let verdict = ask(&mut client.clone(), &text, &proof, over, &policy(Purpose::Buyer));
         assert_refused(&verdict, "trust.needs-new-anchor");
         assert_eq!(verdict.trust.name(), "needs-new-anchor");
@@ -423,7 +444,7 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
             (fields.height, fields.time) = (Height(height), UnixMillis(time));
             (fields.set_hash, fields.next_set_hash) = (*quorum.set.hash(), *quorum.set.hash());
         });
-        chain.refuse_proof(&client, &[], &block, "trust.header.time-order");
+        chain.assert_proof_rejected(&client, &[], &block, "trust.header.time-order");
     }
     // A client with a later anchor cannot verify earlier headers.
     let header = chain.between[0].header.clone();
@@ -458,7 +479,7 @@ fn a_proof_against_the_anchors_own_header() {
     let mut client = Client::new(ledger.anchor());
     for bytes in [proof.to_bytes(), client_support::qr(&proof)] {
         let verdict = ask(&mut client, &text, &bytes, now, &policy(Purpose::Buyer));
-        assert_says(&verdict, Overall::Ok, &["state.active"]);
+        assert_verdict(&verdict, Overall::Ok, &["state.active"]);
     }
     let other = rival(&ledger.quorum, &block.header, |fields| fields.parent_hash = sha256(b"other"));
     let proof = ledger.prove(&other, &[&text]).to_bytes();
@@ -473,8 +494,8 @@ fn a_proof_against_the_anchors_own_header() {
     assert_refused(&ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.before-anchor");
     let again = ledger.update(vec![hand_over], &block, None);
     assert_eq!(client.advance(&again, now).map_err(|error| error.code()), Err("trust.before-anchor"));
-    let alone = ledger.update(Vec::new(), &block, None);
-    assert_eq!(client.advance(&alone, now).map_err(|error| error.code()), Err("trust.before-anchor"));
+    let without_hand_over = ledger.update(Vec::new(), &block, None);
+    assert_eq!(client.advance(&without_hand_over, now).map_err(|error| error.code()), Err("trust.before-anchor"));
     assert_eq!(old.keys.len(), 3);
     ran("client: the anchor's own header", 6);
 }
@@ -513,9 +534,9 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
                 let certificate = new.certify(&block.header, &subset(new_signed));
                 let block = Block { header: block.header.clone(), certificate };
                 let update = ledger.update(vec![hand_over], &block, None);
-                let answer = Client::new(anchor.clone()).advance(&update, after(&block.header, 1));
+                let result = Client::new(anchor.clone()).advance(&update, after(&block.header, 1));
                 let expected = reference(&old_powers, old_signed, &new_powers, new_signed);
-                assert_eq!(answer.map(|_| ()).map_err(|error| error.code()), expected);
+                assert_eq!(result.map(|_| ()).map_err(|error| error.code()), expected);
                 cases += 1;
             }
         }
@@ -545,7 +566,7 @@ fn a_set_that_returns() {
     let proof = ledger.prove(&by_a, &[&text]).to_bytes();
     assert_refused(&ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.header.set-early");
     // Without the hand-overs, a's later header looks like part of the first range and is accepted.
-    let mut behind = Client::new(anchor);
-    assert!(behind.advance(&ledger.update(Vec::new(), &block, None), now).is_ok());
+    let mut lagging = Client::new(anchor);
+    assert!(lagging.advance(&ledger.update(Vec::new(), &block, None), now).is_ok());
     ran("client: a set that returns", 3);
 }

@@ -42,16 +42,16 @@ fn consistency(ledger: &Ledger, first: u64, second: u64) -> Consistency {
 }
 
 #[test]
-fn growth_that_is_shown_and_growth_that_is_not() {
+fn log_growth_with_and_without_consistency_proof() {
     let mut cases = 0;
     for first in 1..=9 {
         for steps in [[0, 0], [1, 0], [0, 3], [1, 1], [5, 8], [64, 1]] {
             let (ledger, client, blocks) = chain(first, &steps);
             let now = after(&blocks[1].header, 1);
             let sizes = [first + steps[0], first + steps[0] + steps[1]];
-            let step = |client: &mut Client, which: usize, from: Option<u64>| {
-                let mut update = ledger.update(Vec::new(), &blocks[which], None);
-                update.consistency = from.map(|from| consistency(&ledger, from, sizes[which]));
+            let step = |client: &mut Client, index: usize, from: Option<u64>| {
+                let mut update = ledger.update(Vec::new(), &blocks[index], None);
+                update.consistency = from.map(|from| consistency(&ledger, from, sizes[index]));
                 client.advance(&update, now).map(|step| step.is_history_shown)
             };
             // Each update has a consistency proof.
@@ -134,14 +134,17 @@ fn a_rewritten_log_is_refused() {
                 let proof = log.consistency_proof(TreeSize(first), log.size()).expect("the log is longer");
                 let is_prefix = entries[..first as usize] == (0..first).map(entry).collect::<Vec<_>>();
                 update.consistency = Some(Consistency { first_size: TreeSize(first), proof });
-                let answer = client.clone().advance(&update, now);
+                let result = client.clone().advance(&update, now);
                 if is_prefix {
-                    assert!(answer.is_ok_and(|step| step.is_history_shown));
+                    assert!(result.is_ok_and(|step| step.is_history_shown));
                 } else {
-                    assert_eq!(answer, Err(TrustError::Consistency));
-                    let mut kept = client.clone();
-                    assert!(kept.advance(&update, now).is_err());
-                    assert_eq!((kept.newest(), kept.history_size()), (client.newest(), client.history_size()));
+                    assert_eq!(result, Err(TrustError::Consistency));
+                    let mut unchanged = client.clone();
+                    assert!(unchanged.advance(&update, now).is_err());
+                    assert_eq!(
+                        (unchanged.newest(), unchanged.history_size()),
+                        (client.newest(), client.history_size())
+                    );
                 }
                 cases += 1;
             }
@@ -160,15 +163,15 @@ fn a_damaged_consistency_proof_is_refused() {
         let honest = consistency(&ledger, first, 2 * first + 2);
         let mut damaged = Vec::new();
         let hashes = honest.proof.hashes();
-        for place in 0..hashes.len() {
+        for position in 0..hashes.len() {
             let mut flipped = hashes.to_vec();
-            let mut bytes = *flipped[place].as_bytes();
-            bytes[place % 32] ^= 1;
-            flipped[place] = LogHash::from_bytes(bytes);
+            let mut bytes = *flipped[position].as_bytes();
+            bytes[position % 32] ^= 1;
+            flipped[position] = LogHash::from_bytes(bytes);
             let mut fewer = hashes.to_vec();
-            let twice = fewer.remove(place);
+            let twice = fewer.remove(position);
             let mut more = hashes.to_vec();
-            more.insert(place, twice);
+            more.insert(position, twice);
             damaged.extend([flipped, fewer, more]);
         }
         damaged.push(Vec::new());

@@ -1,7 +1,7 @@
 //! Malformed state trees signed by the real quorum: leaves of the wrong type, dangling references, aliases of aliases,
 //! and units that are nested too deeply or in a cycle.
 
-use crate::client_support::{Scene, assert_refused, assert_says, shapes};
+use crate::client_support::{Scene, assert_refused, assert_verdict, shapes};
 use medproof_core::{
     encoding::Message,
     hash::sha256,
@@ -25,12 +25,12 @@ const DANGLING: &str = "trust.proof.dangling";
 const TOO_DEEP: &str = "trust.proof.too-deep";
 
 /// Modifies the scene's tree, has the quorum sign it, and verifies a proof for `queried`.
-fn ask(scene: &Scene, text: &str, asked: &[Path], change: impl FnOnce(&mut Ledger)) -> Verdict {
+fn verify_modified(scene: &Scene, text: &str, queried: &[Path], change: impl FnOnce(&mut Ledger)) -> Verdict {
     let mut ledger = scene.ledger.clone();
     change(&mut ledger);
     let block = ledger.seal(1_000);
     let changed = Scene { ledger, anchor: scene.anchor.clone(), block };
-    changed.ask(text, &changed.prove_paths(text, asked).to_bytes())
+    changed.ask(text, &changed.prove_paths(text, queried).to_bytes())
 }
 
 /// Returns one leaf of each type, with its type number.
@@ -84,7 +84,7 @@ fn a_leaf_of_another_type_is_refused_wherever_it_lies() {
                 if allowed(path).contains(&number) {
                     continue;
                 }
-                let verdict = ask(&scene, &shape.scan, &required, |ledger| ledger.put(*path, &leaf));
+                let verdict = verify_modified(&scene, &shape.scan, &required, |ledger| ledger.put(*path, &leaf));
                 assert_refused(&verdict, LEAF_TYPE);
                 cases += 1;
             }
@@ -105,7 +105,7 @@ fn a_leaf_that_does_not_decode_is_refused() {
             let (mut longer, shorter) = (value.to_vec(), value[..value.len() - 1].to_vec());
             longer.push(0);
             for bad in [longer, shorter, vec![0]] {
-                let verdict = ask(&scene, &shape.scan, &required, |ledger| {
+                let verdict = verify_modified(&scene, &shape.scan, &required, |ledger| {
                     ledger.tree.insert(*path, bad).expect("a short value");
                 });
                 assert_refused(&verdict, "trust.proof.leaf");
@@ -117,13 +117,13 @@ fn a_leaf_that_does_not_decode_is_refused() {
 }
 
 #[test]
-fn a_name_of_nothing_is_dangling() {
+fn reference_to_missing_leaf_is_dangling() {
     let mut cases = 0;
     let scene = shapes::scene();
     let mut remove = |text: &str, path: Path| {
         let required = scene.required(text);
         assert!(required.contains(&path));
-        let verdict = ask(&scene, text, &required, |ledger| ledger.tree.remove(&path));
+        let verdict = verify_modified(&scene, text, &required, |ledger| ledger.tree.remove(&path));
         assert_refused(&verdict, DANGLING);
         cases += 1;
     };
@@ -150,21 +150,21 @@ fn a_name_of_nothing_is_dangling() {
 
 /// A leaf that is scanned directly, rather than referenced, may be missing. The verdict is then "absent".
 #[test]
-fn what_was_scanned_and_taken_away_is_absent() {
+fn removed_scanned_leaf_is_absent() {
     let scene = shapes::scene();
     let paths = scene.ledger.paths();
     let without = |text: &str, path: Path| {
-        let asked = scene.required(text);
-        let needed: Vec<Path> = asked.into_iter().filter(|of| of == &path || is_product(of)).collect();
-        ask(&scene, text, &needed, |ledger| ledger.tree.remove(&path))
+        let queried = scene.required(text);
+        let needed: Vec<Path> = queried.into_iter().filter(|item| item == &path || is_product(item)).collect();
+        verify_modified(&scene, text, &needed, |ledger| ledger.tree.remove(&path))
     };
     let verdict = without(&pack_scan(1, "LOOSE"), paths.pack(&pack_id(1, "LOOSE")));
-    assert_says(&verdict, Overall::DoNotUse, &["identifier.absent-pack"]);
+    assert_verdict(&verdict, Overall::DoNotUse, &["identifier.absent-pack"]);
     let verdict = without(&unit_scan(100), paths.unit_head(sscc(100)));
-    assert_says(&verdict, Overall::DoNotUse, &["identifier.absent-unit"]);
+    assert_verdict(&verdict, Overall::DoNotUse, &["identifier.absent-unit"]);
     let product_scan = format!("]d201{}", medproof_tests::stock::gtin(1));
     let verdict = without(&product_scan, paths.product(&product_code(1)));
-    assert_says(&verdict, Overall::Unknown, &["identifier.unknown-product"]);
+    assert_verdict(&verdict, Overall::Unknown, &["identifier.unknown-product"]);
     ran("client: taken away", 3);
 }
 
@@ -181,27 +181,34 @@ fn an_alias_of_an_alias_is_refused() {
     let pack =
         |n: u32, serial: &str| PackId { product: product_code(n), serial: Serial::new(serial).expect("a serial") };
     let to_alias = Leaf::ProductAlias(product_code(shapes::ALIAS));
-    let asked = [product_path, paths.product(&product_code(shapes::ALIAS)), paths.product(&product_code(1))];
-    assert_refused(&ask(&scene, &alias_scan, &asked, |ledger| ledger.put(product_path, &to_alias)), LEAF_TYPE);
+    let queried = [product_path, paths.product(&product_code(shapes::ALIAS)), paths.product(&product_code(1))];
+    assert_refused(
+        &verify_modified(&scene, &alias_scan, &queried, |ledger| ledger.put(product_path, &to_alias)),
+        LEAF_TYPE,
+    );
     let to_itself = Leaf::ProductAlias(alias.clone());
-    assert_refused(&ask(&scene, &alias_scan, &asked, |ledger| ledger.put(product_path, &to_itself)), LEAF_TYPE);
+    assert_refused(
+        &verify_modified(&scene, &alias_scan, &queried, |ledger| ledger.put(product_path, &to_itself)),
+        LEAF_TYPE,
+    );
 
     // Pack aliases that point to another alias, to themselves, or to a pack under an alias product.
     let scanned = pack(1, "CHAIN");
     let scan = pack_scan(1, "CHAIN");
     for target in [pack(1, "CHAIN2"), pack(1, "CHAIN")] {
         let (from, to) = (paths.pack(&scanned), paths.pack(&target));
-        let asked = [paths.product(&product_code(1)), from, to, paths.pack(&pack(1, "LOOSE"))];
-        let verdict = ask(&scene, &scan, &asked, |ledger| {
+        let queried = [paths.product(&product_code(1)), from, to, paths.pack(&pack(1, "LOOSE"))];
+        let verdict = verify_modified(&scene, &scan, &queried, |ledger| {
             ledger.put(to, &Leaf::PackAlias(pack(1, "LOOSE")));
             ledger.put(from, &Leaf::PackAlias(target.clone()));
         });
         assert_refused(&verdict, LEAF_TYPE);
     }
     let target = pack(shapes::ALIAS, "X-OTHER");
-    let asked = [&scanned, &target].map(|of| paths.pack(of)).into_iter();
-    let asked: Vec<Path> = asked.chain([1, shapes::ALIAS].map(|n| paths.product(&product_code(n)))).collect();
-    let verdict = ask(&scene, &scan, &asked, |ledger| ledger.put(paths.pack(&scanned), &Leaf::PackAlias(target)));
+    let queried = [&scanned, &target].map(|item| paths.pack(item)).into_iter();
+    let queried: Vec<Path> = queried.chain([1, shapes::ALIAS].map(|n| paths.product(&product_code(n)))).collect();
+    let verdict =
+        verify_modified(&scene, &scan, &queried, |ledger| ledger.put(paths.pack(&scanned), &Leaf::PackAlias(target)));
     assert_refused(&verdict, LEAF_TYPE);
     ran("client: aliases of aliases", 5);
 }
@@ -212,11 +219,11 @@ fn five_units_deep_and_circles_are_too_deep() {
     let mut cases = 0;
     let mut refuse = |text: &str, units: &[(u64, UnitPlace)], lowest: u64| {
         let paths = scene.ledger.paths();
-        let mut asked = scene.required(&pack_scan(1, "LOOSE"));
-        asked.extend(units.iter().map(|(n, _)| paths.unit(parent(*n, 1))));
-        asked.push(paths.unit_head(sscc(lowest)));
-        asked.push(paths.pack(&pack_id(1, "DOWN")));
-        let verdict = ask(&scene, text, &asked, |ledger| {
+        let mut queried = scene.required(&pack_scan(1, "LOOSE"));
+        queried.extend(units.iter().map(|(n, _)| paths.unit(parent(*n, 1))));
+        queried.push(paths.unit_head(sscc(lowest)));
+        queried.push(paths.pack(&pack_id(1, "DOWN")));
+        let verdict = verify_modified(&scene, text, &queried, |ledger| {
             shapes::put_inside(ledger, "DOWN", lowest);
             units.iter().for_each(|(n, place)| ledger.put_unit(*n, 1, unit(1, *place)));
         });
@@ -231,44 +238,44 @@ fn five_units_deep_and_circles_are_too_deep() {
         refuse(&unit_scan(811), &five, 811);
     }
     for length in 1..=4 {
-        let circle: Vec<_> = (0..length).map(|i| (811 + i, inside(811 + (i + 1) % length))).collect();
-        refuse(&pack_scan(1, "DOWN"), &circle, 811);
-        refuse(&unit_scan(811), &circle, 811);
+        let cycle: Vec<_> = (0..length).map(|i| (811 + i, inside(811 + (i + 1) % length))).collect();
+        refuse(&pack_scan(1, "DOWN"), &cycle, 811);
+        refuse(&unit_scan(811), &cycle, 811);
     }
     ran("client: units too deep or in a circle", cases);
 }
 
 /// A reference to another product's lot or another member's key is dangling.
 #[test]
-fn names_do_not_reach_into_other_products_and_members() {
+fn references_cannot_cross_products_or_members() {
     let scene = shapes::scene();
     let paths = scene.ledger.paths();
     let text = pack_scan(1, "LOOSE");
     let path = paths.pack(&pack_id(1, "LOOSE"));
     let base = pack(&scene.ledger, 1, MANUFACTURER);
     let foreign_lot = paths.lot_ref(&product_code(2), &Lot::new(LOT).expect("a lot"));
-    let mut asked = scene.required(&text);
-    asked.push(paths.lot(&product_code(2), &Lot::new(LOT).expect("a lot")));
-    asked.push(foreign_lot.path(&path));
+    let mut queried = scene.required(&text);
+    queried.push(paths.lot(&product_code(2), &Lot::new(LOT).expect("a lot")));
+    queried.push(foreign_lot.path(&path));
     let leaf = Leaf::Pack(Pack { lot: foreign_lot, ..base.clone() });
-    assert_refused(&ask(&scene, &text, &asked, |ledger| ledger.put(path, &leaf)), DANGLING);
+    assert_refused(&verify_modified(&scene, &text, &queried, |ledger| ledger.put(path, &leaf)), DANGLING);
 
-    let mut asked = scene.required(&text);
-    asked.push(paths.key(MANUFACTURER, KeyNumber(7)));
+    let mut queried = scene.required(&text);
+    queried.push(paths.key(MANUFACTURER, KeyNumber(7)));
     let leaf = Leaf::Pack(Pack { registering_key: KeyNumber(7), ..base.clone() });
-    assert_refused(&ask(&scene, &text, &asked, |ledger| ledger.put(path, &leaf)), DANGLING);
+    assert_refused(&verify_modified(&scene, &text, &queried, |ledger| ledger.put(path, &leaf)), DANGLING);
 
     let lot_path = paths.lot(&product_code(1), &Lot::new(LOT).expect("a lot"));
-    let mut asked = scene.required(&text);
-    asked.extend([paths.member(MemberId(9)), paths.key(MemberId(9), KeyNumber(1))]);
+    let mut queried = scene.required(&text);
+    queried.extend([paths.member(MemberId(9)), paths.key(MemberId(9), KeyNumber(1))]);
     let leaf = Leaf::Lot(medproof_core::leaf::Lot { issuer: MemberId(9), ..lot() });
-    assert_refused(&ask(&scene, &text, &asked, |ledger| ledger.put(lot_path, &leaf)), DANGLING);
+    assert_refused(&verify_modified(&scene, &text, &queried, |ledger| ledger.put(lot_path, &leaf)), DANGLING);
 
     let nowhere = Sscc::new(&sscc(990).digits()).expect("an SSCC");
     let inside = medproof_core::leaf::Parent { sscc: nowhere, generation: 3 };
-    let mut asked = scene.required(&text);
-    asked.push(paths.unit(inside));
+    let mut queried = scene.required(&text);
+    queried.push(paths.unit(inside));
     let leaf = Leaf::Pack(Pack { place: Place::Inside(inside), ..base });
-    assert_refused(&ask(&scene, &text, &asked, |ledger| ledger.put(path, &leaf)), DANGLING);
+    assert_refused(&verify_modified(&scene, &text, &queried, |ledger| ledger.put(path, &leaf)), DANGLING);
     ran("client: names into other products and members", 4);
 }

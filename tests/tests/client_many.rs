@@ -1,7 +1,7 @@
 //! Verification of many scans with one proof: pallets, nested units and mixed lists.
 
 use crate::client_support;
-use crate::client_support::{Scene, assert_refused, assert_says, policy, scan};
+use crate::client_support::{Scene, assert_refused, assert_verdict, policy, scan};
 use medproof_core::{
     client::{Client, Many},
     encoding::Message,
@@ -29,7 +29,10 @@ fn verify(scene: &Scene, texts: &[&str], proof: &[u8]) -> Many {
 
 /// Returns, for each scanned unit, its ID, its number of children, how many were seen, and whether it is complete.
 fn counts(many: &Many) -> Vec<(Parent, u32, u32, bool)> {
-    many.contents.iter().map(|of| (of.unit, of.children, of.seen, of.is_complete())).collect()
+    many.contents
+        .iter()
+        .map(|contents| (contents.unit, contents.children, contents.seen, contents.is_complete()))
+        .collect()
 }
 
 fn serials(count: usize) -> Vec<String> {
@@ -55,8 +58,8 @@ fn a_pallet_of_a_thousand_packs() {
     println!("client\t1,000 packs of a pallet in one proof: {} bytes", proof.len());
     let many = verify(&scene, &all, &proof);
     assert_eq!(counts(&many), [(unit, 1_000, 1_000, true)]);
-    assert_says(&many.verdicts[0], Overall::Ok, &["identifier.unit-only"]);
-    many.verdicts[1..].iter().for_each(|verdict| assert_says(verdict, Overall::Ok, &["state.active"]));
+    assert_verdict(&many.verdicts[0], Overall::Ok, &["identifier.unit-only"]);
+    many.verdicts[1..].iter().for_each(|verdict| assert_verdict(verdict, Overall::Ok, &["state.active"]));
 
     // One pack is missing from the list, scanned twice, or replaced by a loose pack or one from another pallet.
     let fewer = [&all[..500], &all[501..]].concat();
@@ -69,7 +72,7 @@ fn a_pallet_of_a_thousand_packs() {
         let replaced = [fewer.as_slice(), &[&foreign]].concat();
         let many = receive(&scene, &replaced, &replaced);
         assert_eq!(counts(&many), [(unit, 1_000, 999, false)]);
-        assert_says(&many.verdicts[1_000], Overall::Ok, &["state.active"]);
+        assert_verdict(&many.verdicts[1_000], Overall::Ok, &["state.active"]);
         let more = [all.as_slice(), &[&foreign]].concat();
         assert_eq!(counts(&receive(&scene, &more, &more)), [(unit, 1_000, 1_000, true)]);
     }
@@ -124,8 +127,8 @@ fn a_pallet_of_cases() {
     let everything = [&[pallet.as_str()], all_cases.as_slice(), all_packs.as_slice()].concat();
     let found = ask(&everything);
     assert_eq!(found[0], (parent(100, 1), 10, 10, true));
-    for (case, of) in (1..=cases).zip(&found[1..]) {
-        assert_eq!(*of, (parent(100 + case, 1), packs_each, packs_each, true));
+    for (case, contents) in (1..=cases).zip(&found[1..]) {
+        assert_eq!(*contents, (parent(100 + case, 1), packs_each, packs_each, true));
     }
     // With only the pallet and case codes, the pallet is complete but no case is.
     let found = ask(&[&[pallet.as_str()], all_cases.as_slice()].concat());
@@ -151,7 +154,7 @@ fn a_pallet_of_cases() {
 
 /// Units are nested to the maximum depth, and only the outermost is scanned.
 #[test]
-fn everything_in_units_in_units() {
+fn nested_units_at_maximum_depth() {
     let outermost = 4;
     let serials = serials(6);
     let scene = Scene::new(|ledger| {
@@ -199,8 +202,8 @@ fn a_stolen_pallet_among_others() {
     let texts: Vec<&str> = packs.iter().chain([&loose]).map(String::as_str).collect();
     let many = receive(&scene, &texts, &texts);
     let (last, on_it) = many.verdicts.split_last().expect("verdicts");
-    on_it.iter().for_each(|verdict| assert_says(verdict, Overall::DoNotUse, &["state.stolen-unit"]));
-    assert_says(last, Overall::Ok, &["state.active"]);
+    on_it.iter().for_each(|verdict| assert_verdict(verdict, Overall::DoNotUse, &["state.stolen-unit"]));
+    assert_verdict(last, Overall::Ok, &["state.active"]);
     ran("client: a stolen pallet", 21);
 }
 
@@ -232,13 +235,13 @@ fn unreadable_scans_keep_their_place() {
     scans.extend([unread, two]);
     let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
     let proof = scene.ledger.prove(&scene.block, &texts).to_bytes();
-    for turn in 0..scans.len() {
+    for rotation in 0..scans.len() {
         for (bytes, is_fine) in [(&proof[..], true), (&proof[..proof.len() - 1], false)] {
-            let mut turned = scans.clone();
-            turned.rotate_left(turn);
-            let many = scene.client().verify_many(&turned, bytes, scene.now(), &policy(Purpose::Receiver));
+            let mut rotated = scans.clone();
+            rotated.rotate_left(rotation);
+            let many = scene.client().verify_many(&rotated, bytes, scene.now(), &policy(Purpose::Receiver));
             for (place, verdict) in many.verdicts.iter().enumerate() {
-                let number = (place + turn) % scans.len();
+                let number = (place + rotation) % scans.len();
                 let (overall, reason) = expected[number];
                 if is_fine || number >= 6 {
                     assert_eq!((verdict.overall, verdict.reasons[0]), (overall, reason));
@@ -274,16 +277,16 @@ fn keys_are_the_union_of_all_scans() {
     let policy = policy(Purpose::Dispenser);
     let many = scene.client().verify_many(&scans, &proof.to_bytes(), scene.now(), &policy);
     for (verdict, shape) in many.verdicts.iter().zip(shapes.iter().chain(&shapes)) {
-        assert_says(verdict, shape.overall, shape.reasons);
-        let alone = scene.ask(&shape.scan, &scene.prove(&shape.scan).to_bytes());
-        assert_eq!(verdict, &alone, "{}", shape.name);
+        assert_verdict(verdict, shape.overall, shape.reasons);
+        let single = scene.ask(&shape.scan, &scene.prove(&shape.scan).to_bytes());
+        assert_eq!(verdict, &single, "{}", shape.name);
     }
     let mut cases = many.verdicts.len();
     for left_out in 0..texts.len() {
         let fewer = [&texts[..left_out], &texts[left_out + 1..]].concat();
-        for (asked, proved) in [(&texts, &fewer), (&fewer, &texts)] {
-            let is_same = client_keys(asked) == client_keys(proved);
-            let scans: Vec<Scan> = asked.iter().map(|text| scan(text)).collect();
+        for (requested, proved) in [(&texts, &fewer), (&fewer, &texts)] {
+            let is_same = client_keys(requested) == client_keys(proved);
+            let scans: Vec<Scan> = requested.iter().map(|text| scan(text)).collect();
             let proof = scene.ledger.prove(&scene.block, proved).to_bytes();
             let many = scene.client().verify_many(&scans, &proof, scene.now(), &policy);
             for verdict in &many.verdicts {

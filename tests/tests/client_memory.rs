@@ -1,6 +1,6 @@
 //! Client state that persists between runs: a resumed client behaves as if it had never stopped.
 
-use crate::client_support::{Scene, after, ask, assert_refused, assert_says, policy, rival, scan};
+use crate::client_support::{Scene, after, ask, assert_refused, assert_verdict, policy, rival, scan};
 use medproof_core::{
     client::Client,
     encoding::{DecodeError, Message, Reader, Wire},
@@ -65,8 +65,8 @@ proptest! {
                 let text = pack_scan(1, if rng.below(4) == 0 { "B" } else { "A" });
                 let mut proof = ledger.prove_after(hand_overs, &block, &[&text]).to_bytes();
                 if rng.below(8) == 0 {
-                    let place = rng.below(proof.len() as u64) as usize;
-                    proof[place] ^= 1 << rng.below(8);
+                    let offset = rng.below(proof.len() as u64) as usize;
+                    proof[offset] ^= 1 << rng.below(8);
                 }
                 let mode = if rng.below(2) == 0 { Mode::Online } else { Mode::Carried };
                 let policy = Policy::new(Purpose::ALL[rng.below(4) as usize], mode);
@@ -124,7 +124,7 @@ fn full_client() -> (Scene, Client) {
 }
 
 /// Returns the offsets of the memory's sections: newest header, ranges, history, certified, seen, fork and end.
-fn places(bytes: &[u8]) -> [usize; 7] {
+fn section_offsets(bytes: &[u8]) -> [usize; 7] {
     let mut reader = Reader::new(&bytes[7..]);
     let at = |reader: &Reader<'_>| bytes.len() - reader.rest().len();
     reader.bytes16(0..=65_535).unwrap();
@@ -163,12 +163,12 @@ fn corrupted_memory_is_refused() {
     longer.push(0);
     refuse(&longer, DecodeError::Trailing);
     refuse(&scene.anchor.to_bytes(), DecodeError::Type);
-    for (place, error) in [(5, DecodeError::NewerVersion), (6, DecodeError::NewerSuite)] {
+    for (offset, error) in [(5, DecodeError::NewerVersion), (6, DecodeError::NewerSuite)] {
         let mut newer = bytes.clone();
-        newer[place] += 1;
+        newer[offset] += 1;
         refuse(&newer, error);
     }
-    let [newest, ranges, _, certified, seen, fork, _] = places(&bytes);
+    let [newest, ranges, _, certified, seen, fork, _] = section_offsets(&bytes);
     // The newest header belongs to another chain, or its next set is unknown.
     let with_newest = |change: &dyn Fn(&mut medproof_core::header::HeaderFields)| {
         let mut fields = client.newest().fields().expect("this version");
@@ -205,12 +205,12 @@ fn corrupted_memory_is_refused() {
         cases += 1;
     }
     // A flipped bit is either rejected or gives the canonical encoding of another memory.
-    for place in 0..bytes.len() {
+    for offset in 0..bytes.len() {
         for bit in 0..8 {
             let mut flipped = bytes.clone();
-            flipped[place] ^= 1 << bit;
+            flipped[offset] ^= 1 << bit;
             if let Ok(client) = Client::from_bytes(&flipped) {
-                assert_eq!(client.to_bytes(), flipped, "byte {place}");
+                assert_eq!(client.to_bytes(), flipped, "byte {offset}");
             }
             cases += 1;
         }
@@ -230,7 +230,7 @@ fn sixteen_certified_headers_are_remembered() {
     blocks.extend((0..20).map(|_| scene.ledger.seal(1_000)));
     let now = after(&blocks[20].header, 1);
     // Builds a proof with an invalid signature.
-    let spoilt = |block: &Block| {
+    let with_bad_signature = |block: &Block| {
         let signers = medproof_core::certificate::Signers::new(1, &[(0, Signature([1; 64]))]).expect("one");
         let header = &block.header;
         let certificate = medproof_core::certificate::Certificate::new(header.height(), 0, header.hash(), signers);
@@ -240,14 +240,14 @@ fn sixteen_certified_headers_are_remembered() {
     };
     let mut client = scene.client();
     for block in &blocks {
-        let before = ask(&mut client.clone(), &text, &spoilt(block), now, &policy(Purpose::Buyer));
+        let before = ask(&mut client.clone(), &text, &with_bad_signature(block), now, &policy(Purpose::Buyer));
         assert_refused(&before, "trust.certificate.signature");
         let honest = scene.ledger.prove(block, &[&text]).to_bytes();
-        assert_says(&ask(&mut client, &text, &honest, now, &policy(Purpose::Buyer)), Overall::Ok, &["state.active"]);
+        assert_verdict(&ask(&mut client, &text, &honest, now, &policy(Purpose::Buyer)), Overall::Ok, &["state.active"]);
     }
     for client in [client.clone(), Client::from_bytes(&client.to_bytes()).expect("its own memory")] {
         for (number, block) in blocks.iter().enumerate() {
-            let verdict = ask(&mut client.clone(), &text, &spoilt(block), now, &policy(Purpose::Buyer));
+            let verdict = ask(&mut client.clone(), &text, &with_bad_signature(block), now, &policy(Purpose::Buyer));
             if number < 5 {
                 assert_refused(&verdict, "trust.certificate.signature");
             } else {
@@ -255,7 +255,7 @@ fn sixteen_certified_headers_are_remembered() {
             }
         }
     }
-    let [_, _, _, certified, ..] = places(&client.to_bytes());
+    let [_, _, _, certified, ..] = section_offsets(&client.to_bytes());
     assert_eq!(client.to_bytes()[certified..certified + 2], [0, 16]);
     ran("client: sixteen certified headers", 63);
 }
@@ -277,7 +277,7 @@ fn one_thousand_and_twenty_four_packs_are_remembered() {
     let many = client.verify_many(&scans, &newer, scene.now(), &policy(Purpose::Buyer));
     assert!(many.verdicts.iter().all(|verdict| verdict.overall == Overall::Ok));
     let bytes = client.to_bytes();
-    let [.., seen, fork, end] = places(&bytes);
+    let [.., seen, fork, end] = section_offsets(&bytes);
     assert_eq!((fork - seen, end - fork), (2 + 1_024 * 40, 1));
     println!("client\tlargest memory of 1,024 packs: {} bytes", bytes.len());
     // The six oldest packs are evicted. All others are still known, even though the query mentions those six first.

@@ -1,8 +1,8 @@
 //! A proof with a required leaf omitted, replaced or added is rejected with the right reason.
 
 use crate::client_support::{
-    Scene, ask, assert_refused, assert_says,
-    parts::{Parts, What},
+    Scene, ask, assert_refused, assert_verdict,
+    parts::{EndContent, StateProofParts},
     policy, prove_paths, shapes,
 };
 use medproof_core::{
@@ -36,7 +36,7 @@ fn honest_proofs_say_what_they_should() {
     let scene = shapes::scene();
     for shape in shapes::shapes() {
         let proof = scene.prove(&shape.scan).to_bytes();
-        assert_says(&scene.ask(&shape.scan, &proof), shape.overall, shape.reasons);
+        assert_verdict(&scene.ask(&shape.scan, &proof), shape.overall, shape.reasons);
     }
     ran("client: required leaves, honest shapes", shapes::shapes().len());
 }
@@ -70,8 +70,8 @@ fn a_leaf_replaced_by_another_is_incomplete() {
     let (mut incomplete, mut answered) = (0, 0);
     for shape in shapes::shapes() {
         let required = scene.required(&shape.scan);
-        for (place, left_out) in required.iter().enumerate() {
-            for other in candidates.iter().filter(|path| !required.contains(path)).skip(place % 3).step_by(3) {
+        for (index, left_out) in required.iter().enumerate() {
+            for other in candidates.iter().filter(|path| !required.contains(path)).skip(index % 3).step_by(3) {
                 let replaced: Vec<Path> =
                     required.iter().map(|path| if path == left_out { *other } else { *path }).collect();
                 let mut ask = |proof: &Proof| {
@@ -124,8 +124,8 @@ fn a_value_exchanged_does_not_fold_to_the_root() {
                 if value == own {
                     continue;
                 }
-                let mut parts = Parts::of(honest.state());
-                parts.end_mut(&path).expect("the leaf's end").what = What::Leaf(value.to_vec());
+                let mut parts = StateProofParts::from_proof(honest.state());
+                parts.end_mut(&path).expect("the leaf's end").content = EndContent::Leaf(value.to_vec());
                 let (header, certificate) = (honest.header().clone(), honest.certificate().clone());
                 let keys = honest.keys().to_vec();
                 let proof = Proof::new(keys, Vec::new(), header, certificate, parts.to_proof()).expect("sorted keys");
@@ -145,22 +145,22 @@ fn a_proof_for_another_scan_is_refused() {
     let scene = shapes::scene();
     let warm = scene.warm_client();
     let mut cases = 0;
-    for asked in shapes::shapes() {
+    for scanned in shapes::shapes() {
         for proved in shapes::shapes() {
-            if asked.scan == proved.scan {
+            if scanned.scan == proved.scan {
                 continue;
             }
             let proof = scene.prove(&proved.scan).to_bytes();
-            let verdict = ask(&mut warm.clone(), &asked.scan, &proof, scene.now(), &policy(Purpose::Dispenser));
+            let verdict = ask(&mut warm.clone(), &scanned.scan, &proof, scene.now(), &policy(Purpose::Dispenser));
             assert_refused(&verdict, "trust.proof.other-scan");
-            let swapped = prove_paths(&scene.ledger.tree, &scene.block, &asked.scan, &scene.required(&proved.scan));
+            let swapped = prove_paths(&scene.ledger.tree, &scene.block, &scanned.scan, &scene.required(&proved.scan));
             let verdict =
-                ask(&mut warm.clone(), &asked.scan, &swapped.to_bytes(), scene.now(), &policy(Purpose::Dispenser));
+                ask(&mut warm.clone(), &scanned.scan, &swapped.to_bytes(), scene.now(), &policy(Purpose::Dispenser));
             assert_ne!(verdict.reasons, [] as [&str; 0]);
             assert!(
                 [INCOMPLETE, SUPERFLUOUS].contains(&verdict.reasons[0]),
                 "{} with the leaves of {}: {:?}",
-                asked.name,
+                scanned.name,
                 proved.name,
                 verdict.reasons
             );

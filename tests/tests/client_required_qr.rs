@@ -1,6 +1,6 @@
 //! Tampered QR proofs: answers dropped, added, swapped or emptied.
 
-use crate::client_support::{Scene, ask, assert_refused, assert_says, parts::QrParts, policy, qr, shapes};
+use crate::client_support::{Scene, ask, assert_refused, assert_verdict, parts::QrParts, policy, qr, shapes};
 use medproof_core::{
     encoding::Message,
     verdict::{Purpose, Verdict},
@@ -36,15 +36,15 @@ fn attack(changes: impl Fn(&QrParts) -> Vec<QrParts>) -> Tally {
     let scene = shapes::scene();
     let mut tally = Tally::default();
     for shape in shapes::shapes() {
-        let honest = QrParts::of(&qr(&scene.prove(&shape.scan)));
+        let honest = QrParts::from_bytes(&qr(&scene.prove(&shape.scan)));
         for changed in changes(&honest) {
-            tally.note(&answer(&scene, &shape.scan, &changed));
+            tally.note(&verify_parts(&scene, &shape.scan, &changed));
         }
     }
     tally
 }
 
-fn answer(scene: &Scene, text: &str, parts: &QrParts) -> Verdict {
+fn verify_parts(scene: &Scene, text: &str, parts: &QrParts) -> Verdict {
     ask(&mut scene.client(), text, &parts.to_bytes(), scene.now(), &policy(Purpose::Dispenser))
 }
 
@@ -54,9 +54,9 @@ fn both_forms_give_one_verdict() {
     for shape in shapes::shapes() {
         let proof = scene.prove(&shape.scan);
         let short = qr(&proof);
-        assert_eq!(QrParts::of(&short).to_bytes(), short);
+        assert_eq!(QrParts::from_bytes(&short).to_bytes(), short);
         let verdict = scene.ask(&shape.scan, &short);
-        assert_says(&verdict, shape.overall, shape.reasons);
+        assert_verdict(&verdict, shape.overall, shape.reasons);
         assert_eq!(verdict, scene.ask(&shape.scan, &proof.to_bytes()), "{}", shape.name);
     }
     ran("client: QR form, honest shapes", shapes::shapes().len());
@@ -88,9 +88,9 @@ fn an_answer_added_at_the_end_is_superfluous() {
 #[test]
 fn an_answer_dropped_elsewhere_is_refused() {
     let tally = attack(|honest| {
-        let without = |place: usize| {
+        let without = |index: usize| {
             let mut parts = honest.clone();
-            parts.answers.remove(place);
+            parts.answers.remove(index);
             parts
         };
         (0..honest.answers.len() - 1).map(without).collect()
@@ -112,10 +112,10 @@ fn an_answer_dropped_elsewhere_is_refused() {
 fn an_answer_added_elsewhere_is_refused() {
     let tally = attack(|honest| {
         let mut all = Vec::new();
-        for place in 0..honest.answers.len() {
+        for index in 0..honest.answers.len() {
             for answer in honest.answers.iter().cloned().chain([Vec::new()]) {
                 let mut parts = honest.clone();
-                parts.answers.insert(place, answer);
+                parts.answers.insert(index, answer);
                 all.push(parts);
             }
         }
@@ -163,12 +163,12 @@ fn two_answers_exchanged_are_refused() {
 #[test]
 fn an_answer_emptied_is_refused() {
     let tally = attack(|honest| {
-        let emptied = |place: usize| {
+        let emptied = |index: usize| {
             let mut parts = honest.clone();
-            parts.answers[place].clear();
+            parts.answers[index].clear();
             parts
         };
-        (0..honest.answers.len()).filter(|place| !honest.answers[*place].is_empty()).map(emptied).collect()
+        (0..honest.answers.len()).filter(|index| !honest.answers[*index].is_empty()).map(emptied).collect()
     });
     tally.assert(
         "client: QR form, answer emptied",
@@ -181,15 +181,17 @@ fn an_answer_emptied_is_refused() {
 fn answers_of_another_scan_are_refused() {
     let scene = shapes::scene();
     let mut tally = Tally::default();
-    let forms: Vec<_> =
-        shapes::shapes().into_iter().map(|shape| (QrParts::of(&qr(&scene.prove(&shape.scan))), shape.scan)).collect();
+    let forms: Vec<_> = shapes::shapes()
+        .into_iter()
+        .map(|shape| (QrParts::from_bytes(&qr(&scene.prove(&shape.scan))), shape.scan))
+        .collect();
     for (own, text) in &forms {
         for (other, other_text) in &forms {
             if own.answers == other.answers {
                 continue;
             }
             let mixed = QrParts { before: own.before.clone(), ..other.clone() };
-            tally.note(&answer(&scene, text, &mixed));
+            tally.note(&verify_parts(&scene, text, &mixed));
             let whole = scene.prove(other_text);
             tally.note(&scene.ask(text, &qr(&whole)));
             assert_ne!(whole.to_bytes(), scene.prove(text).to_bytes());

@@ -111,23 +111,23 @@ fn messages_of_an_unknown_version_or_suite() {
     let proof = scene.prove(&text);
     let (full, short) = (proof.to_bytes(), qr(&proof));
     let mut cases = 0;
-    for (place, values, code) in
+    for (offset, values, code) in
         [(5, [1, 2, 255], "trust.newer-client.format"), (6, [0, 2, 255], "trust.newer-client.suite")]
     {
         for value in values {
             for bytes in [&full, &short] {
                 for end in [7, 60, bytes.len()] {
                     let mut newer = bytes[..end].to_vec();
-                    newer[place] = value;
+                    newer[offset] = value;
                     let verdict = scene.ask(&text, &newer);
                     assert_refused(&verdict, code);
                     assert_eq!(verdict.trust.name(), "needs-newer-client");
                     cases += 1;
                 }
             }
-            let error = if place == 5 { DecodeError::NewerVersion } else { DecodeError::NewerSuite };
+            let error = if offset == 5 { DecodeError::NewerVersion } else { DecodeError::NewerSuite };
             let newer = |mut bytes: Vec<u8>| {
-                bytes[place] = value;
+                bytes[offset] = value;
                 bytes
             };
             assert_eq!(error.code(), code);
@@ -181,8 +181,8 @@ fn newer_qr(scene: &Scene, text: &str, order: &[Path]) -> Vec<u8> {
 /// Returns the paths of a scan in derivation order.
 fn order(scene: &Scene, text: &str) -> Vec<Path> {
     use medproof_core::facts::{Found, Gap, Source, derive};
-    struct Asked<'a>(&'a Scene, Vec<Path>);
-    impl<'a> Source<'a> for Asked<'a> {
+    struct RecordingSource<'a>(&'a Scene, Vec<Path>);
+    impl<'a> Source<'a> for RecordingSource<'a> {
         fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
             if !self.1.contains(path) {
                 self.1.push(*path);
@@ -190,9 +190,9 @@ fn order(scene: &Scene, text: &str) -> Vec<Path> {
             Ok(self.0.ledger.tree.get(path))
         }
     }
-    let mut asked = Asked(scene, Vec::new());
-    derive(&scene.ledger.paths(), &keys(text), &mut asked).expect("the leaves hang together");
-    asked.1
+    let mut source = RecordingSource(scene, Vec::new());
+    derive(&scene.ledger.paths(), &keys(text), &mut source).expect("the leaves hang together");
+    source.1
 }
 
 /// Asserts that the verdict requires a newer client. With `may_be_bad`, it may also be "do not use" because of a
@@ -213,10 +213,10 @@ fn a_leaf_of_an_unknown_version_or_type() {
     for shape in shapes::shapes() {
         let order = order(&scene, &shape.scan);
         for path in order.iter().filter(|path| scene.ledger.tree.get(path).is_some()) {
-            for (place, number) in [(0, 1), (0, 255), (1, 0), (1, 17), (1, 255)] {
+            for (offset, number) in [(0, 1), (0, 255), (1, 0), (1, 17), (1, 255)] {
                 let scene = changed(&scene, |ledger| {
                     let mut value = ledger.tree.get(path).expect("present").to_vec();
-                    value[place] = number;
+                    value[offset] = number;
                     value.extend_from_slice(b"more");
                     ledger.tree.insert(*path, value).expect("short");
                 });
@@ -327,7 +327,7 @@ fn unknown_state_codes() {
 
 /// A recalled lot is still reported if another leaf, such as the product or the issuer, is unreadable.
 #[test]
-fn bad_news_beside_a_newer_leaf() {
+fn recall_is_reported_despite_a_newer_leaf() {
     let scene = shapes::scene();
     let text = pack_scan(1, "DEEP1");
     let recalled = medproof_core::leaf::Lot { state: medproof_core::leaf::State::Recalled.into(), ..lot() };
@@ -351,7 +351,7 @@ fn bad_news_beside_a_newer_leaf() {
 
 /// A key that was compromised before the release is reported even if the member or another key is unreadable.
 #[test]
-fn a_compromised_key_beside_a_newer_leaf() {
+fn compromised_key_is_reported_despite_a_newer_leaf() {
     let scene = shapes::scene();
     let text = pack_scan(1, "KEY2");
     let order = order(&scene, &text);

@@ -11,7 +11,7 @@ use medproof_core::{
 };
 use medproof_tests::{
     allocation::{bound, peak_of},
-    honest::Honest,
+    honest::HonestChain,
     rng::Rng,
     seeded::{self, Seeded, WireType},
     stock::gtin,
@@ -25,49 +25,55 @@ const LARGE_BYTES: usize = 3_000;
 
 #[test]
 fn a_flipped_byte_is_refused_or_another_value() {
-    for of in seeded::all() {
+    for wire_type in seeded::all() {
         let (mut flips, mut accepted) = (0_u32, 0_u32);
-        for bytes in (0..20).map(|seed| (of.seeded)(&mut Rng(seed))).filter(|bytes| bytes.len() <= LARGE_BYTES).take(3)
+        for bytes in
+            (0..20).map(|seed| (wire_type.seeded)(&mut Rng(seed))).filter(|bytes| bytes.len() <= LARGE_BYTES).take(3)
         {
             each_flip(&bytes, SMALL_BYTES, |flipped| {
                 flips += 1;
-                accepted += u32::from(of.accepts(flipped));
+                accepted += u32::from(wire_type.accepts(flipped));
             });
         }
-        println!("flips\t{}\t{flips}\taccepted as another value\t{accepted}", of.name);
+        println!("flips\t{}\t{flips}\taccepted as another value\t{accepted}", wire_type.name);
     }
 }
 
 #[test]
 fn cut_and_lengthened_bytes_are_refused_or_another_value() {
-    for of in seeded::all() {
+    for wire_type in seeded::all() {
         for seed in 0..8 {
-            let bytes = (of.seeded)(&mut Rng(seed));
-            (0..bytes.len()).for_each(|len| _ = of.accepts(&bytes[..len]));
-            (0..=255).for_each(|last| _ = of.accepts(&[&bytes[..], &[last]].concat()));
+            let bytes = (wire_type.seeded)(&mut Rng(seed));
+            (0..bytes.len()).for_each(|len| _ = wire_type.accepts(&bytes[..len]));
+            (0..=255).for_each(|last| _ = wire_type.accepts(&[&bytes[..], &[last]].concat()));
         }
     }
 }
 
 #[test]
 fn a_message_is_of_one_type_version_and_suite() {
-    for of in seeded::MESSAGES {
-        let bytes = (of.seeded)(&mut Rng(1));
-        for other in seeded::MESSAGES.into_iter().filter(|other| other.name != of.name) {
-            assert!(!other.accepts(&bytes), "{} is taken for {}", of.name, other.name);
+    for wire_type in seeded::MESSAGES {
+        let bytes = (wire_type.seeded)(&mut Rng(1));
+        for other in seeded::MESSAGES.into_iter().filter(|other| other.name != wire_type.name) {
+            assert!(!other.accepts(&bytes), "{} is taken for {}", wire_type.name, other.name);
         }
-        for place in 0..7 {
+        for offset in 0..7 {
             let mut other = bytes.clone();
-            other[place] ^= 0x40;
+            other[offset] ^= 0x40;
             // For a header of a later version, the fields that place it in the chain can still be read.
-            assert_eq!(of.accepts(&other), of.name == "header" && place > 4, "{} at {place}", of.name);
+            assert_eq!(
+                wire_type.accepts(&other),
+                wire_type.name == "header" && offset > 4,
+                "{} at {offset}",
+                wire_type.name
+            );
         }
     }
 }
 
 #[test]
 fn no_flipped_proof_is_trusted() {
-    let honest = Honest::default();
+    let honest = HonestChain::default();
     for (name, scan, proof) in &honest.proofs {
         let bytes = proof.to_bytes();
         assert!(honest.trusts(scan, &bytes), "{name}");
@@ -82,7 +88,7 @@ fn no_flipped_proof_is_trusted() {
 
 #[test]
 fn no_flipped_qr_proof_is_trusted() {
-    let honest = Honest::default();
+    let honest = HonestChain::default();
     for (name, scan, proof) in &honest.proofs {
         let Some(short) = QrProof::from_proof(proof) else { continue };
         let bytes = short.to_bytes();
@@ -98,7 +104,7 @@ fn no_flipped_qr_proof_is_trusted() {
 
 #[test]
 fn no_flipped_bucket_is_trusted() {
-    let honest = Honest::default();
+    let honest = HonestChain::default();
     for (name, scan, bucket) in &honest.buckets {
         let bytes = bucket.to_bytes();
         assert!(honest.trusts_bucket(scan, &bytes), "{name}");
@@ -112,12 +118,12 @@ fn no_flipped_bucket_is_trusted() {
 }
 
 #[test]
-fn no_flipped_update_is_taken() {
-    let honest = Honest::default();
+fn no_flipped_update_is_accepted() {
+    let honest = HonestChain::default();
     let bytes = honest.update.to_bytes();
-    assert!(honest.takes(&bytes), "the honest update");
+    assert!(honest.accepts_update(&bytes), "the honest update");
     let flips = each_flip(&bytes, 0, |flipped| {
-        if honest.takes(flipped) {
+        if honest.accepts_update(flipped) {
             assert_eq!(Update::from_bytes(flipped).as_ref(), Ok(&honest.update));
         }
     });
@@ -126,7 +132,7 @@ fn no_flipped_update_is_taken() {
 
 #[test]
 fn an_unchanged_next_set_has_one_spelling_in_a_qr_proof() {
-    let honest = Honest::default();
+    let honest = HonestChain::default();
     let (_, scan, proof) = &honest.proofs[0];
     let bytes = QrProof::from_proof(proof).expect("has a short form").to_bytes();
     let keys_len: usize = proof.keys().iter().map(|key| key.to_wire().len()).sum();
@@ -140,8 +146,8 @@ fn an_unchanged_next_set_has_one_spelling_in_a_qr_proof() {
 }
 
 #[test]
-fn client_memory_names_nothing_twice() {
-    let honest = Honest::default();
+fn client_memory_rejects_duplicate_entries() {
+    let honest = HonestChain::default();
     let mut client = honest.client();
     let (_, scan, proof) = &honest.proofs[0];
     honest.verify(&mut client, scan, &proof.to_bytes());
@@ -168,17 +174,17 @@ fn client_memory_names_nothing_twice() {
 
 #[test]
 fn honest_messages_are_within_the_bound() {
-    for of in seeded::all() {
+    for wire_type in seeded::all() {
         for seed in 0..20 {
-            bounded(&of, &(of.seeded)(&mut Rng(seed)));
+            bounded(&wire_type, &(wire_type.seeded)(&mut Rng(seed)));
         }
     }
 }
 
 #[test]
-fn hostile_lengths_and_counts_allocate_nothing_unpaid() {
-    for of in seeded::all() {
-        let bytes = (of.seeded)(&mut Rng(5));
+fn hostile_lengths_and_counts_stay_within_the_allocation_bound() {
+    for wire_type in seeded::all() {
+        let bytes = (wire_type.seeded)(&mut Rng(5));
         for at in 0..bytes.len() {
             for hostile in [0xff, 0x7f, 0x01] {
                 let mut longer = bytes.clone();
@@ -186,19 +192,19 @@ fn hostile_lengths_and_counts_allocate_nothing_unpaid() {
                 if let Some(next) = longer.get_mut(at + 1) {
                     *next = 0xff;
                 }
-                bounded(&of, &longer);
+                bounded(&wire_type, &longer);
                 longer.truncate(at + 2);
-                bounded(&of, &longer);
+                bounded(&wire_type, &longer);
             }
         }
         for filler in [0x00, 0x01, 0x20, 0xff] {
             for len in [1, 10, 1_000, 65_536, 1 << 20] {
-                bounded(&of, &vec![filler; len]);
+                bounded(&wire_type, &vec![filler; len]);
                 // Keep the first bytes, so that the filler is parsed as counts and entries.
-                for kept in [7, 8, 40, 72, 128, 160] {
-                    let mut input = vec![filler; len.max(kept)];
-                    input[..kept.min(bytes.len())].copy_from_slice(&bytes[..kept.min(bytes.len())]);
-                    bounded(&of, &input);
+                for prefix_len in [7, 8, 40, 72, 128, 160] {
+                    let mut input = vec![filler; len.max(prefix_len)];
+                    input[..prefix_len.min(bytes.len())].copy_from_slice(&bytes[..prefix_len.min(bytes.len())]);
+                    bounded(&wire_type, &input);
                 }
             }
         }
@@ -206,7 +212,7 @@ fn hostile_lengths_and_counts_allocate_nothing_unpaid() {
 }
 
 #[test]
-fn the_smallest_entries_are_paid_for() {
+fn many_minimal_entries_stay_within_the_allocation_bound() {
     let mut rng = Rng(9);
     let header = Header::seeded(&mut rng);
     let rest = {
@@ -214,7 +220,7 @@ fn the_smallest_entries_are_paid_for() {
         medproof_core::certificate::Certificate::seeded(&mut rng).put(&mut rest);
         rest
     };
-    let prelude = |of: &str| (seeded::named(of).seeded)(&mut Rng(1))[..7].to_vec();
+    let prelude = |wire_type: &str| (seeded::named(wire_type).seeded)(&mut Rng(1))[..7].to_vec();
 
     // 10,000 keys of three-character national codes, six bytes each.
     let mut codes: Vec<[u8; 3]> = Vec::new();
@@ -338,8 +344,8 @@ fn each_flip(bytes: &[u8], small_bytes: usize, mut check: impl FnMut(&[u8])) -> 
 }
 
 /// Decodes `bytes` and asserts the memory bound. Returns true if the bytes were accepted.
-fn bounded(of: &WireType, bytes: &[u8]) -> bool {
-    let (accepted, peak) = peak_of(|| (of.decode)(bytes));
-    assert!(peak <= bound(bytes.len()), "{}: {peak} for {}", of.name, bytes.len());
+fn bounded(wire_type: &WireType, bytes: &[u8]) -> bool {
+    let (accepted, peak) = peak_of(|| (wire_type.decode)(bytes));
+    assert!(peak <= bound(bytes.len()), "{}: {peak} for {}", wire_type.name, bytes.len());
     accepted
 }

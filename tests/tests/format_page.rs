@@ -16,7 +16,7 @@ fn the_worked_examples_are_what_core_encodes() {
 }
 
 #[test]
-fn the_verdict_table_is_cores() {
+fn verdict_table_matches_core() {
     let page = page();
     let name = |overall: Overall| overall.name().to_string();
     for (state, row) in &TABLE[..4] {
@@ -28,7 +28,7 @@ fn the_verdict_table_is_cores() {
 }
 
 #[test]
-fn the_pairing_rules_are_cores() {
+fn pairing_rules_match_core() {
     let source = Path::new("../core/src/scan/pairing.rs");
     let source = std::fs::read_to_string(source).expect("the rules");
     let rules = source.split("b\"\\\n").nth(1).and_then(|rules| rules.split("\";").next()).expect("the rules");

@@ -1,7 +1,7 @@
 //! Runs the fuzz targets over their seeds and earlier findings on stable Rust.
 
 use medproof_tests::{
-    fuzz::{TARGETS, Work, run, seeds},
+    fuzz::{TARGETS, TargetKind, run, seeds},
     rng::Rng,
     seeded,
 };
@@ -18,10 +18,10 @@ const BOUND_BYTES: usize = 300_000;
 const MUTATIONS: usize = 300;
 
 #[test]
-fn seeds_show_no_fault() {
+fn seeds_pass() {
     let mut total = 0;
-    for (target, work) in TARGETS {
-        let made = seeds(target);
+    for (target, kind) in TARGETS {
+        let generated = seeds(target);
         let mut committed = BTreeSet::new();
         for file in files(&folder().join("seeds").join(target)) {
             let input = fs::read(&file).expect("the seed can be read");
@@ -29,9 +29,9 @@ fn seeds_show_no_fault() {
             run(target, &input);
             committed.insert(input);
         }
-        for seed in made {
+        for seed in generated {
             assert!(committed.contains(&seed), "{target}: `cargo run --bin fuzz_seeds` writes other seeds");
-            if matches!(work, Work::Decode) {
+            if matches!(kind, TargetKind::Decode) {
                 assert!(seeded::named(target).accepts(&seed), "{target}: a seed is refused");
             }
         }
@@ -40,13 +40,13 @@ fn seeds_show_no_fault() {
 }
 
 #[test]
-fn mutated_seeds_show_no_fault() {
+fn mutated_seeds_pass() {
     for (target, _) in TARGETS {
         let mut rng = Rng(1);
-        let made = seeds(target);
+        let generated = seeds(target);
         for _ in 0..MUTATIONS {
-            let mut input = made[rng.below(made.len() as u64) as usize].clone();
-            let other = &made[rng.below(made.len() as u64) as usize];
+            let mut input = generated[rng.below(generated.len() as u64) as usize].clone();
+            let other = &generated[rng.below(generated.len() as u64) as usize];
             for _ in 0..1 + rng.below(3) {
                 mutate(&mut rng, &mut input, other);
             }

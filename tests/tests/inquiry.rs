@@ -5,7 +5,7 @@ use medproof_core::{
     plain::{Client, Finding, Inquiry, Question, Reply},
 };
 use medproof_tests::{
-    liar::{Behaviour, KEPT, OUTCOMES, SEVERAL, World, respond},
+    liar::{AMBIGUOUS_SCANS, Behaviour, CACHED_PROOF_CASES, OUTCOMES, World, respond},
     stock::{LOT, gtin, unit_scan},
 };
 use serde_json::Value;
@@ -17,13 +17,13 @@ const HOST: &str = "http://liar.example";
 struct Device<'a> {
     world: &'a World,
     client: Client,
-    asked: Vec<Question>,
+    sent: Vec<Question>,
 }
 
 impl<'a> Device<'a> {
     fn new(world: &'a World) -> Self {
         let client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
-        Self { world, client, asked: Vec::new() }
+        Self { world, client, sent: Vec::new() }
     }
 
     fn ask(&mut self, mut inquiry: Inquiry, nodes: &[Behaviour]) -> Finding {
@@ -31,16 +31,16 @@ impl<'a> Device<'a> {
         let mut questions = inquiry.begin(&mut self.client, &nodes, nodes.clone(), NOW_MS);
         while !questions.is_empty() {
             let replies = questions.iter().map(|question| reply(self.world, question)).collect();
-            self.asked.append(&mut questions);
+            self.sent.append(&mut questions);
             questions = inquiry.next(&mut self.client, replies, NOW_MS);
         }
         inquiry.finding()
     }
 
     /// Returns true if any request contained the text.
-    fn told(&self, text: &str) -> bool {
+    fn has_sent(&self, text: &str) -> bool {
         let body = |question: &Question| String::from_utf8(question.body.clone().unwrap_or_default()).expect("JSON");
-        self.asked.iter().any(|question| question.url.contains(text) || body(question).contains(text))
+        self.sent.iter().any(|question| question.url.contains(text) || body(question).contains(text))
     }
 }
 
@@ -48,18 +48,18 @@ impl<'a> Device<'a> {
 fn reply(world: &World, question: &Question) -> Reply {
     let target = question.url.strip_prefix(HOST).expect("a path below the node's address");
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
-    let (behaviour, path) = Behaviour::of(path).expect("a node");
-    let answer = respond(world, behaviour, path, query, question.body.as_deref().unwrap_or_default());
-    let is_whole = answer.missing_bytes == 0 && answer.body.len() <= question.most_bytes as usize;
+    let (behaviour, path) = Behaviour::split_path(path).expect("a node");
+    let response = respond(world, behaviour, path, query, question.body.as_deref().unwrap_or_default());
+    let is_whole = response.missing_bytes == 0 && response.body.len() <= question.most_bytes as usize;
     if !behaviour.delay().is_zero() || !is_whole {
         return Reply::Broken { cause: "cut off".into() };
     }
-    if (200..300).contains(&answer.status) {
-        return Reply::Answered { body: answer.body };
+    if (200..300).contains(&response.status) {
+        return Reply::Answered { body: response.body };
     }
-    let problem: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
+    let problem: Value = serde_json::from_slice(&response.body).unwrap_or_default();
     let bits = problem["bits"].as_u64().and_then(|bits| u32::try_from(bits).ok());
-    Reply::Refused { status: answer.status, code: problem["type"].as_str().map(String::from), bits }
+    Reply::Refused { status: response.status, code: problem["type"].as_str().map(String::from), bits }
 }
 
 fn check(scan: &str, purpose: &str, lookup: &str, carried: Option<&[u8]>) -> Inquiry {
@@ -84,12 +84,12 @@ fn the_honest_node_gives_each_outcome_and_learns_no_pack() {
         let expected = (outcome.overall, Some(if is_hidden { "bucket" } else { "exact" }), true);
         assert_eq!((overall(&found), found.lookup, found.history_shown), expected, "{}", outcome.name);
         let serial = outcome.pack.map_or("no serial", |(_, serial, _)| serial);
-        assert_eq!(device.told(serial), !is_hidden && outcome.pack.is_some(), "{}", outcome.name);
+        assert_eq!(device.has_sent(serial), !is_hidden && outcome.pack.is_some(), "{}", outcome.name);
     }
 }
 
 #[test]
-fn each_lie_is_refused_alone_and_changes_nothing_beside_an_honest_node() {
+fn each_lie_is_rejected_alone_and_harmless_with_an_honest_node() {
     let world = World::new(NOW_MS);
     let honest = [Behaviour::Honest, Behaviour::NoHistory, Behaviour::Nosy, Behaviour::Impostor, Behaviour::Renamed];
     let ask = |nodes: &[Behaviour]| Device::new(&world).ask(check(&scan("recalled"), "holder", "bucket", None), nodes);
@@ -98,12 +98,12 @@ fn each_lie_is_refused_alone_and_changes_nothing_beside_an_honest_node() {
         let alone = ask(&[node]);
         let expected: &[&str] = if honest.contains(&node) { &["do-not-use"] } else { &["cannot-tell", "no answer"] };
         assert!(expected.contains(&overall(&alone)), "{}: {}", node.name(), overall(&alone));
-        let beside = ask(&[node, Behaviour::Honest]);
-        assert_eq!(overall(&beside), "do-not-use", "{}", node.name());
+        let with_honest = ask(&[node, Behaviour::Honest]);
+        assert_eq!(overall(&with_honest), "do-not-use", "{}", node.name());
         // The weak-quorum node's leaves are honest, so they prove the verdict together with the honest node's
         // certificate.
         let is_believed = honest.contains(&node) || node == Behaviour::WeakQuorum;
-        let is_noted = beside.faults.iter().any(|fault| fault.node.contains(node.name()));
+        let is_noted = with_honest.faults.iter().any(|error| error.node.contains(node.name()));
         assert!(is_believed || is_noted, "{}", node.name());
     }
 }
@@ -112,16 +112,16 @@ fn each_lie_is_refused_alone_and_changes_nothing_beside_an_honest_node() {
 fn a_fork_is_remembered_and_from_then_on_no_node_learns_the_pack() {
     let world = World::new(NOW_MS);
     let mut device = Device::new(&world);
-    let kept = device.ask(check(&scan("ok"), "holder", "exact", None), &[Behaviour::Honest]).proof;
+    let cached = device.ask(check(&scan("ok"), "holder", "exact", None), &[Behaviour::Honest]).proof;
     let forked = [Behaviour::Honest, Behaviour::Fork];
     for nodes in [&forked[..], &[Behaviour::Honest], &[Behaviour::Error], &[]] {
-        device.asked.clear();
-        let found = device.ask(check(&scan("ok"), "holder", "exact", kept.as_deref()), nodes);
+        device.sent.clear();
+        let found = device.ask(check(&scan("ok"), "holder", "exact", cached.as_deref()), nodes);
         let reasons = found.verdict.map(|verdict| verdict.reasons);
         assert_eq!((reasons, found.lookup, found.node), (Some(vec!["trust.fork"]), None, None));
         let many = device.ask(Inquiry::check_many(&[scan("ok")], "holder").expect("a purpose"), nodes);
         assert_eq!(many.many.map(|many| many.verdicts[0].reasons.clone()), Some(vec!["trust.fork"]));
-        assert!(!device.told("GIVEN-OUT"));
+        assert!(!device.has_sent("GIVEN-OUT"));
     }
     assert!(device.client.fork().is_some());
 }
@@ -132,46 +132,50 @@ fn only_buckets_means_that_no_node_learns_the_pack() {
     for node in Behaviour::ALL {
         let mut device = Device::new(&world);
         let found = device.ask(check(&scan("recalled"), "holder", "bucket-only", None), &[node, Behaviour::Nosy]);
-        assert!(!device.told("CALLED-BACK") && found.lookup.is_none_or(|lookup| lookup == "bucket"), "{}", node.name());
-        assert!(found.faults.iter().any(|fault| fault.reason == "proof.bucket") || overall(&found) != "no answer");
+        assert!(
+            !device.has_sent("CALLED-BACK") && found.lookup.is_none_or(|lookup| lookup == "bucket"),
+            "{}",
+            node.name()
+        );
+        assert!(found.faults.iter().any(|error| error.reason == "proof.bucket") || overall(&found) != "no answer");
     }
 }
 
 #[test]
-fn of_several_readings_the_ledger_says_which_counts() {
+fn ledger_resolves_ambiguous_scans() {
     let world = World::new(NOW_MS);
-    for several in &SEVERAL {
+    for case in &AMBIGUOUS_SCANS {
         for nodes in [&[Behaviour::Honest][..], &[Behaviour::Tampered, Behaviour::Honest]] {
-            let found = Device::new(&world).ask(check(&several.text(), "buyer", "bucket", None), nodes);
+            let found = Device::new(&world).ask(check(&case.text(), "buyer", "bucket", None), nodes);
             let serial = found.reading.as_ref().and_then(|reading| reading.serial.as_deref());
-            assert_eq!((overall(&found), serial), (several.overall, several.serial), "{}", several.name);
+            assert_eq!((overall(&found), serial), (case.overall, case.serial), "{}", case.name);
         }
-        let alone = Device::new(&world).ask(check(&several.text(), "buyer", "bucket", None), &[Behaviour::Tampered]);
-        assert!(["cannot-tell", "no answer"].contains(&overall(&alone)), "{}", several.name);
+        let alone = Device::new(&world).ask(check(&case.text(), "buyer", "bucket", None), &[Behaviour::Tampered]);
+        assert!(["cannot-tell", "no answer"].contains(&overall(&alone)), "{}", case.name);
     }
-    let text = SEVERAL.iter().find(|several| several.name == "separators_lost").expect("a scan").text();
+    let text = AMBIGUOUS_SCANS.iter().find(|case| case.name == "separators_lost").expect("a scan").text();
     let named = Device::new(&world).ask(check(&text, "buyer", "bundle", None), &[Behaviour::Honest]);
     let product = named.opened.and_then(|opened| opened.product).map(|product| product.name_en);
     assert_eq!((product.as_deref(), named.lookup), (Some("Amoxicillin"), Some("exact")));
-    let kept = Device::new(&world).ask(check(&text, "buyer", "bundle", named.proof.as_deref()), &[Behaviour::Error]);
-    assert_eq!((kept.lookup, kept.reading, kept.code), (Some("carried"), named.reading, named.code));
+    let cached = Device::new(&world).ask(check(&text, "buyer", "bundle", named.proof.as_deref()), &[Behaviour::Error]);
+    assert_eq!((cached.lookup, cached.reading, cached.code), (Some("carried"), named.reading, named.code));
 }
 
 #[test]
-fn what_was_kept_counts_only_if_no_node_sends_any_proof() {
+fn cached_proof_is_used_only_if_no_node_sends_one() {
     let world = World::new(NOW_MS);
     for lookup in ["bucket", "exact", "bundle"] {
-        let kept = Device::new(&world).ask(check(&scan("ok"), "holder", lookup, None), &[Behaviour::Honest]).proof;
-        for (nodes, expected) in KEPT {
-            let found = Device::new(&world).ask(check(&scan("ok"), "holder", "bucket", kept.as_deref()), nodes);
+        let cached = Device::new(&world).ask(check(&scan("ok"), "holder", lookup, None), &[Behaviour::Honest]).proof;
+        for (nodes, expected) in CACHED_PROOF_CASES {
+            let found = Device::new(&world).ask(check(&scan("ok"), "holder", "bucket", cached.as_deref()), nodes);
             let is_carried = expected == "ok" && !nodes.contains(&Behaviour::Honest);
             assert_eq!((overall(&found), found.lookup == Some("carried")), (expected, is_carried), "{nodes:?}");
         }
         let mut device = Device::new(&world);
-        let proof = kept.as_deref().expect("a proof");
+        let proof = cached.as_deref().expect("a proof");
         let found =
             device.ask(Inquiry::check_carried(&scan("ok"), "holder", proof).expect("a purpose"), &[Behaviour::Honest]);
-        assert_eq!((overall(&found), found.lookup, device.asked.len()), ("ok", Some("carried"), 0));
+        assert_eq!((overall(&found), found.lookup, device.sent.len()), ("ok", Some("carried"), 0));
     }
 }
 
@@ -197,7 +201,7 @@ fn a_pallet_and_its_packs_are_checked_by_one_proof() {
 }
 
 #[test]
-fn a_recall_is_told_by_the_first_node_that_proves_it() {
+fn recall_comes_from_the_first_node_that_proves_it() {
     let world = World::new(NOW_MS);
     let order = &world.recall;
     for node in Behaviour::ALL {
@@ -208,17 +212,17 @@ fn a_recall_is_told_by_the_first_node_that_proves_it() {
         let sender = recalled.sender.map(|sender| sender.name_en);
         assert_eq!((recalled.kind, recalled.day, recalled.reason), (508, order.day(), 2), "{}", node.name());
         assert_eq!(sender.as_deref(), Some("Example Pharmacy"));
-        assert!(device.asked.iter().all(|question| question.url.contains("/v1/notices?product=1%3A")));
+        assert!(device.sent.iter().all(|question| question.url.contains("/v1/notices?product=1%3A")));
     }
     let other = Inquiry::recalled(&order.product(), None);
     assert_eq!(Device::new(&world).ask(other, &[Behaviour::Honest]).recalled, None);
-    let lying = Inquiry::recalled(&order.product(), Some(&order.lot()));
-    let found = Device::new(&world).ask(lying, &[Behaviour::Tampered]);
+    let inquiry = Inquiry::recalled(&order.product(), Some(&order.lot()));
+    let found = Device::new(&world).ask(inquiry, &[Behaviour::Tampered]);
     assert_eq!((found.recalled, found.faults[0].reason.as_str()), (None, "trust.state.root"));
 }
 
 #[test]
-fn what_names_nothing_is_asked_of_nobody_and_nothing_is_stored() {
+fn unreadable_scan_sends_no_request_and_stores_nothing() {
     let world = World::new(NOW_MS);
     let mut device = Device::new(&world);
     let unread = check("hello", "holder", "bucket", None);
@@ -227,9 +231,9 @@ fn what_names_nothing_is_asked_of_nobody_and_nothing_is_stored() {
     let many = Inquiry::check_many(&["hello".into()], "holder").expect("a purpose");
     assert_eq!(many.memory(&device.client), None);
     assert_eq!(device.ask(many, &[Behaviour::Honest]).many.map(|many| many.verdicts.len()), Some(1));
-    assert_eq!(device.asked, []);
-    let asked = check(&scan("ok"), "holder", "bucket", None);
-    assert_eq!(asked.memory(&device.client), Some(device.client.memory()));
+    assert_eq!(device.sent, []);
+    let readable = check(&scan("ok"), "holder", "bucket", None);
+    assert_eq!(readable.memory(&device.client), Some(device.client.memory()));
     for (purpose, lookup, code) in [("owner", "bucket", "policy.purpose"), ("holder", "all", "policy.lookup")] {
         assert_eq!(Inquiry::check("hello", purpose, lookup, None).map_err(|problem| problem.code).err(), Some(code));
     }

@@ -3,7 +3,9 @@
 
 use medproof_core::plain::{Client, Policy, Seller};
 use medproof_core::{encoding::Message, verdict::Overall};
-use medproof_tests::liar::{ANSWERS, Behaviour, OUTCOMES, Running, SEVERAL, World, ask, respond, settle};
+use medproof_tests::liar::{
+    AMBIGUOUS_SCANS, Behaviour, EXPECTED_VERDICTS, LiveWorld, OUTCOMES, World, respond, settle, verify_scan,
+};
 use medproof_tests::stock::product_code;
 
 const NOW_MS: u64 = 1_795_000_000_000;
@@ -16,7 +18,7 @@ fn recalled() -> String {
 fn the_honest_node_gives_each_outcome() {
     let world = World::new(NOW_MS);
     for outcome in &OUTCOMES {
-        let verdict = ask(&world, Behaviour::Honest, &outcome.scan(), outcome.purpose, NOW_MS);
+        let verdict = verify_scan(&world, Behaviour::Honest, &outcome.scan(), outcome.purpose, NOW_MS);
         assert_eq!(verdict.overall, outcome.overall, "{}: {:?}", outcome.name, verdict.reasons);
         assert_eq!(verdict.axes.trust, "quorum", "{}", outcome.name);
     }
@@ -25,20 +27,20 @@ fn the_honest_node_gives_each_outcome() {
 #[test]
 fn the_honest_node_settles_scans_with_several_readings() {
     let world = World::new(NOW_MS);
-    for several in &SEVERAL {
-        let settled = settle(&world, &several.text(), NOW_MS);
+    for case in &AMBIGUOUS_SCANS {
+        let settled = settle(&world, &case.text(), NOW_MS);
         let serial = settled.reading.and_then(|reading| reading.serial);
         let found = (settled.verdict.overall, settled.verdict.reasons.last().copied(), serial.as_deref());
-        assert_eq!(found, (several.overall, Some(several.reason), several.serial), "{}", several.name);
+        assert_eq!(found, (case.overall, Some(case.reason), case.serial), "{}", case.name);
     }
 }
 
 #[test]
 fn the_page_lists_the_answers_that_clients_are_tested_for() {
     let page = include_str!("../../docs/CLIENT.md");
-    for (behaviour, alone, beside) in ANSWERS {
+    for (behaviour, alone, with_honest) in EXPECTED_VERDICTS {
         let row = page.lines().find(|line| line.starts_with(&format!("| `{}` |", behaviour.name())));
-        let answers = format!(" | {} | {beside} |", alone.unwrap_or("no answer"));
+        let answers = format!(" | {} | {with_honest} |", alone.unwrap_or("no answer"));
         assert!(row.is_some_and(|row| row.ends_with(&answers)), "{behaviour:?}: {row:?}");
     }
 }
@@ -54,16 +56,16 @@ fn each_lie_is_refused_by_its_own_check() {
         (Behaviour::Garbage, "trust.message.magic"),
         (Behaviour::CutOff, "trust.message.truncated"),
     ] {
-        let verdict = ask(&world, behaviour, &recalled(), "holder", NOW_MS);
+        let verdict = verify_scan(&world, behaviour, &recalled(), "holder", NOW_MS);
         let found = verdict.axes.problem.map(|problem| problem.code);
         assert_eq!((verdict.overall, found), (Overall::CannotTell.name(), Some(code)), "{}", behaviour.name());
     }
-    let old = ask(&world, Behaviour::Old, &recalled(), "holder", NOW_MS);
+    let old = verify_scan(&world, Behaviour::Old, &recalled(), "holder", NOW_MS);
     assert_eq!((old.overall, old.axes.freshness), (Overall::CannotTell.name(), Some("stale")));
 }
 
 #[test]
-fn a_node_that_forged_a_bucket_fails_when_it_is_asked_about_the_pack() {
+fn forged_then_error_forges_buckets_and_fails_exact_proofs() {
     let world = World::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let prefix = client.bucket_prefix(&recalled(), 44).expect("a pack");
@@ -122,8 +124,8 @@ fn no_node_can_lend_a_shop_another_sellers_name() {
         let found = seller(&world, behaviour, domain);
         assert_eq!((found.proved, found.reason), (false, Some(reason)), "{} {domain}", behaviour.name());
     }
-    let nobody = respond(&world, Behaviour::Honest, "v1/bundles", "seller=nobody.example", &[]);
-    assert_eq!(nobody.status, 404);
+    let unknown_seller = respond(&world, Behaviour::Honest, "v1/bundles", "seller=nobody.example", &[]);
+    assert_eq!(unknown_seller.status, 404);
 }
 
 #[test]
@@ -143,12 +145,12 @@ fn two_honest_looking_headers_of_one_height_are_a_fork() {
 }
 
 #[test]
-fn the_world_goes_on_and_its_history_with_it() {
+fn client_follows_the_advancing_world() {
     let mut world = World::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     for minutes in 0..3 {
         let now = NOW_MS + minutes * 60_000;
-        world.go_on(now);
+        world.advance(now);
         let query = format!("from={}&size={}", client.height(), client.history_size());
         let update = respond(&world, Behaviour::Honest, "v1/updates", &query, &[]).body;
         assert!(client.advance(&update, now).expect("an honest update").newer);
@@ -161,7 +163,7 @@ fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
     // The first block is due 15 s after the start.
     for arrival in [[Behaviour::Fork, Behaviour::Honest], [Behaviour::Honest, Behaviour::Fork]] {
         for (first_ms, gap_ms) in [(14_999, 1), (14_000, 1_499), (15_000, 1), (600_000, 1_499)] {
-            let mut running = Running::new(world.clone());
+            let mut running = LiveWorld::new(world.clone());
             let updates = [(arrival[0], first_ms), (arrival[1], first_ms + gap_ms)].map(|(behaviour, after_ms)| {
                 respond(&running.at(NOW_MS + after_ms), behaviour, "v1/updates", "", &[]).body
             });
@@ -177,7 +179,7 @@ fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
 #[test]
 fn the_world_stays_fresh_with_pauses_and_without() {
     for (step_ms, oldest_ms) in [(3_000, 20_000), (500, 240_000)] {
-        let mut running = Running::new(World::new(NOW_MS));
+        let mut running = LiveWorld::new(World::new(NOW_MS));
         for now in (NOW_MS..NOW_MS + 360_000).step_by(step_ms) {
             assert!(running.at(now).age_ms(now) < oldest_ms, "every {step_ms} ms");
         }
@@ -189,18 +191,18 @@ fn a_bucket_that_would_be_too_large_names_the_bits_to_use() {
     let world = World::new(NOW_MS);
     let client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let mut bits = 32;
-    let answer = loop {
+    let response = loop {
         let prefix = client.bucket_prefix(&recalled(), bits).expect("a pack");
         let hex: String = prefix.iter().map(|byte| format!("{byte:02x}")).collect();
         let path = format!("v1/buckets/{bits}/{}", &hex[..usize::from(bits).div_ceil(4)]);
         let query = format!("product=1:{}", product_code(1).code());
-        let answer = respond(&world, Behaviour::Honest, &path, &query, &[]);
-        if answer.status == 200 {
-            break answer;
+        let response = respond(&world, Behaviour::Honest, &path, &query, &[]);
+        if response.status == 200 {
+            break response;
         }
-        let problem: serde_json::Value = serde_json::from_slice(&answer.body).expect("a problem");
+        let problem: serde_json::Value = serde_json::from_slice(&response.body).expect("a problem");
         assert_eq!(problem["type"], "proof.bucket-size");
         bits = u8::try_from(problem["bits"].as_u64().expect("bits")).expect("a small number");
     };
-    assert!(bits > 32 && !answer.body.is_empty());
+    assert!(bits > 32 && !response.body.is_empty());
 }

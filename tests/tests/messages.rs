@@ -223,14 +223,14 @@ fn block(path: &str, start: &str) -> String {
 }
 
 /// Returns the stable names of the values of an axis type in `verdict/axes.rs`.
-fn axis_names(of: &str) -> Vec<String> {
-    let names = block("verdict/axes.rs", &format!("impl {of} {{"));
+fn axis_names(type_name: &str) -> Vec<String> {
+    let names = block("verdict/axes.rs", &format!("impl {type_name} {{"));
     names.split('"').skip(1).step_by(2).map(String::from).collect()
 }
 
 /// Returns the variant names of an enum in kebab case, for enums that have no stable names of their own.
-fn variants(path: &str, of: &str) -> Vec<String> {
-    let block = block(path, &format!("pub enum {of} {{"));
+fn variants(path: &str, type_name: &str) -> Vec<String> {
+    let block = block(path, &format!("pub enum {type_name} {{"));
     let lines = block.lines().map(str::trim).filter(|line| line.starts_with(|c: char| c.is_ascii_uppercase()));
     lines.map(|line| kebab(line.split(|c: char| !c.is_ascii_alphanumeric()).next().unwrap())).collect()
 }
@@ -253,7 +253,7 @@ fn reason_codes() -> BTreeSet<String> {
 fn epcis_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full/epcis/src");
     let mut found = BTreeSet::new();
-    for file in ["fault.rs", "mapping/wish.rs"] {
+    for file in ["error.rs", "mapping/intent.rs"] {
         let text = fs::read_to_string(sources.join(file)).unwrap();
         let codes = text.split('"').filter(|text| text.starts_with("epcis.") && text.chars().all(is_code_char));
         found.extend(codes.map(String::from));
@@ -381,13 +381,13 @@ fn texts_are_there_and_agree_between_languages() {
 #[test]
 fn placeholders_are_ones_that_a_client_can_fill() {
     for (key, message) in catalogue(ENGLISH).iter().chain(&catalogue(CHINESE)) {
-        let may: Vec<&str> = PLACEHOLDERS
+        let allowed: Vec<&str> = PLACEHOLDERS
             .iter()
             .filter(|(start, _)| key.starts_with(start))
             .flat_map(|(_, names)| names.iter().copied())
             .collect();
         for name in message.texts.iter().flat_map(|text| placeholders(text)) {
-            assert!(may.contains(&name), "{key}: {{{name}}}");
+            assert!(allowed.contains(&name), "{key}: {{{name}}}");
         }
         // A client omits a detail that it cannot fill in, but it always shows the title.
         let is_value = key.starts_with("age.") || key.starts_with("axis.");
@@ -411,7 +411,7 @@ fn no_text_promises_what_a_code_cannot_show() {
 }
 
 #[test]
-fn bad_unknown_and_could_not_check_are_kept_apart() {
+fn bad_unknown_and_could_not_check_are_distinct() {
     let (english, chinese) = (catalogue(ENGLISH), catalogue(CHINESE));
     for (key, overall) in overall_keys() {
         let severity = if overall == Overall::DoNotUse { "bad" } else { overall.name() };

@@ -77,8 +77,8 @@ fn both_languages_have_the_same_sections() {
     let twins: Vec<_> = pages.iter().filter_map(|page| Some((english(page)?, page))).collect();
     let is_english = |page: &&PathBuf| page.to_string_lossy().ends_with(".en.md");
     let with_twin: BTreeSet<_> = twins.iter().map(|(english, _)| english).collect();
-    let alone: Vec<_> = pages.iter().filter(is_english).filter(|page| !with_twin.contains(page)).collect();
-    assert!(alone.is_empty(), "in English alone: {alone:?}");
+    let untranslated: Vec<_> = pages.iter().filter(is_english).filter(|page| !with_twin.contains(page)).collect();
+    assert!(untranslated.is_empty(), "in English alone: {untranslated:?}");
     assert!(twins.len() >= 8, "{twins:?}");
     for (english, chinese) in twins {
         let [ours, theirs] = [read(&english), read(chinese)].map(|text| sections(&text));
@@ -92,8 +92,8 @@ fn both_languages_have_the_same_sections() {
 
 /// Returns the URL fragment that links to a heading.
 fn anchor(heading: &str) -> String {
-    let kept = heading.to_lowercase().replace(' ', "-");
-    kept.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()
+    let slug = heading.to_lowercase().replace(' ', "-");
+    slug.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()
 }
 
 fn anchors(page: &Path) -> BTreeSet<String> {
@@ -109,7 +109,7 @@ fn links(text: &str) -> Vec<&str> {
 }
 
 #[test]
-fn links_lead_somewhere() {
+fn links_resolve() {
     let mut count = 0;
     for page in pages() {
         let text = read(&page);
@@ -133,7 +133,7 @@ fn paths(text: &str) -> Vec<&str> {
 }
 
 #[test]
-fn files_that_pages_name_are_there() {
+fn mentioned_files_exist() {
     let tops = ["core/", "demo-web/", "docs/", "mobile-bindings/", "node-full/", "wasm/", "xtask/"];
     let mut count = 0;
     for page in pages() {

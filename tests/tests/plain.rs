@@ -15,7 +15,7 @@ use medproof_core::{
     text::{to_fragment, to_qr_text},
 };
 use medproof_tests::{
-    honest::Honest,
+    honest::HonestChain,
     ledger::{Ledger, Quorum},
     stock::{pack_scan, sscc, unit_scan},
 };
@@ -25,13 +25,13 @@ fn policy(purpose: &str, mode: &str) -> Policy {
     Policy { purpose, mode, max_age_online_ms: None, max_age_carried_ms: None, clock_tolerance_ms: None }
 }
 
-fn client(honest: &Honest) -> Client {
+fn client(honest: &HonestChain) -> Client {
     Client::new(&honest.anchor.to_bytes()).expect("an anchor")
 }
 
 #[test]
-fn a_client_goes_on_from_its_memory() {
-    let honest = Honest::default();
+fn client_resumes_from_its_memory() {
+    let honest = HonestChain::default();
     let mut client = client(&honest);
     let anchor = client.anchor();
     assert_eq!((anchor.name.as_str(), anchor.demo, anchor.height), ("honest", true, client.height()));
@@ -46,13 +46,13 @@ fn a_client_goes_on_from_its_memory() {
 
     // Memory from another chain is ignored.
     let other = Ledger::new("other", Quorum::new("other", &[1])).anchor();
-    let begun = Client::resume(&other.to_bytes(), &client.memory()).expect("well-formed memory");
-    assert_eq!((begun.anchor().name.as_str(), begun.height()), ("other", 0));
+    let fresh = Client::resume(&other.to_bytes(), &client.memory()).expect("well-formed memory");
+    assert_eq!((fresh.anchor().name.as_str(), fresh.height()), ("other", 0));
 }
 
 #[test]
 fn every_axis_is_in_the_record() {
-    let honest = Honest::default();
+    let honest = HonestChain::default();
     let (_, scan, proof) = &honest.proofs[1];
     let verdict = client(&honest).verify(scan, &proof.to_bytes(), honest.now.0, &policy("dispenser", "online"));
     let json = serde_json::to_value(verdict.expect("a policy")).expect("records become JSON");
@@ -76,8 +76,8 @@ fn every_axis_is_in_the_record() {
 }
 
 #[test]
-fn forms_and_purposes_lead_to_one_client() {
-    let honest = Honest::default();
+fn all_forms_give_the_same_verdict_for_each_purpose() {
+    let honest = HonestChain::default();
     for (name, scan, proof) in &honest.proofs {
         let forms = [Some(proof.to_bytes()), QrProof::from_proof(proof).map(|short| short.to_bytes())];
         for purpose in ["holder", "buyer", "dispenser", "receiver"] {
@@ -97,8 +97,8 @@ fn forms_and_purposes_lead_to_one_client() {
 }
 
 #[test]
-fn policies_are_named_and_limits_are_the_callers() {
-    let honest = Honest::default();
+fn policy_names_are_validated_and_custom_limits_apply() {
+    let honest = HonestChain::default();
     let (_, scan, proof) = &honest.proofs[0];
     let ask = |policy: &Policy, now_ms: u64| client(&honest).verify(scan, &proof.to_bytes(), now_ms, policy);
     let code =
@@ -107,18 +107,20 @@ fn policies_are_named_and_limits_are_the_callers() {
     assert_eq!(code(ask(&policy("buyer", "offline"), honest.now.0)), Err("policy.mode"));
     let freshness = |policy: &Policy, now_ms| ask(policy, now_ms).map(|verdict| verdict.axes.freshness);
     let strict = Policy { max_age_online_ms: Some(1), clock_tolerance_ms: Some(0), ..policy("buyer", "online") };
-    let made = proof.header().time().0;
-    for (now, expected) in [(made + 1, "fresh"), (made + 2, "stale"), (made, "fresh"), (made - 1, "future")] {
+    let header_time = proof.header().time().0;
+    for (now, expected) in
+        [(header_time + 1, "fresh"), (header_time + 2, "stale"), (header_time, "fresh"), (header_time - 1, "future")]
+    {
         assert_eq!(freshness(&strict, now), Ok(Some(expected)));
     }
     let carried = Policy { max_age_carried_ms: Some(1), ..policy("buyer", "carried") };
-    assert_eq!(freshness(&carried, made + 1), Ok(Some("carried")));
-    assert_eq!(freshness(&carried, made + 2), Ok(Some("stale")));
+    assert_eq!(freshness(&carried, header_time + 1), Ok(Some("carried")));
+    assert_eq!(freshness(&carried, header_time + 2), Ok(Some("stale")));
 }
 
 #[test]
 fn problems_say_expected_and_found() {
-    let honest = Honest::default();
+    let honest = HonestChain::default();
     let anchor_height = honest.anchor.header().height().0;
     let older = client::Update {
         hand_overs: Vec::new(),

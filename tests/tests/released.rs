@@ -25,7 +25,7 @@ fn public_names_of_core_are_still_there() {
 }
 
 #[test]
-fn a_name_that_is_gone_is_named() {
+fn removed_name_is_reported() {
     let today = names();
     let released = today.iter().map(String::as_str).collect::<Vec<_>>().join("\n");
     let known = [
@@ -72,7 +72,7 @@ fn module(source: &Path) -> Option<String> {
             return None;
         }
         if !parent.contains(&format!("pub mod {part};")) {
-            return if found.is_empty() { offered_by(part) } else { Some(found.join("::")) };
+            return if found.is_empty() { reexported_by(part) } else { Some(found.join("::")) };
         }
         found.push(part.to_owned());
         folder.push(part);
@@ -83,7 +83,7 @@ fn module(source: &Path) -> Option<String> {
 }
 
 /// Returns the public module that re-exports a private top-level module, or the crate root if there is none.
-fn offered_by(private: &str) -> Option<String> {
+fn reexported_by(private: &str) -> Option<String> {
     let offer = format!("\npub use crate::{private}::");
     let offers = |source: &PathBuf| fs::read_to_string(source).is_ok_and(|text| text.contains(&offer));
     sources(Path::new("../core/src")).into_iter().find(offers).map_or(Some(String::new()), |source| module(&source))
@@ -182,16 +182,16 @@ fn signature(first: &str, lines: &mut std::str::Lines<'_>) -> String {
 /// Removes the parameter names from a signature.
 fn without_names(signature: &str) -> String {
     let Some((name, parameters)) = signature.split_once('(') else { return signature.to_owned() };
-    let mut kept = String::new();
+    let mut stripped = String::new();
     for part in parameters.split_inclusive([',', '(']) {
         let kind =
             part.split_once(": ").filter(|(name, _)| name.chars().all(|c| c.is_alphanumeric() || " _".contains(c)));
-        kept.push_str(&kind.map_or(part.to_owned(), |(name, kind)| {
+        stripped.push_str(&kind.map_or(part.to_owned(), |(name, kind)| {
             let space = if name.starts_with(' ') { " " } else { "" };
             format!("{space}{}", kind)
         }));
     }
-    format!("{name}({kept}")
+    format!("{name}({stripped}")
 }
 
 const KINDS: [&str; 7] = ["const ", "unsafe ", "async ", "fn ", "enum ", "trait ", "type "];

@@ -2,9 +2,9 @@
 
 use medproof_core::scan::{Mode, Reading, Scan, Target, parse};
 use medproof_tests::{
-    faults::{Printed, layouts},
     report,
     rng::Rng,
+    scanner_faults::{PackLabel, layouts},
 };
 use std::collections::BTreeMap;
 
@@ -16,31 +16,31 @@ fn no_fault_makes_one_pack_another() {
     assert!(layouts.len() >= 15, "{} keyboards", layouts.len());
     let (mut rng, mut counts) = (Rng(16), BTreeMap::new());
     for _ in 0..PACKS {
-        let pack = Printed::any(&mut rng);
-        for (fault, text) in pack.with_faults(&layouts, &mut rng) {
+        let pack = PackLabel::random(&mut rng);
+        for (error, text) in pack.with_faults(&layouts, &mut rng) {
             let outcome = outcome(&pack, &parse(&text, Mode::Tolerant));
-            assert_ne!(outcome, "another pack", "{fault}: `{}` for {pack:?}", text.escape_debug());
-            *counts.entry((fault, outcome)).or_insert(0_usize) += 1;
+            assert_ne!(outcome, "another pack", "{error}: `{}` for {pack:?}", text.escape_debug());
+            *counts.entry((error, outcome)).or_insert(0_usize) += 1;
         }
     }
-    for ((fault, outcome), count) in &counts {
-        println!("{fault}: {outcome} {count}");
+    for ((error, outcome), count) in &counts {
+        println!("{error}: {outcome} {count}");
     }
     report::ran("codes with faults", counts.values().sum());
 }
 
-fn outcome(pack: &Printed, scan: &Scan) -> &'static str {
+fn outcome(pack: &PackLabel, scan: &Scan) -> &'static str {
     match scan {
-        Scan::Read(reading) if is(pack, reading) => "read",
+        Scan::Read(reading) if is_same_pack(pack, reading) => "read",
         Scan::Read(reading) if matches!(reading.target, Target::Pack(_)) => "another pack",
         Scan::Read(_) => "no pack",
-        Scan::Ambiguous(readings) if readings.iter().any(|reading| is(pack, reading)) => "ambiguous",
+        Scan::Ambiguous(readings) if readings.iter().any(|reading| is_same_pack(pack, reading)) => "ambiguous",
         Scan::Ambiguous(_) => "ambiguous without it",
         _ => "refused",
     }
 }
 
-fn is(pack: &Printed, reading: &Reading) -> bool {
+fn is_same_pack(pack: &PackLabel, reading: &Reading) -> bool {
     let is_lot = reading.lot.as_ref().is_some_and(|lot| lot.as_str() == pack.lot);
     is_lot && matches!(&reading.target, Target::Pack(packs) if packs[0].serial.as_str() == pack.serial)
 }

@@ -101,7 +101,7 @@ proptest! {
     }
 
     #[test]
-    fn lost_separators_are_told_or_restored(elements in pack(), symbology in any::<bool>()) {
+    fn lost_separators_are_reported_or_restored(elements in pack(), symbology in any::<bool>()) {
         let whole = write::element_string(&elements).expect("valid elements");
         let lost = whole.replace('\u{1d}', "");
         let scan = if symbology { format!("]d2{lost}") } else { lost.clone() };

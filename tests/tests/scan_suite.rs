@@ -4,7 +4,7 @@
 use medproof_core::plain::parse_scan;
 use medproof_tests::{
     report,
-    scans::{Answer, table},
+    scans::{ScanOutcome, table},
 };
 use serde_json::json;
 
@@ -15,23 +15,23 @@ fn every_scan_is_read_right_or_refused() {
     for case in &cases {
         let scan = parse_scan(&case.scan, false);
         let mut readings = scan.readings.iter().map(|reading| json!(reading));
-        let answer = match (scan.code, scan.result) {
+        let outcome = match (scan.code, scan.result) {
             (Some(code), _) => {
                 refused += 1;
                 println!("{}: {code}, wanted: {}", case.id, case.expected);
-                Answer::Refused(code.into())
+                ScanOutcome::Refused(code.into())
             }
             (_, "ambiguous") => {
                 ambiguous += 1;
-                Answer::Ambiguous(readings.collect())
+                ScanOutcome::Ambiguous(readings.collect())
             }
             _ => {
                 read += 1;
-                Answer::Read(readings.next().expect("a reading"))
+                ScanOutcome::Read(readings.next().expect("a reading"))
             }
         };
-        if !case.allows(&answer) {
-            wrong.push(format!("{} {}: {answer:?}", case.id, case.expected));
+        if !case.allows(&outcome) {
+            wrong.push(format!("{} {}: {outcome:?}", case.id, case.expected));
         }
     }
     println!("{read} read, {ambiguous} ambiguous, {refused} refused");

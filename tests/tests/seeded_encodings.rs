@@ -15,18 +15,18 @@ const HEAD: &str = "# SHA-256 over 100 seeded encodings of each wire type, each 
 ";
 
 #[test]
-fn encodings_are_those_of_the_file() {
+fn encodings_match_the_pinned_hashes() {
     let mut found = HEAD.to_string();
-    for of in seeded::all() {
+    for wire_type in seeded::all() {
         let mut hash = Sha256::new();
         for seed in 0..SEEDS {
-            let bytes = (of.seeded)(&mut Rng(seed));
-            assert!(of.accepts(&bytes), "{} number {seed} is refused", of.name);
+            let bytes = (wire_type.seeded)(&mut Rng(seed));
+            assert!(wire_type.accepts(&bytes), "{} number {seed} is refused", wire_type.name);
             hash.update((bytes.len() as u32).to_be_bytes());
             hash.update(&bytes);
         }
         let hash: String = hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect();
-        writeln!(found, "{} = \"{hash}\"", of.name).expect("a string takes everything");
+        writeln!(found, "{} = \"{hash}\"", wire_type.name).expect("a string takes everything");
     }
     let file = Path::new("encodings.toml");
     let expected = fs::read_to_string(file).unwrap_or_default();
@@ -41,7 +41,7 @@ fn encodings_are_those_of_the_file() {
 
 #[test]
 fn names_are_distinct() {
-    let mut names: Vec<&str> = seeded::all().map(|of| of.name).collect();
+    let mut names: Vec<&str> = seeded::all().map(|wire_type| wire_type.name).collect();
     let count = names.len();
     names.sort_unstable();
     names.dedup();

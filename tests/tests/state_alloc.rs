@@ -28,7 +28,7 @@ fn decode_all(name: &str, input: &[u8]) {
 }
 
 #[test]
-fn hostile_counts_allocate_nothing_unpaid() {
+fn hostile_counts_stay_within_the_bound() {
     decode_all("count without ends", &[0x80, 0]);
     decode_all("count, 64 KiB of zeros", &[[0x80, 0].as_slice(), &[0; 65_536]].concat());
     decode_all("count, 1 MiB of ones", &[[0x80, 0].as_slice(), &[0xff; 1 << 20]].concat());
@@ -39,7 +39,7 @@ fn hostile_counts_allocate_nothing_unpaid() {
 }
 
 #[test]
-fn the_smallest_ends_are_paid_for() {
+fn many_minimal_ends_stay_within_the_bound() {
     // 32,768 empty ends at depth 15, four bytes each, with no siblings.
     let mut input = vec![0x80, 0];
     for prefix in 0..32_768_u16 {

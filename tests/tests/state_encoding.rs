@@ -6,7 +6,7 @@ use medproof_core::{
     encoding::{DecodeError, Reader, Wire},
     state::{BucketProof, MemoryTree, Path, Prefix, StateError, StateProof, Terminal, compress, expand},
 };
-use medproof_tests::naive::{Leaves, Naive, Rng, random_asked, random_leaves};
+use medproof_tests::naive::{Leaves, NaiveTree, Rng, random_leaves, random_queries};
 use proptest::prelude::*;
 
 fn tree_of(leaves: &Leaves) -> MemoryTree {
@@ -25,21 +25,21 @@ fn sample(seed: u64) -> (Leaves, Vec<Path>, MemoryTree, StateProof) {
         let count = rng.below(120);
         let leaves = random_leaves(&mut rng, count);
         let count = 1 + rng.below(25);
-        let asked = random_asked(&mut rng, &leaves, count);
+        let queried = random_queries(&mut rng, &leaves, count);
         let tree = tree_of(&leaves);
-        let proof = tree.prove(&asked)?;
-        Some((leaves, asked, tree, proof))
+        let proof = tree.prove(&queried)?;
+        Some((leaves, queried, tree, proof))
     };
     (0..100).find_map(|_| next()).unwrap()
 }
 
-fn keys<'a>(leaves: &'a Leaves, asked: &[Path]) -> Vec<(Path, Option<&'a [u8]>)> {
-    asked.iter().map(|path| (*path, leaves.get(path).map(Vec::as_slice))).collect()
+fn keys<'a>(leaves: &'a Leaves, queried: &[Path]) -> Vec<(Path, Option<&'a [u8]>)> {
+    queried.iter().map(|path| (*path, leaves.get(path).map(Vec::as_slice))).collect()
 }
 
 /// Returns a short prefix of a random leaf or path, so that it usually covers some leaves.
 fn random_bucket(rng: &mut Rng, leaves: &Leaves) -> Prefix {
-    let stem = random_asked(rng, leaves, 1)[0];
+    let stem = random_queries(rng, leaves, 1)[0];
     Prefix::new(&stem, rng.below(40) as u8)
 }
 
@@ -47,8 +47,8 @@ fn random_bucket(rng: &mut Rng, leaves: &Leaves) -> Prefix {
 fn each_flipped_byte_is_refused() {
     let mut flips = 0;
     for seed in 0..6 {
-        let (_, asked, tree, _) = sample(seed);
-        let proof = tree.prove(&asked[..asked.len().min(6)]).unwrap();
+        let (_, queried, tree, _) = sample(seed);
+        let proof = tree.prove(&queried[..queried.len().min(6)]).unwrap();
         let bytes = proof.to_wire();
         for at in 0..bytes.len() {
             for mask in [1, 0x80, 0xff, 1 << (at % 8)] {
@@ -91,8 +91,8 @@ fn each_flipped_byte_of_a_bucket_is_refused() {
 fn each_flipped_byte_of_a_compact_proof_is_refused() {
     let mut flips = 0;
     for seed in 0..6 {
-        let (leaves, asked, tree, proof) = sample(seed);
-        let keys = keys(&leaves, &asked);
+        let (leaves, queried, tree, proof) = sample(seed);
+        let keys = keys(&leaves, &queried);
         let bytes = compress(&proof, &keys).unwrap();
         for at in 0..bytes.len() {
             let mut flipped = bytes.clone();
@@ -110,9 +110,9 @@ fn each_flipped_byte_of_a_compact_proof_is_refused() {
 }
 
 #[test]
-fn every_cut_and_every_extra_byte_is_refused() {
+fn rejects_truncated_and_trailing_bytes() {
     for seed in 0..10 {
-        let (leaves, asked, _, proof) = sample(seed);
+        let (leaves, queried, _, proof) = sample(seed);
         let mut bytes = proof.to_wire();
         for len in 0..bytes.len() {
             assert!(StateProof::from_wire(&bytes[..len]).is_err());
@@ -120,7 +120,7 @@ fn every_cut_and_every_extra_byte_is_refused() {
         bytes.push(0);
         assert_eq!(StateProof::from_wire(&bytes), Err(DecodeError::Trailing));
 
-        let keys = keys(&leaves, &asked);
+        let keys = keys(&leaves, &queried);
         let compact = compress(&proof, &keys).unwrap();
         for len in 0..compact.len() {
             assert!(expand(&keys, &mut Reader::new(&compact[..len])).is_err());
@@ -215,8 +215,8 @@ fn compact_proofs_of_other_keys_are_refused() {
     let mut rng = Rng(5);
     let mut refusals = 0;
     for seed in 0..60 {
-        let (leaves, asked, _, proof) = sample(seed);
-        let all = keys(&leaves, &asked);
+        let (leaves, queried, _, proof) = sample(seed);
+        let all = keys(&leaves, &queried);
         let compact = compress(&proof, &all).unwrap();
         let accepts = |keys: &[(Path, Option<&[u8]>)]| {
             let mut reader = Reader::new(&compact);
@@ -249,19 +249,19 @@ proptest! {
 
     #[test]
     fn decoding_undoes_encoding(seed: u64) {
-        let (leaves, asked, tree, proof) = sample(seed);
+        let (leaves, queried, tree, proof) = sample(seed);
         let bytes = proof.to_wire();
         prop_assert_eq!(bytes.len(), proof.len_bytes());
         prop_assert_eq!(&StateProof::from_wire(&bytes).unwrap(), &proof);
         let bucket = BucketProof::from_wire(&bytes).unwrap();
         prop_assert_eq!(bucket.as_state_proof(), &proof);
-        let keys = keys(&leaves, &asked);
+        let keys = keys(&leaves, &queried);
         let compact = compress(&proof, &keys).unwrap();
         prop_assert!(compact.len() < bytes.len());
         let mut reader = Reader::new(&compact);
         prop_assert_eq!(expand(&keys, &mut reader).unwrap(), proof);
         prop_assert!(reader.finish().is_ok());
-        prop_assert_eq!(tree.prove(&asked).unwrap().root().unwrap(), tree.root());
+        prop_assert_eq!(tree.prove(&queried).unwrap().root().unwrap(), tree.root());
     }
 
     #[test]
@@ -273,15 +273,15 @@ proptest! {
 
     #[test]
     fn encoding_undoes_decoding_of_almost_proofs(seed: u64, changes in proptest::collection::vec(any::<(u16, u8)>(), 1..4)) {
-        let (_, asked, _, proof) = sample(seed);
+        let (_, queried, _, proof) = sample(seed);
         let mut bytes = proof.to_wire();
         for (at, byte) in changes {
             let at = usize::from(at) % bytes.len();
             bytes[at] = byte;
         }
         if let Ok(proof) = StateProof::from_wire(&bytes) {
-            let _ = (proof.root(), proof.check_exact(&asked));
-            asked.iter().for_each(|path| { proof.lookup(path); });
+            let _ = (proof.root(), proof.check_exact(&queried));
+            queried.iter().for_each(|path| { proof.lookup(path); });
             prop_assert_eq!(proof.to_wire(), bytes);
         }
     }
@@ -294,12 +294,12 @@ proptest! {
         let tree = tree_of(&leaves);
         let bucket = random_bucket(&mut rng, &leaves);
         let count = rng.below(8);
-        let asked = random_asked(&mut rng, &leaves, count);
-        let proof = tree.prove_bucket(&bucket, &asked).unwrap();
+        let queried = random_queries(&mut rng, &leaves, count);
+        let proof = tree.prove_bucket(&bucket, &queried).unwrap();
         prop_assert_eq!(&BucketProof::from_wire(&proof.to_wire()).unwrap(), &proof);
         let state = proof.as_state_proof();
         prop_assert_eq!(state.verify_root(&tree.root()), Ok(()));
-        prop_assert_eq!(proof.check_exact(&bucket, &asked), Ok(()));
+        prop_assert_eq!(proof.check_exact(&bucket, &queried), Ok(()));
 
         let inside: Vec<_> = state.leaves().filter(|(path, _)| bucket.contains(path)).collect();
         let expected: Vec<_> =
@@ -307,7 +307,7 @@ proptest! {
         let subtrees = state.ends().filter(|end| matches!(end.terminal, Terminal::Subtree(_))).count();
         prop_assert_eq!(subtrees, usize::from(expected.len() > 1));
         prop_assert_eq!(inside, expected);
-        for path in &asked {
+        for path in &queried {
             let expected = leaves.get(path).map_or(medproof_core::state::Lookup::Absent, |value| {
                 medproof_core::state::Lookup::Present(value)
             });
@@ -317,7 +317,7 @@ proptest! {
         // Proving the same leaves one by one does not show that there are no others. Neither does a smaller bucket.
         if subtrees == 1 && bucket.len_bits() < 255 {
             let inside: Vec<Path> = expected_paths(&leaves, &bucket);
-            let one_by_one = BucketProof::from_wire(&Naive::from_leaves(&leaves).prove(&inside)).unwrap();
+            let one_by_one = BucketProof::from_wire(&NaiveTree::from_leaves(&leaves).prove(&inside)).unwrap();
             prop_assert!(one_by_one.check_exact(&bucket, &[]).is_err());
             let half = Prefix::new(&inside[0], bucket.len_bits() + 1);
             let half_proof = tree.prove_bucket(&half, &inside).unwrap();
@@ -358,7 +358,7 @@ fn values_have_1_to_1024_bytes() {
 }
 
 #[test]
-fn paths_that_hang_from_too_many_levels_have_no_proof() {
+fn paths_with_too_many_levels_have_no_proof() {
     // Pairs that diverge at bit 250. One path of each pair is queried, so each of its levels needs a sibling.
     let pair = |first: u8| {
         [0, 1].map(|last| {
@@ -370,11 +370,11 @@ fn paths_that_hang_from_too_many_levels_have_no_proof() {
     let pairs = [0x00, 0x40, 0x80, 0xc0].map(pair);
     let mut tree = MemoryTree::new();
     tree.update(pairs.as_flattened().iter().map(|path| (*path, Some(vec![1]))).collect()).unwrap();
-    let asked = pairs.map(|[path, _]| path);
+    let queried = pairs.map(|[path, _]| path);
     // Each path has 249 levels below the two shared ones. The limit is 384 for two ends and 448 for three.
-    assert!(tree.prove(&asked[..1]).is_some());
-    assert_eq!(tree.prove(&asked[..2]), None);
-    assert_eq!(tree.prove(&asked), None);
+    assert!(tree.prove(&queried[..1]).is_some());
+    assert_eq!(tree.prove(&queried[..2]), None);
+    assert_eq!(tree.prove(&queried), None);
 }
 
 #[test]

@@ -15,7 +15,7 @@ const B: Path = Path::new([0x99; 32]);
 const C: Path = Path::new([0x44; 32]);
 const D: Path = Path::new([0x66; 32]);
 const NOWHERE: Path = Path::new([0x00; 32]);
-const BESIDE_B: Path = Path::new([0x88; 32]);
+const NEAR_B: Path = Path::new([0x88; 32]);
 
 fn tree() -> MemoryTree {
     let mut tree = MemoryTree::new();
@@ -29,9 +29,9 @@ fn hex(bytes: &[u8]) -> String {
 
 fn examples() -> Vec<(&'static str, String)> {
     let tree = tree();
-    let proof = |asked: &[Path]| tree.prove(asked).unwrap();
-    let both = proof(&[C, BESIDE_B]);
-    let keys = [(C, Some(b"c".as_slice())), (BESIDE_B, None)];
+    let proof = |queried: &[Path]| tree.prove(queried).unwrap();
+    let both = proof(&[C, NEAR_B]);
+    let keys = [(C, Some(b"c".as_slice())), (NEAR_B, None)];
     let leaf = |path: &Path, value: &[u8]| hex(NodeHash::leaf(path, &ValueHash::of(value)).as_bytes());
 
     let mut log = MemoryLog::new();
@@ -46,7 +46,7 @@ fn examples() -> Vec<(&'static str, String)> {
         ("state root", hex(tree.root().as_bytes())),
         ("C is present", hex(&proof(&[C]).to_wire())),
         ("nothing at 00…", hex(&proof(&[NOWHERE]).to_wire())),
-        ("another leaf at 88…", hex(&proof(&[BESIDE_B]).to_wire())),
+        ("another leaf at 88…", hex(&proof(&[NEAR_B]).to_wire())),
         ("C and 88… at once", hex(&both.to_wire())),
         ("bucket of the prefix 01", hex(&tree.prove_bucket(&Prefix::new(&C, 2), &[]).unwrap().to_wire())),
         ("compact form of C and 88… at once", hex(&compress(&both, &keys).unwrap())),
@@ -58,7 +58,7 @@ fn examples() -> Vec<(&'static str, String)> {
 }
 
 #[test]
-fn the_examples_stand_in_the_format() {
+fn examples_appear_in_format_md() {
     let docs = std::path::Path::new("../docs");
     let text = ["FORMAT.md"].map(|name| fs::read_to_string(docs.join(name)).unwrap_or_default());
     let text: String = text.concat().lines().filter_map(longest_hex).collect();
@@ -81,17 +81,17 @@ fn longest_hex(line: &str) -> Option<&str> {
 #[test]
 fn the_examples_verify() {
     let tree = tree();
-    for asked in [&[C][..], &[NOWHERE], &[BESIDE_B], &[C, BESIDE_B]] {
-        let proof = StateProof::from_wire(&tree.prove(asked).unwrap().to_wire()).unwrap();
+    for queried in [&[C][..], &[NOWHERE], &[NEAR_B], &[C, NEAR_B]] {
+        let proof = StateProof::from_wire(&tree.prove(queried).unwrap().to_wire()).unwrap();
         assert_eq!(proof.verify_root(&tree.root()), Ok(()));
-        assert_eq!(proof.check_exact(asked), Ok(()));
+        assert_eq!(proof.check_exact(queried), Ok(()));
     }
     let bucket = Prefix::new(&C, 2);
     let proof = BucketProof::from_wire(&tree.prove_bucket(&bucket, &[]).unwrap().to_wire()).unwrap();
     assert_eq!(proof.as_state_proof().verify_root(&tree.root()), Ok(()));
     assert_eq!(proof.check_exact(&bucket, &[]), Ok(()));
-    let keys = [(C, Some(b"c".as_slice())), (BESIDE_B, None)];
-    let proof = tree.prove(&[C, BESIDE_B]).unwrap();
+    let keys = [(C, Some(b"c".as_slice())), (NEAR_B, None)];
+    let proof = tree.prove(&[C, NEAR_B]).unwrap();
     let compact = compress(&proof, &keys).unwrap();
     assert_eq!(expand(&keys, &mut Reader::new(&compact)), Ok(proof));
 }

@@ -6,7 +6,7 @@ use medproof_core::{
     encoding::Wire,
     state::{Lookup, MemoryTree, NodeHash, Path, StateError, StateProof},
 };
-use medproof_tests::naive::{Leaves, Naive, Rng, random_asked, random_leaves};
+use medproof_tests::naive::{Leaves, NaiveTree, Rng, random_leaves, random_queries};
 use std::collections::BTreeSet;
 
 fn tree_of(leaves: &Leaves) -> MemoryTree {
@@ -16,16 +16,16 @@ fn tree_of(leaves: &Leaves) -> MemoryTree {
 }
 
 /// Moves the leaf of `key` one level down, leaving an empty node on the key's own side.
-fn forge(naive: &mut Naive, key: &Path) {
+fn forge(naive: &mut NaiveTree, key: &Path) {
     let (node, depth) = naive.find(key);
-    let leaf = std::mem::replace(node, Naive::Empty);
-    assert!(matches!(&leaf, Naive::Leaf(path, _) if path == key));
-    let children = if key.bit(depth) { (leaf, Naive::Empty) } else { (Naive::Empty, leaf) };
-    *node = Naive::Node(Box::new(children));
+    let leaf = std::mem::replace(node, NaiveTree::Empty);
+    assert!(matches!(&leaf, NaiveTree::Leaf(path, _) if path == key));
+    let children = if key.bit(depth) { (leaf, NaiveTree::Empty) } else { (NaiveTree::Empty, leaf) };
+    *node = NaiveTree::Node(Box::new(children));
 }
 
 /// Computes the root with `combine`, as a careless verifier would. The forged tree then has the honest root.
-fn careless_root(naive: &Naive) -> NodeHash {
+fn careless_root(naive: &NaiveTree) -> NodeHash {
     NodeHash::from_bytes(naive.root())
 }
 
@@ -38,7 +38,7 @@ fn absence_forged_in_single_proofs_is_refused() {
         let leaves = random_leaves(&mut rng, count);
         let root = tree_of(&leaves).root();
         for key in leaves.keys().take(20) {
-            let mut naive = Naive::from_leaves(&leaves);
+            let mut naive = NaiveTree::from_leaves(&leaves);
             forge(&mut naive, key);
             assert_eq!(careless_root(&naive), root);
             let forged = StateProof::from_wire(&naive.prove(&[*key])).unwrap();
@@ -59,18 +59,18 @@ fn absence_forged_in_multiproofs_is_refused() {
         let leaves = random_leaves(&mut rng, count);
         let root = tree_of(&leaves).root();
         let count = 1 + rng.below(30);
-        let mut asked: BTreeSet<Path> = random_asked(&mut rng, &leaves, count).into_iter().collect();
+        let mut queried: BTreeSet<Path> = random_queries(&mut rng, &leaves, count).into_iter().collect();
         let key = *leaves.keys().nth(rng.below(leaves.len() as u64) as usize).unwrap();
-        let mut naive = Naive::from_leaves(&leaves);
+        let mut naive = NaiveTree::from_leaves(&leaves);
         // Make sure that no other queried path reaches the key's leaf, which is now on the wrong side.
         let (_, depth) = naive.find(&key);
-        asked.retain(|path| !path.shares_prefix(&key, depth));
-        asked.insert(key);
+        queried.retain(|path| !path.shares_prefix(&key, depth));
+        queried.insert(key);
         for _ in 0..=rng.below(3) {
             forge_deeper(&mut naive, &key);
         }
         assert_eq!(careless_root(&naive), root);
-        let sorted: Vec<Path> = asked.into_iter().collect();
+        let sorted: Vec<Path> = queried.into_iter().collect();
         // A proof with too many levels does not even decode.
         let Ok(forged) = StateProof::from_wire(&naive.prove(&sorted)) else { continue };
         assert_eq!(forged.lookup(&key), Lookup::Absent);
@@ -81,14 +81,14 @@ fn absence_forged_in_multiproofs_is_refused() {
 }
 
 /// Forges the absence, or moves an already forged pair one more level down.
-fn forge_deeper(naive: &mut Naive, key: &Path) {
+fn forge_deeper(naive: &mut NaiveTree, key: &Path) {
     let (node, _) = naive.find(key);
-    if matches!(node, Naive::Leaf(_, _)) {
+    if matches!(node, NaiveTree::Leaf(_, _)) {
         forge(naive, key);
         return;
     }
     // The path ends at the forged pair's empty node. Replace it with a pair of empty nodes.
-    *node = Naive::Node(Box::new((Naive::Empty, Naive::Empty)));
+    *node = NaiveTree::Node(Box::new((NaiveTree::Empty, NaiveTree::Empty)));
 }
 
 #[test]
@@ -99,11 +99,11 @@ fn a_leaf_moved_down_is_refused() {
         let count = 1 + rng.below(100);
         let leaves = random_leaves(&mut rng, count);
         let key = *leaves.keys().nth(rng.below(count.min(leaves.len() as u64)) as usize).unwrap();
-        let mut naive = Naive::from_leaves(&leaves);
+        let mut naive = NaiveTree::from_leaves(&leaves);
         let (node, depth) = naive.find(&key);
-        let leaf = std::mem::replace(node, Naive::Empty);
-        let children = if key.bit(depth) { (Naive::Empty, leaf) } else { (leaf, Naive::Empty) };
-        *node = Naive::Node(Box::new(children));
+        let leaf = std::mem::replace(node, NaiveTree::Empty);
+        let children = if key.bit(depth) { (NaiveTree::Empty, leaf) } else { (leaf, NaiveTree::Empty) };
+        *node = NaiveTree::Node(Box::new(children));
         let moved = StateProof::from_wire(&naive.prove(&[key])).unwrap();
         assert_eq!(moved.root(), Err(StateError::Forged));
         refused += 1;
@@ -111,23 +111,23 @@ fn a_leaf_moved_down_is_refused() {
 }
 
 #[test]
-fn what_is_missing_or_superfluous_is_said() {
+fn missing_and_superfluous_paths_are_reported() {
     let mut rng = Rng(14);
     let (mut incomplete, mut superfluous) = (0, 0);
     for _ in 0..200 {
         let leaves = random_leaves(&mut rng, 100);
         let tree = tree_of(&leaves);
-        let asked = random_asked(&mut rng, &leaves, 20);
-        let proof = tree.prove(&asked).unwrap();
-        for (left_out, path) in asked.iter().enumerate() {
+        let queried = random_queries(&mut rng, &leaves, 20);
+        let proof = tree.prove(&queried).unwrap();
+        for (left_out, path) in queried.iter().enumerate() {
             let fewer: Vec<Path> =
-                asked.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, path)| *path).collect();
+                queried.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, path)| *path).collect();
             // The larger proof is exact for fewer paths only if it equals the proof for those paths.
             let of_fewer = tree.prove(&fewer).unwrap();
             let exact = proof.check_exact(&fewer);
             assert_eq!(exact.is_ok(), of_fewer == proof);
             superfluous += usize::from(exact == Err(StateError::Superfluous));
-            match of_fewer.check_exact(&asked) {
+            match of_fewer.check_exact(&queried) {
                 Ok(()) => assert_eq!(of_fewer, proof),
                 Err(StateError::Incomplete) => {
                     assert_eq!(of_fewer.lookup(path), Lookup::Missing);
@@ -143,23 +143,23 @@ fn what_is_missing_or_superfluous_is_said() {
 }
 
 #[test]
-fn another_leaf_that_is_the_asked_one_is_withheld() {
+fn queried_leaf_given_only_by_hash_is_withheld() {
     let mut rng = Rng(15);
     let leaves = random_leaves(&mut rng, 50);
     let tree = tree_of(&leaves);
     for present in leaves.keys() {
         // Query a neighbour that ends at the leaf, so that the proof includes the leaf without its value.
-        let mut beside = *present.as_bytes();
-        beside[31] ^= 1;
-        let beside = Path::new(beside);
-        if leaves.contains_key(&beside) {
+        let mut neighbour = *present.as_bytes();
+        neighbour[31] ^= 1;
+        let neighbour = Path::new(neighbour);
+        if leaves.contains_key(&neighbour) {
             continue;
         }
-        let proof = tree.prove(&[beside]).unwrap();
-        assert_eq!(proof.lookup(&beside), Lookup::Absent);
+        let proof = tree.prove(&[neighbour]).unwrap();
+        assert_eq!(proof.lookup(&neighbour), Lookup::Absent);
         assert_eq!(proof.lookup(present), Lookup::Missing);
-        assert_eq!(proof.check_exact(&[beside]), Ok(()));
+        assert_eq!(proof.check_exact(&[neighbour]), Ok(()));
         assert_eq!(proof.check_exact(&[*present]), Err(StateError::Withheld));
-        assert_eq!(proof.check_exact(&[beside, *present]), Err(StateError::Withheld));
+        assert_eq!(proof.check_exact(&[neighbour, *present]), Err(StateError::Withheld));
     }
 }

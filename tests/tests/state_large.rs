@@ -31,14 +31,14 @@ fn a_million_leaves() {
     timed("insert one", 1000, || tree.insert(paths[rng.below(1 << 20) as usize], vec![2; 80]).unwrap());
     let root = tree.root();
     for count in [1, 5, 1000] {
-        let asked = &paths[..count];
-        let proof = timed("prove", 100, || tree.prove(asked).unwrap());
+        let queried = &paths[..count];
+        let proof = timed("prove", 100, || tree.prove(queried).unwrap());
         let bytes = proof.to_wire();
         println!("{count} leaves: {} bytes", bytes.len());
         timed("verify", 100, || {
             let proof = StateProof::from_wire(&bytes).unwrap();
             assert_eq!(proof.verify_root(&root), Ok(()));
-            assert_eq!(proof.check_exact(asked), Ok(()));
+            assert_eq!(proof.check_exact(queried), Ok(()));
         });
     }
     let bucket = Prefix::new(&paths[0], 11);

@@ -6,7 +6,7 @@ use medproof_core::{
     encoding::Wire,
     state::{Lookup, MemoryTree, NodeHash, Path, StateProof, Terminal, ValueHash},
 };
-use medproof_tests::naive::{Leaves, Naive, Rng, random_asked, random_leaves};
+use medproof_tests::naive::{Leaves, NaiveTree, Rng, random_leaves, random_queries};
 use nomt_core::{
     hasher::{NodeHasher, Sha2Hasher, ValueHasher},
     proof::{MultiProof, PathProof, PathProofTerminal, verify_multi_proof},
@@ -139,10 +139,10 @@ fn roots_over_random_trees_with_deletions() {
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         for step in 0..20 {
             assert_eq!(tree.root().as_bytes(), &Nomt::new(&leaves).root);
-            assert_eq!(tree.root().as_bytes(), &Naive::from_leaves(&leaves).root());
+            assert_eq!(tree.root().as_bytes(), &NaiveTree::from_leaves(&leaves).root());
             assert_eq!(tree.len(), leaves.len());
             compared += 1;
-            let touched = random_asked(&mut rng, &leaves, 1 + step);
+            let touched = random_queries(&mut rng, &leaves, 1 + step);
             for path in touched {
                 if rng.below(2) == 0 {
                     leaves.remove(&path);
@@ -170,7 +170,7 @@ fn each_accepts_what_the_other_proves() {
         let nomt = Nomt::new(&leaves);
         let mut tree = MemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
-        for path in random_asked(&mut rng, &leaves, 40) {
+        for path in random_queries(&mut rng, &leaves, 40) {
             let value = leaves.get(&path);
             let ours = tree.prove(&[path]).unwrap();
             let theirs = StateProof::from_wire(&from_nomt(&nomt.prove(&path), &path, value)).unwrap();
@@ -201,18 +201,18 @@ fn multiproofs_say_what_the_tree_and_nomt_say() {
     let mut lookups = 0;
     for round in 0..150 {
         let leaves = random_leaves(&mut rng, round * 2);
-        let naive = Naive::from_leaves(&leaves);
+        let naive = NaiveTree::from_leaves(&leaves);
         let nomt = Nomt::new(&leaves);
         let mut tree = MemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         let count = 1 + rng.below(60);
-        let asked = random_asked(&mut rng, &leaves, count);
-        let sorted: Vec<Path> = asked.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
+        let queried = random_queries(&mut rng, &leaves, count);
+        let sorted: Vec<Path> = queried.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
 
-        let proof = tree.prove(&asked).unwrap();
+        let proof = tree.prove(&queried).unwrap();
         assert_eq!(proof.to_wire(), naive.prove(&sorted));
         assert_eq!(proof.verify_root(&tree.root()), Ok(()));
-        assert_eq!(proof.check_exact(&asked), Ok(()));
+        assert_eq!(proof.check_exact(&queried), Ok(()));
 
         let mut paths: BTreeMap<Vec<bool>, PathProof> = BTreeMap::new();
         for path in &sorted {
@@ -241,7 +241,7 @@ fn multiproofs_say_what_the_tree_and_nomt_say() {
 }
 
 #[test]
-fn hash_rules_are_nomts() {
+fn hash_rules_match_nomt() {
     let mut rng = Rng(4);
     for _ in 0..200 {
         let (left, right) = (rng.bytes32(), rng.bytes32());

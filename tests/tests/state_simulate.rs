@@ -31,9 +31,9 @@ fn simulated_proofs_hold_together() {
             })
             .collect();
         let proof = simulate(&keys, uniform(1e6), || rng.next_u64()).unwrap();
-        let asked: Vec<Path> = keys.iter().map(|(path, _)| *path).collect();
+        let queried: Vec<Path> = keys.iter().map(|(path, _)| *path).collect();
         assert!(proof.root().is_ok());
-        assert_eq!(proof.check_exact(&asked), Ok(()));
+        assert_eq!(proof.check_exact(&queried), Ok(()));
         let known: Vec<_> = keys.iter().map(|(path, value)| (*path, value.as_deref())).collect();
         assert!(compress(&proof, &known).is_some());
     }
@@ -46,17 +46,17 @@ fn a_simulated_tree_has_the_shape_of_a_real_one() {
     let mut tree = MemoryTree::new();
     let paths: Vec<Path> = (0..LEAVES).map(|_| Path::new(rng.bytes32())).collect();
     tree.update(paths.iter().map(|path| (*path, Some(vec![1; 40]))).collect()).unwrap();
-    for asked in [1, 3, 10] {
+    for queried in [1, 3, 10] {
         let mut real = Vec::new();
         let mut simulated = Vec::new();
         for _ in 0..400 {
-            let some: Vec<Path> = (0..asked).map(|_| paths[rng.below(LEAVES) as usize]).collect();
+            let some: Vec<Path> = (0..queried).map(|_| paths[rng.below(LEAVES) as usize]).collect();
             real.push(tree.prove(&some).unwrap().len_bytes());
-            let keys: Vec<_> = (0..asked).map(|_| (Path::new(rng.bytes32()), Some(vec![1; 40]))).collect();
+            let keys: Vec<_> = (0..queried).map(|_| (Path::new(rng.bytes32()), Some(vec![1; 40]))).collect();
             simulated.push(simulate(&keys, uniform(LEAVES as f64), || rng.next_u64()).unwrap().len_bytes());
         }
         let ((real, _), (simulated, _)) = (summary(real), summary(simulated));
-        println!("state\t{asked} of {LEAVES}\treal mean {real:.0}\tsimulated mean {simulated:.0}");
+        println!("state\t{queried} of {LEAVES}\treal mean {real:.0}\tsimulated mean {simulated:.0}");
         assert!((real / simulated - 1.0).abs() < 0.02, "{real} {simulated}");
     }
 }

@@ -14,10 +14,10 @@ const TABLES: [&str; 4] =
     ["src/api/code.rs", "rules/src/refusal.rs", "lists/src/fault.rs", "epcis/src/mapping/wish.rs"];
 
 /// Literals that only look like codes: a file name, and a cause named in a list error.
-const OTHERS: [(&str, &str); 2] = [("src/service/token.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
+const EXCEPTIONS: [(&str, &str); 2] = [("src/service/token.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
 
 #[test]
-fn the_text_of_a_code_stands_in_its_table_alone() {
+fn code_texts_appear_only_in_their_tables() {
     let node = Path::new("../node-full");
     let mut texts = BTreeSet::new();
     for table in TABLES {
@@ -26,16 +26,15 @@ fn the_text_of_a_code_stands_in_its_table_alone() {
     }
     assert!(texts.len() > 250, "{}", texts.len());
     // Matching on a code's prefix is not allowed either.
-    let beginnings: Vec<String> =
-        texts.iter().filter_map(|text| Some(format!("{}.", text.split_once('.')?.0))).collect();
-    texts.extend(beginnings);
+    let prefixes: Vec<String> = texts.iter().filter_map(|text| Some(format!("{}.", text.split_once('.')?.0))).collect();
+    texts.extend(prefixes);
     let mut found = Vec::new();
     for folder in ["src", "rules/src", "lists/src", "epcis/src", "store/src", "consensus/src"] {
         for file in sources(&node.join(folder)) {
             let name = file.strip_prefix(node).expect("a source").display().to_string();
-            let product = product(&file);
+            let product = production_code(&file);
             let literals = product.split('"').skip(1).step_by(2).filter(|literal| texts.contains(*literal));
-            let wrong = literals.filter(|literal| !OTHERS.contains(&(&name, literal)));
+            let wrong = literals.filter(|literal| !EXCEPTIONS.contains(&(&name, literal)));
             found.extend(wrong.filter(|_| !TABLES.contains(&&*name)).map(|literal| format!("{name}: {literal}")));
         }
     }
@@ -43,11 +42,11 @@ fn the_text_of_a_code_stands_in_its_table_alone() {
 }
 
 #[test]
-fn modules_need_each_other_one_way_only() {
+fn modules_have_no_dependency_cycles() {
     // One cycle is allowed: `facts` uses the proof's keys, and expanding a QR proof needs the rule in `facts` for
     // required leaves.
     for (root, known) in [("../core/src", &["facts", "proof"][..]), ("../node-full/src", &[])] {
-        let mut needs = needs(Path::new(root));
+        let mut needs = dependencies(Path::new(root));
         assert!(needs.len() > 20, "{root}");
         // A module that depends on none of the remaining modules is not in a cycle.
         while let Some(free) = needs.iter().find(|(_, needed)| needed.iter().all(|name| !needs.contains_key(name))) {
@@ -63,18 +62,18 @@ fn modules_need_each_other_one_way_only() {
 }
 
 #[test]
-fn no_floor_of_the_node_uses_one_above_it() {
+fn no_node_layer_uses_a_higher_one() {
     let root = Path::new("../node-full/src");
-    let below = |floor: &str| FLOORS.iter().find(|(name, _)| *name == floor).map(|(_, below)| *below);
+    let below = |layer: &str| LAYERS.iter().find(|(name, _)| *name == layer).map(|(_, below)| *below);
     let mut wrong = Vec::new();
     for file in sources(root) {
         let module = module(root, &file);
-        let Some(floor) = module.first() else { continue };
-        let below = below(floor).unwrap_or_else(|| panic!("{floor} stands on no floor"));
-        for path in named(&product(&file), &module) {
-            let used = path.first().filter(|used| *used != floor && FLOORS.iter().any(|(name, _)| name == used));
+        let Some(layer) = module.first() else { continue };
+        let below = below(layer).unwrap_or_else(|| panic!("{layer} stands on no floor"));
+        for path in referenced_paths(&production_code(&file), &module) {
+            let used = path.first().filter(|used| *used != layer && LAYERS.iter().any(|(name, _)| name == used));
             wrong.extend(
-                used.filter(|used| !below.contains(&&***used)).map(|_| format!("{floor} uses {}", path.join("::"))),
+                used.filter(|used| !below.contains(&&***used)).map(|_| format!("{layer} uses {}", path.join("::"))),
             );
         }
     }
@@ -87,7 +86,9 @@ fn http_code_neither_reads_the_store_nor_builds_actions() {
     assert!(files.len() > 40, "{}", files.len());
     let mut found = Vec::new();
     for file in files {
-        found.extend(ledger_access(&product(&file)).into_iter().map(|name| format!("{}: {name}", file.display())));
+        found.extend(
+            ledger_access(&production_code(&file)).into_iter().map(|name| format!("{}: {name}", file.display())),
+        );
     }
     assert!(found.is_empty(), "move this into a service:\n{}", found.join("\n"));
 }
@@ -102,10 +103,10 @@ fn ledger_access_is_detected_and_similar_names_are_not() {
 }
 
 #[test]
-fn what_a_source_names_is_found_however_it_is_written() {
+fn referenced_paths_are_found_in_any_syntax() {
     let source = "use super::{self as chain, super::{http::{gate::{Gate, self}, body as b}, *}};
         pub(in crate::ledger) fn f() { crate::service::token::issue::<u8>(super::pool::f()) }";
-    let found = named(source, &["ledger", "pool"].map(String::from));
+    let found = referenced_paths(source, &["ledger", "pool"].map(String::from));
     let found: Vec<String> = found.iter().map(|path| path.join("::")).collect();
     let expected = [
         "ledger",
@@ -121,7 +122,7 @@ fn what_a_source_names_is_found_however_it_is_written() {
 
 /// The node's layers, each with the layers that it may use. The binary, `cli`, is a separate crate and may use all of
 /// them.
-const FLOORS: [(&str, &[&str]); 6] = [
+const LAYERS: [(&str, &[&str]); 6] = [
     ("api", &[]),
     ("ledger", &["api"]),
     ("service", &["api", "ledger"]),
@@ -141,11 +142,11 @@ fn ledger_access(source: &str) -> Vec<&str> {
 }
 
 /// Returns the modules of a crate, each with the modules that it references.
-fn needs(root: &Path) -> BTreeMap<String, BTreeSet<String>> {
+fn dependencies(root: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let mut needs = BTreeMap::<String, BTreeSet<String>>::new();
     for file in sources(root) {
         let module = module(root, &file);
-        let named = named(&product(&file), &module).into_iter().map(|path| outer(&path));
+        let named = referenced_paths(&production_code(&file), &module).into_iter().map(|path| outer(&path));
         let module = outer(&module);
         needs.entry(module.clone()).or_default().extend(named.filter(|name| *name != module));
     }
@@ -166,11 +167,11 @@ fn module(root: &Path, file: &Path) -> Vec<String> {
 }
 
 /// Returns the absolute paths that the source of `module` references through `crate` or `super`.
-fn named(source: &str, module: &[String]) -> Vec<Vec<String>> {
+fn referenced_paths(source: &str, module: &[String]) -> Vec<Vec<String>> {
     let (mut found, mut rest) = (Vec::new(), source);
-    while let Some(place) = ["crate::", "super::"].into_iter().filter_map(|first| rest.find(first)).min() {
-        let is_whole = !rest[..place].ends_with(|c: char| c.is_alphanumeric() || c == '_' || c == ':');
-        rest = &rest[place..];
+    while let Some(offset) = ["crate::", "super::"].into_iter().filter_map(|first| rest.find(first)).min() {
+        let is_whole = !rest[..offset].ends_with(|c: char| c.is_alphanumeric() || c == '_' || c == ':');
+        rest = &rest[offset..];
         rest = if is_whole { follow(rest, module.to_vec(), &mut found) } else { &rest["crate".len()..] };
     }
     found
@@ -184,7 +185,7 @@ fn follow<'s>(text: &'s str, mut at: Vec<String>, found: &mut Vec<Vec<String>>) 
             loop {
                 group = group.trim_start_matches(|c: char| !c.is_alphanumeric() && !"_{}".contains(c));
                 match group.strip_prefix('}') {
-                    Some(behind) => return behind,
+                    Some(remainder) => return remainder,
                     None if group.is_empty() => return group,
                     None => group = follow(group, at.clone(), found),
                 }
@@ -198,8 +199,8 @@ fn follow<'s>(text: &'s str, mut at: Vec<String>, found: &mut Vec<Vec<String>>) 
             "self" | "" => {}
             _ => at.push(name),
         }
-        let Some(behind) = rest.strip_prefix("::") else { break };
-        rest = behind;
+        let Some(remainder) = rest.strip_prefix("::") else { break };
+        rest = remainder;
     }
     found.push(at);
     let renamed = rest.strip_prefix(" as ");
@@ -211,7 +212,7 @@ fn word(text: &str) -> String {
 }
 
 /// Returns a source file's text without comments and tests.
-fn product(file: &Path) -> String {
+fn production_code(file: &Path) -> String {
     let text = fs::read_to_string(file).expect("a source");
     let text = text.split("#[cfg(test)]\n#[expect").next().and_then(|text| text.split("#[cfg(test)]\nmod").next());
     let lines = text.unwrap_or_default().lines().filter(|line| !line.trim_start().starts_with("//"));

@@ -17,7 +17,7 @@ use std::{fs, path::PathBuf};
 
 /// Cases where we deliberately differ from the suite: file, input, our result and the reason. `README.md` lists them
 /// too.
-const OTHERWISE: &[(&str, &str, bool, &str)] = &[
+const DEVIATIONS: &[(&str, &str, bool, &str)] = &[
     ("gs1_ai_bracketed_to_raw", "inbuf", false, PLACEHOLDER),
     ("gs1_ai_raw_valid", "buf", false, PLACEHOLDER),
     ("gs1_dl_parse", "https://example.com/01/09520123456788?99=XYZ&89=ABC123", false, UNKNOWN_AI),
@@ -403,7 +403,7 @@ impl Outcome {
     }
 }
 
-/// Runs every case of a file. The cases in [`OTHERWISE`] must disagree.
+/// Runs every case of a file. The cases in [`DEVIATIONS`] must disagree.
 fn run(name: &str, check: impl Fn(&Value) -> Outcome) {
     let Some(root) = suites() else { return };
     let path = root.join("gs1").join(format!("{name}.json"));
@@ -417,7 +417,7 @@ fn run(name: &str, check: impl Fn(&Value) -> Outcome) {
         let input =
             ["in", "uri", "raw", "scan", "dataStr"].iter().find_map(|key| case[key].as_str()).unwrap_or_default();
         let listed =
-            OTHERWISE.iter().find(|(file, listed, ours, _)| *file == name && *listed == input && case["ok"] != *ours);
+            DEVIATIONS.iter().find(|(file, listed, ours, _)| *file == name && *listed == input && case["ok"] != *ours);
         if let Some(listed) = listed {
             used.push(listed.1);
         }
@@ -426,7 +426,7 @@ fn run(name: &str, check: impl Fn(&Value) -> Outcome) {
         }
     }
     assert!(wrong.is_empty(), "{} of {} cases:\n{}", wrong.len(), cases.len(), wrong.join("\n"));
-    for (file, input, _, _) in OTHERWISE.iter().filter(|(file, ..)| *file == name) {
+    for (file, input, _, _) in DEVIATIONS.iter().filter(|(file, ..)| *file == name) {
         assert!(used.contains(input), "{file}: `{input}` is listed and not in the suite");
     }
     println!("gs1/{name}: {} cases, {} decided otherwise", cases.len(), used.len());

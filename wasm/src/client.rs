@@ -21,58 +21,58 @@ impl Client {
 
     /// Returns the state to save before showing a result.
     pub fn memory(&mut self) -> Vec<u8> {
-        self.answer(&[], |client, _| flat::memory(client))
+        self.respond(&[], |client, _| flat::memory(client))
     }
 
     /// Returns details of the client's trusted state.
     pub fn info(&mut self) -> Vec<u8> {
-        self.answer(&[], |client, _| flat::info(client))
+        self.respond(&[], |client, _| flat::info(client))
     }
 
     /// Returns the bucket prefix to request from a node without revealing the pack.
     #[wasm_bindgen(js_name = bucketPrefix)]
     pub fn bucket_prefix(&mut self, request: &[u8]) -> Vec<u8> {
-        self.answer(request, |client, request| flat::bucket_prefix(client, request))
+        self.respond(request, |client, request| flat::bucket_prefix(client, request))
     }
 
     /// Applies an update.
     pub fn advance(&mut self, request: &[u8]) -> Vec<u8> {
-        self.answer(request, flat::advance)
+        self.respond(request, flat::advance)
     }
 
     /// Verifies the text of a scan.
     pub fn verify(&mut self, request: &[u8]) -> Vec<u8> {
-        self.answer(request, flat::verify)
+        self.respond(request, flat::verify)
     }
 
     /// Verifies scans that may have several readings.
     pub fn settle(&mut self, request: &[u8]) -> Vec<u8> {
-        self.answer(request, flat::settle)
+        self.respond(request, flat::settle)
     }
 
     /// Verifies one scanned pack against a bucket of its product.
     #[wasm_bindgen(js_name = verifyBucket)]
     pub fn verify_bucket(&mut self, request: &[u8]) -> Vec<u8> {
-        self.answer(request, flat::verify_bucket)
+        self.respond(request, flat::verify_bucket)
     }
 
     /// Verifies the text of a scan against a bundle. Returns the verdict and the bundle's proved parts.
     #[wasm_bindgen(js_name = verifyBundle)]
     pub fn verify_bundle(&mut self, request: &[u8]) -> Vec<u8> {
-        self.answer(request, flat::verify_bundle)
+        self.respond(request, flat::verify_bundle)
     }
 
     /// Verifies several scans against one proof.
     #[wasm_bindgen(js_name = verifyMany)]
     pub fn verify_many(&mut self, request: &[u8]) -> Vec<u8> {
-        self.answer(request, flat::verify_many)
+        self.respond(request, flat::verify_many)
     }
 }
 
 impl Client {
-    fn answer(&mut self, request: &[u8], work: fn(&mut plain::Client, &[u8]) -> Vec<u8>) -> Vec<u8> {
+    fn respond(&mut self, request: &[u8], handler: fn(&mut plain::Client, &[u8]) -> Vec<u8>) -> Vec<u8> {
         match &mut self.0 {
-            Ok(client) => work(client, request),
+            Ok(client) => handler(client, request),
             Err(problem) => flat::problem(problem),
         }
     }

@@ -9,31 +9,37 @@ use serde::Serialize;
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 
 /// A result whose error is thrown in JavaScript.
-type Answer<T> = Result<T, Object>;
+type JsResult<T> = Result<T, Object>;
 
 #[wasm_bindgen]
 impl Client {
     /// Checks, using a bundle for one member, that the seller at a domain may dispense to patients.
     #[wasm_bindgen(js_name = verifySeller)]
-    pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now_ms: u64, policy: &Object) -> Answer<Object> {
-        self.told(|client| object(&client.verify_seller(domain, bundle, now_ms, &read(policy)?)?))
+    pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now_ms: u64, policy: &Object) -> JsResult<Object> {
+        self.with_client(|client| object(&client.verify_seller(domain, bundle, now_ms, &read(policy)?)?))
     }
 
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
     #[wasm_bindgen(js_name = verifyNotice)]
-    pub fn verify_notice(&mut self, product: &str, lot: Option<String>, notice: &[u8], now_ms: u64) -> Answer<Object> {
-        self.told(|client| object(&client.verify_notice(product, lot.as_deref(), notice, now_ms)?))
+    pub fn verify_notice(
+        &mut self,
+        product: &str,
+        lot: Option<String>,
+        notice: &[u8],
+        now_ms: u64,
+    ) -> JsResult<Object> {
+        self.with_client(|client| object(&client.verify_notice(product, lot.as_deref(), notice, now_ms)?))
     }
 
     /// Checks whether disclosed fields match the record on the ledger, if it exists.
     #[wasm_bindgen(js_name = verifyRecord)]
-    pub fn verify_record(&mut self, disclosure: &[u8], proof: &[u8], now_ms: u64) -> Answer<Option<bool>> {
-        self.told(|client| client.verify_record(disclosure, proof, now_ms))
+    pub fn verify_record(&mut self, disclosure: &[u8], proof: &[u8], now_ms: u64) -> JsResult<Option<bool>> {
+        self.with_client(|client| client.verify_record(disclosure, proof, now_ms))
     }
 }
 
 impl Client {
-    fn told<T>(&mut self, work: impl FnOnce(&mut plain::Client) -> Result<T, Problem>) -> Answer<T> {
+    fn with_client<T>(&mut self, work: impl FnOnce(&mut plain::Client) -> Result<T, Problem>) -> JsResult<T> {
         let answer = match &mut self.0 {
             Ok(client) => work(client),
             Err(problem) => Err(problem.clone()),

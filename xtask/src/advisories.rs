@@ -1,10 +1,10 @@
 //! The `advisories` stage: checks the dependencies against RustSec's vulnerability database.
 
-use crate::stage::{Outcome, Run};
+use crate::stage::{Outcome, TestRun};
 use crate::{Result, command};
 
 /// Fetches the database and checks against it. Skips the check where the database cannot be reached.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     if command::run(command::cargo().args(["deny", "fetch", "db"]).env("GIT_TERMINAL_PROMPT", "0")).is_err() {
         return Ok(Outcome::Skipped("cargo-deny could not fetch RustSec's advisory database".into()));
     }

@@ -5,8 +5,8 @@
 //! console in Chromium), `photographs` (the scanners), `node`, `network` (four validators), or `growth` and `join`
 //! (nodes with PostgreSQL and object storage).
 
-use crate::stage::{Outcome, Run};
-use crate::{Result, all_passed, app, bindings, command, machine, npm, place, setup, size, web};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, all_passed, app, bindings, command, machine, npm, paths, setup, size, web};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -39,7 +39,7 @@ fn programs() -> Result {
     let fixture = fixture()?;
     let wasm = size::build()?;
     machine::print();
-    let script = place::node_tests().join("bench.mjs");
+    let script = paths::node_tests().join("bench.mjs");
     command::run(command::program("node").arg(script).arg(wasm).arg(fixture))?;
     web::sizes(&web::build()?)
 }
@@ -49,7 +49,7 @@ fn browser() -> Result {
     setup::provide(npm::BENCH_NEEDS)?;
     let (package, fixture) = (npm::build()?, fixture()?);
     machine::print();
-    let script = place::node_tests().join("bench_browser.mjs");
+    let script = paths::node_tests().join("bench_browser.mjs");
     command::run(command::program("node").arg(script).arg(package).arg(fixture))
 }
 
@@ -68,7 +68,7 @@ fn node(name: &str, flags: &[&str]) -> Result {
 }
 
 /// Smoke-tests the node benchmark with small counts and no limits.
-pub(crate) fn node_stage(_: &mut Run) -> Result<Outcome> {
+pub(crate) fn node_stage(_: &mut TestRun) -> Result<Outcome> {
     command::run(short_node().args(["--", "--short"]))?;
     Ok(Outcome::Passed)
 }
@@ -86,7 +86,7 @@ fn engines(flags: &[&str]) -> Result {
     machine::print();
     let mut cargo = command::cargo();
     cargo.args(["run", "--release", "--manifest-path", "node-full/benches-compare/Cargo.toml", "--"]);
-    command::run(cargo.args(flags).env("CARGO_TARGET_DIR", place::target().join("engines")))
+    command::run(cargo.args(flags).env("CARGO_TARGET_DIR", paths::target().join("engines")))
 }
 
 fn languages() -> Result {
@@ -98,7 +98,7 @@ fn languages() -> Result {
 
 /// Generates the benchmark fixture: two packs of a large product, with seven signatures.
 fn fixture() -> Result<PathBuf> {
-    let folder = place::target().join("bench");
+    let folder = paths::target().join("bench");
     let mut fixture = command::cargo();
     fixture.args(["run", "--release", "--package", "medproof-tests", "--bin", "bench_fixture", "--"]);
     command::run(fixture.arg(&folder))?;

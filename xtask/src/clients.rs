@@ -2,8 +2,8 @@
 
 use crate::demonstration::DemoNode;
 use crate::setup::{self, Part};
-use crate::stage::{Outcome, Run};
-use crate::{Result, bindings, command, made, maven, place, programs};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, bindings, build_cache, command, maven, paths, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -11,19 +11,19 @@ use std::process::Command;
 pub(crate) const NEEDS: &[&Part] = &[&setup::PYTHON_PACKAGING, &setup::JVM];
 
 /// Uses HAPI FHIR and fhirpy to create, find and update a patient, record a dispensing, and find it by lot.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     let node = DemoNode::start()?;
     let token = token(&node)?;
     let mut python = setup::package_python();
-    python.arg(place::root().join("tests/clients/fhir/hospital_system.py"));
-    works(run, "FHIR with fhirpy", python.arg(&node.address).arg(&token))?;
+    python.arg(paths::root().join("tests/clients/fhir/hospital_system.py"));
+    check_client(run, "FHIR with fhirpy", python.arg(&node.address).arg(&token))?;
     if let Some(mut java) = java()? {
-        works(run, "FHIR with HAPI", java.arg(&node.address).arg(&token))?;
+        check_client(run, "FHIR with HAPI", java.arg(&node.address).arg(&token))?;
     }
     Ok(Outcome::Passed)
 }
 
-fn works(run: &mut Run, name: &str, client: &mut Command) -> Result {
+fn check_client(run: &mut TestRun, name: &str, client: &mut Command) -> Result {
     let steps = run.count(client, name, |line| line == "ok")?;
     if steps == STEPS { Ok(()) } else { Err(format!("{name}: {steps} of {STEPS} steps").into()) }
 }
@@ -40,12 +40,12 @@ fn token(node: &DemoNode) -> Result<String> {
         "--purpose",
         "TREAT",
     ]);
-    Ok(command::answer(&mut medproof)?.trim().to_owned())
+    Ok(command::stdout(&mut medproof)?.trim().to_owned())
 }
 
 /// Builds the Java client and returns its command, or `None` if Maven's registry is unreachable.
 fn java() -> Result<Option<Command>> {
-    if !bindings::kotlin::maven_answers() {
+    if !bindings::kotlin::is_maven_available() {
         println!("Maven's registry does not answer: HAPI FHIR is not tried");
         return Ok(None);
     }
@@ -57,15 +57,15 @@ fn java() -> Result<Option<Command>> {
 
 /// Compiles the Java client, once per run.
 pub(crate) fn build() -> Result {
-    made::once_a_run("the FHIR client", || {
-        bindings::renew(&project())?;
-        place::copy(&place::root().join("tests/clients/fhir"), &project())?;
+    build_cache::once_per_run("the FHIR client", || {
+        bindings::recreate_dir(&project())?;
+        paths::copy(&paths::root().join("tests/clients/fhir"), &project())?;
         command::run(maven::project(&project()).args(["--quiet", "process-classes"]))
     })
 }
 
 fn project() -> PathBuf {
-    place::target().join("clients/fhir")
+    paths::target().join("clients/fhir")
 }
 
 const STEPS: usize = 5;

@@ -1,6 +1,6 @@
 //! Child processes. They run in the checkout's root, with the installed tools first on `PATH`.
 
-use crate::{Result, place};
+use crate::{Result, paths};
 use std::cell::Cell;
 use std::env;
 use std::ffi::OsString;
@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 /// Creates a command for a program on `PATH`. Standard input is closed, so that nothing can wait for a prompt.
 pub(crate) fn program(name: &str) -> Command {
     let mut command = Command::new(name);
-    command.current_dir(place::root()).stdin(Stdio::null()).env("PATH", path());
+    command.current_dir(paths::root()).stdin(Stdio::null()).env("PATH", path());
     command
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn run(command: &mut Command) -> Result {
 }
 
 /// Silences [`run`] on the current thread.
-pub(crate) fn keep_quiet() {
+pub(crate) fn silence() {
     IS_QUIET.set(true);
 }
 
@@ -57,27 +57,27 @@ thread_local! {
 }
 
 /// Works like [`run`], and also passes each line of standard output to `on_line`.
-pub(crate) fn run_reading(command: &mut Command, take: impl FnMut(&str)) -> Result {
+pub(crate) fn run_reading(command: &mut Command, on_line: impl FnMut(&str)) -> Result {
     show(command);
     let mut child = command.stdout(Stdio::piped()).spawn().map_err(|cause| not_started(command, &cause))?;
-    pass_on(child.stdout.take(), take)?;
+    forward_lines(child.stdout.take(), on_line)?;
     let status = child.wait()?;
     check(command, status)
 }
 
-fn pass_on(pipe: Option<impl Read>, mut take: impl FnMut(&str)) -> Result {
+fn forward_lines(pipe: Option<impl Read>, mut on_line: impl FnMut(&str)) -> Result {
     let Some(pipe) = pipe else { return Ok(()) };
     for line in BufReader::new(pipe).split(b'\n') {
         let line = line?;
         let line = String::from_utf8_lossy(&line);
         println!("{line}");
-        take(&line);
+        on_line(&line);
     }
     Ok(())
 }
 
 /// Runs the command and returns its standard output. Fails if the command fails.
-pub(crate) fn answer(command: &mut Command) -> Result<String> {
+pub(crate) fn stdout(command: &mut Command) -> Result<String> {
     let output = command.output().map_err(|cause| not_started(command, &cause))?;
     if !output.status.success() {
         std::io::stderr().write_all(&output.stderr)?;
@@ -94,13 +94,13 @@ pub(crate) fn succeeds(command: &mut Command) -> bool {
 
 /// Returns true if this process runs as root and can install Debian packages.
 pub(crate) fn is_root() -> bool {
-    answer(program("id").arg("-u")).is_ok_and(|id| id.trim() == "0")
+    stdout(program("id").arg("-u")).is_ok_and(|id| id.trim() == "0")
 }
 
 fn path() -> OsString {
     let old = env::var_os("PATH").unwrap_or_default();
-    let kept = place::tools().join("bin");
-    env::join_paths(std::iter::once(kept).chain(env::split_paths(&old))).unwrap_or(old)
+    let tools_bin = paths::tools().join("bin");
+    env::join_paths(std::iter::once(tools_bin).chain(env::split_paths(&old))).unwrap_or(old)
 }
 
 fn show(command: &Command) {

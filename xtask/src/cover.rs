@@ -1,19 +1,19 @@
 //! `cargo xtask cover`: measures core's line coverage by its own tests and those in `tests/`, and enforces a minimum.
 
-use crate::{Result, command, place, refuse, setup, table};
+use crate::{Result, command, expect_no_arguments, paths, setup, table};
 use std::fs;
 use std::path::Path;
 
 /// The minimum line coverage of core.
-const BOUND_PERCENT: f64 = 95.0;
+const MIN_PERCENT: f64 = 95.0;
 
 /// The packages whose tests count. The rest of the workspace also covers core, but takes ten times as long to build.
 const PACKAGES: &[&str] = &["--package", "medproof-core", "--package", "medproof-tests"];
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    refuse(arguments)?;
+    expect_no_arguments(arguments)?;
     setup::provide(&[&setup::LLVM_TOOLS, &setup::CARGO_LLVM_COV])?;
-    let report = place::target().join("coverage.lcov");
+    let report = paths::target().join("coverage.lcov");
     let mut cargo = command::cargo();
     cargo.args(["llvm-cov", "--all-features", "--lcov", "--output-path"]);
     command::run(cargo.arg(&report).args(PACKAGES))?;
@@ -22,7 +22,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 /// The numbers of executable and executed lines in one file.
-struct File {
+struct FileCoverage {
     name: String,
     lines: usize,
     run: usize,
@@ -30,8 +30,8 @@ struct File {
 
 /// Parses an lcov report, where `SF:` starts a file and `DA:line,times` is one line. Unit tests at the end of a file
 /// are excluded.
-fn core_files(lcov: &str) -> Result<Vec<File>> {
-    let source = place::root().join("core/src");
+fn core_files(lcov: &str) -> Result<Vec<FileCoverage>> {
+    let source = paths::root().join("core/src");
     let mut files = Vec::new();
     for record in lcov.split("end_of_record") {
         let Some(path) = record.lines().find_map(|line| line.strip_prefix("SF:")) else {
@@ -47,7 +47,7 @@ fn core_files(lcov: &str) -> Result<Vec<File>> {
             .map(|(_, times)| !times.starts_with('0'))
             .collect();
         let run = counted.iter().filter(|&&run| run).count();
-        files.push(File { name: name.display().to_string(), lines: counted.len(), run });
+        files.push(FileCoverage { name: name.display().to_string(), lines: counted.len(), run });
     }
     Ok(files)
 }
@@ -56,8 +56,8 @@ fn lines_before_tests(source: &str) -> usize {
     source.lines().take_while(|line| line.trim() != "#[cfg(test)]").count()
 }
 
-fn check(files: &[File]) -> Result {
-    let together = File {
+fn check(files: &[FileCoverage]) -> Result {
+    let together = FileCoverage {
         name: "together".into(),
         lines: files.iter().map(|file| file.lines).sum(),
         run: files.iter().map(|file| file.run).sum(),
@@ -65,18 +65,18 @@ fn check(files: &[File]) -> Result {
     let rows: Vec<_> = files.iter().chain([&together]).map(row).collect();
     table::print("Lines of core that tests run", &["file", "lines", "not run", "percent"], &rows);
     let percent = percent(&together);
-    if percent < BOUND_PERCENT {
-        return Err(format!("{percent:.1} % of core's lines are less than the bound of {BOUND_PERCENT} %").into());
+    if percent < MIN_PERCENT {
+        return Err(format!("{percent:.1} % of core's lines are less than the bound of {MIN_PERCENT} %").into());
     }
     Ok(())
 }
 
-fn row(file: &File) -> Vec<String> {
+fn row(file: &FileCoverage) -> Vec<String> {
     let missed = file.lines - file.run;
     vec![file.name.clone(), file.lines.to_string(), missed.to_string(), format!("{:.1}", percent(file))]
 }
 
 #[expect(clippy::cast_precision_loss, reason = "line numbers are far below 2^52")]
-fn percent(file: &File) -> f64 {
+fn percent(file: &FileCoverage) -> f64 {
     if file.lines == 0 { 100.0 } else { 100.0 * file.run as f64 / file.lines as f64 }
 }

@@ -1,22 +1,22 @@
 //! `cargo xtask demo` runs a node with a year of regional data and the pages. `cargo xtask story` demonstrates the
 //! light client alone.
 
-use crate::side_by_side::in_spare_time;
+use crate::parallel::with_background;
 use crate::steps::Steps;
-use crate::{Result, app, command, place, programs, refuse, setup, web};
+use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, web};
 
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let mut steps = Steps::new(&["tools", "the node and the pages", "the demonstration"]);
     // Set-up waits for the network while the glue uses the CPU. Build the glue first, because cargo builds one thing at
     // a time.
-    steps.next(|| in_spare_time(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
+    steps.next(|| with_background(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
     // The node's last crates use only one core for a minute, so build the pages on the other.
-    let (node, pages) = steps.next(|| in_spare_time(|| programs::build(programs::NODE), web::build))?;
+    let (node, pages) = steps.next(|| with_background(|| programs::build(programs::NODE), web::build))?;
     steps.last("the demonstration: its year is made once, in a quarter of a minute, then the address is shown");
     let mut program = command::program(&node.display().to_string());
-    program.arg("--data").arg(place::target().join("demo")).arg("demo").arg("--web-dir").arg(pages);
-    let app = app::made();
+    program.arg("--data").arg(paths::target().join("demo")).arg("demo").arg("--web-dir").arg(pages);
+    let app = app::apk_path();
     if app.exists() {
         program.arg("--android-app").arg(app);
     }
@@ -31,6 +31,6 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 
 /// Runs the light client's terminal demo.
 pub(crate) fn story(arguments: &[&str]) -> Result {
-    refuse(arguments)?;
+    expect_no_arguments(arguments)?;
     command::run(&mut command::program(&programs::build("story")?.display().to_string()))
 }

@@ -1,7 +1,7 @@
 //! A small demo node for tests and samples. It runs the real binary on a year of regional data that is generated once
 //! per run.
 
-use crate::{Result, bindings, command, place, programs};
+use crate::{Result, bindings, command, paths, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
@@ -23,7 +23,7 @@ pub(crate) fn data() -> Result<&'static Path> {
     if let Some(data) = DATA.get() {
         return Ok(data);
     }
-    let data = place::target().join("demonstration");
+    let data = paths::target().join("demonstration");
     if data.exists() {
         fs::remove_dir_all(&data)?;
     }
@@ -34,14 +34,14 @@ pub(crate) fn data() -> Result<&'static Path> {
 impl DemoNode {
     /// Starts a node on a copy of the demo data and waits until it is listening.
     pub(crate) fn start() -> Result<Self> {
-        Self::start_program(&programs::build(programs::NODE)?, &place::target().join("samples/node"), Stdio::null())
+        Self::start_program(&programs::build(programs::NODE)?, &paths::target().join("samples/node"), Stdio::null())
     }
 
     /// Starts the node binary `program` on a copy of the demo data in `copy`, with its standard output sent to
     /// `output`.
     pub(crate) fn start_program(program: &Path, copy: &Path, output: Stdio) -> Result<Self> {
-        bindings::renew(copy)?;
-        place::copy(data()?, copy)?;
+        bindings::recreate_dir(copy)?;
+        paths::copy(data()?, copy)?;
         // A validator refuses to sign from a copied directory unless this marker is removed.
         fs::remove_file(copy.join("signing/place"))?;
         let node = Self::run(program, copy.to_path_buf(), output)?;
@@ -55,14 +55,14 @@ impl DemoNode {
         program.args(["--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0"]);
         let process = program.env("MEDPROOF_LOG", "error").env("LANG", "C").stdout(output).spawn()?;
         let mut node = Self { process, data, address: String::new() };
-        node.address = node.served()?;
+        node.address = node.wait_for_address()?;
         Ok(node)
     }
 
     /// Waits for `run.json` and returns the address in it.
-    fn served(&mut self) -> Result<String> {
+    fn wait_for_address(&mut self) -> Result<String> {
         let begin = Instant::now();
-        while begin.elapsed() < LONGEST {
+        while begin.elapsed() < START_TIMEOUT {
             if let Some(status) = self.process.try_wait()? {
                 return Err(format!("the demonstration node ended: {status}").into());
             }
@@ -71,7 +71,7 @@ impl DemoNode {
             }
             sleep(Duration::from_millis(50));
         }
-        Err(format!("the demonstration node did not answer within {} s", LONGEST.as_secs()).into())
+        Err(format!("the demonstration node did not answer within {} s", START_TIMEOUT.as_secs()).into())
     }
 
     /// Returns the node's data directory.
@@ -80,7 +80,7 @@ impl DemoNode {
     }
 
     /// Returns the path of `demo.json`, which describes the demo and holds its staff tokens.
-    pub(crate) fn stated(&self) -> PathBuf {
+    pub(crate) fn demo_json(&self) -> PathBuf {
         self.data.join("demo.json")
     }
 
@@ -105,7 +105,7 @@ fn address(run: &str) -> Option<&str> {
     run.split_once("\"api\":\"")?.1.split_once('"').map(|(address, _)| address)
 }
 
-const LONGEST: Duration = Duration::from_secs(300);
+const START_TIMEOUT: Duration = Duration::from_secs(300);
 
 #[cfg(test)]
 mod tests {

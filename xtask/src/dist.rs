@@ -1,8 +1,8 @@
 //! `cargo xtask dist`: builds the node as one static binary with embedded pages, and checks its size and memory limits.
 
-use crate::bindings::renew;
+use crate::bindings::recreate_dir;
 use crate::setup::{self, Part};
-use crate::{Result, bill, command, machine, place, refuse, reproduce, table, web};
+use crate::{Result, command, expect_no_arguments, machine, paths, reproduce, sbom, table, web};
 use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -29,25 +29,25 @@ const BUILDS: [Build; 2] = [
 ];
 
 /// A measured value and its limit.
-struct Figure {
-    what: &'static str,
+struct Measurement {
+    label: &'static str,
     value: u64,
-    most: Option<u64>,
+    limit: Option<u64>,
 }
 
 /// The time to wait before a node counts as idle.
-const SETTLED: Duration = Duration::from_secs(10);
+const IDLE_DELAY: Duration = Duration::from_secs(10);
 
 /// The maximum time until a node listens. Generating the demo's year takes a minute.
-const PATIENCE: Duration = Duration::from_secs(600);
+const START_TIMEOUT: Duration = Duration::from_secs(600);
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    refuse(arguments)?;
+    expect_no_arguments(arguments)?;
     let needs: Vec<&Part> = web::NEEDS.iter().copied().chain([&setup::MUSL, &setup::CARGO_CYCLONEDX]).collect();
     setup::provide(&needs)?;
     let pages = web::build()?;
     machine::print();
-    bill::write(&place::target().join("dist/bills"))?;
+    sbom::write(&paths::target().join("dist/bills"))?;
     let (mut rows, mut is_over) = (Vec::new(), false);
     for build in BUILDS {
         if !build.has_compiler() {
@@ -55,9 +55,9 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
             continue;
         }
         let program = build.program(&pages)?;
-        for figure in build.figures(&program, &pages)? {
-            is_over |= figure.most.is_some_and(|most| figure.value > most);
-            rows.push(figure.row(build.target));
+        for measurement in build.measure(&program, &pages)? {
+            is_over |= measurement.limit.is_some_and(|limit| measurement.value > limit);
+            rows.push(measurement.row(build.target));
         }
         println!("  {} is in {}", build.target, program.display());
     }
@@ -74,16 +74,16 @@ impl Build {
         let name = self.target.replace('-', "_");
         let mut cargo = command::cargo();
         cargo.args(["build", "--package", "medproof-node", "--bin", "medproof"]);
-        cargo.args(["--release", "--target", self.target]).args(reproduce::without_home(self.target)?);
+        cargo.args(["--release", "--target", self.target]).args(reproduce::path_remapping(self.target)?);
         // Merge identical functions.
         cargo.arg("--config").arg(format!("target.{}.rustflags=['-Clink-arg=--icf=all']", self.target));
-        cargo.arg("--config").arg(place::root().join("node-full/dist.toml"));
+        cargo.arg("--config").arg(paths::root().join("node-full/dist.toml"));
         cargo.env("MEDPROOF_WEB", pages);
         cargo.env(format!("CC_{name}"), self.compiler);
         // Rust ships musl's libraries and this linker. Only the C compiler comes from the host.
         cargo.env(format!("CARGO_TARGET_{}_LINKER", name.to_uppercase()), "rust-lld");
         command::run(&mut cargo)?;
-        Ok(place::target().join(self.target).join("release/medproof"))
+        Ok(paths::target().join(self.target).join("release/medproof"))
     }
 
     /// Returns true if a C compiler and headers for the target are installed.
@@ -93,25 +93,33 @@ impl Build {
     }
 
     /// Returns true if the binary can run on this machine.
-    fn is_own(&self) -> bool {
+    fn is_native(&self) -> bool {
         self.target.starts_with(std::env::consts::ARCH)
     }
 
-    fn figures(&self, program: &Path, pages: &Path) -> Result<Vec<Figure>> {
-        let headers = command::answer(command::program("readelf").arg("--program-headers").arg(program))?;
+    fn measure(&self, program: &Path, pages: &Path) -> Result<Vec<Measurement>> {
+        let headers = command::stdout(command::program("readelf").arg("--program-headers").arg(program))?;
         if headers.contains("INTERP") {
             return Err(format!("{} is not static", program.display()).into());
         }
-        let mut figures = vec![
-            Figure { what: "bytes, static and stripped", value: fs::metadata(program)?.len(), most: Some(45_000_000) },
-            Figure { what: "crates", value: self.crates()?, most: None },
+        let mut measurements = vec![
+            Measurement {
+                label: "bytes, static and stripped",
+                value: fs::metadata(program)?.len(),
+                limit: Some(45_000_000),
+            },
+            Measurement { label: "crates", value: self.crates()?, limit: None },
         ];
-        if self.is_own() {
+        if self.is_native() {
             let (idle, demo) = (idle_kib(program, pages)?, demo_kib(program)?);
-            figures.push(Figure { what: "KiB of memory, idle", value: idle, most: Some(100 * 1024) });
-            figures.push(Figure { what: "KiB of memory, demonstration", value: demo, most: Some(256 * 1024) });
+            measurements.push(Measurement { label: "KiB of memory, idle", value: idle, limit: Some(100 * 1024) });
+            measurements.push(Measurement {
+                label: "KiB of memory, demonstration",
+                value: demo,
+                limit: Some(256 * 1024),
+            });
         }
-        Ok(figures)
+        Ok(measurements)
     }
 
     /// Counts the crates in the binary.
@@ -128,7 +136,7 @@ impl Build {
             "--target",
             self.target,
         ]);
-        let tree = command::answer(&mut tree)?;
+        let tree = command::stdout(&mut tree)?;
         // cargo marks repeated crates with `(*)`.
         let names: std::collections::BTreeSet<&str> =
             tree.lines().map(|line| line.trim_end_matches(" (*)")).filter(|line| !line.is_empty()).collect();
@@ -136,10 +144,10 @@ impl Build {
     }
 }
 
-impl Figure {
+impl Measurement {
     fn row(&self, target: &str) -> Vec<String> {
-        let most = self.most.map(|most| most.to_string()).unwrap_or_default();
-        vec![target.into(), self.what.into(), self.value.to_string(), most]
+        let limit = self.limit.map(|limit| limit.to_string()).unwrap_or_default();
+        vec![target.into(), self.label.into(), self.value.to_string(), limit]
     }
 }
 
@@ -150,12 +158,12 @@ fn idle_kib(program: &Path, pages: &Path) -> Result<u64> {
     let config = data.join("config.toml");
     let text = fs::read_to_string(&config)?;
     fs::write(&config, text.replace("127.0.0.1:7410", "127.0.0.1:0").replace("127.0.0.1:7411", "127.0.0.1:0"))?;
-    let running = Running::start(medproof(program, &data).arg("run"), &data)?;
+    let running = RunningNode::start(medproof(program, &data).arg("run"), &data)?;
     let shown = page(&data)?;
     if !shown.ends_with(&fs::read(pages.join("index.html"))?) {
         return Err("the node does not show the page that was built in".into());
     }
-    thread::sleep(SETTLED);
+    thread::sleep(IDLE_DELAY);
     running.status_kib("VmRSS:")
 }
 
@@ -163,14 +171,15 @@ fn idle_kib(program: &Path, pages: &Path) -> Result<u64> {
 fn demo_kib(program: &Path) -> Result<u64> {
     let data = data_folder("demo")?;
     let mut demo = medproof(program, &data);
-    let running = Running::start(demo.args(["demo", "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0"]), &data)?;
+    let running =
+        RunningNode::start(demo.args(["demo", "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0"]), &data)?;
     running.status_kib("VmHWM:")
 }
 
 /// Returns the path for a new data directory inside an emptied parent directory.
 fn data_folder(name: &str) -> Result<PathBuf> {
-    let folder = place::target().join("dist").join(name);
-    renew(&folder)?;
+    let folder = paths::target().join("dist").join(name);
+    recreate_dir(&folder)?;
     Ok(folder.join("data"))
 }
 
@@ -178,10 +187,10 @@ fn data_folder(name: &str) -> Result<PathBuf> {
 fn page(data: &Path) -> Result<Vec<u8>> {
     let run = fs::read_to_string(data.join("run.json"))?;
     let address = run.split('"').find_map(|word| word.strip_prefix("http://")).ok_or("run.json names no address")?;
-    let (mut stream, mut answer) = (TcpStream::connect(address)?, Vec::new());
+    let (mut stream, mut response) = (TcpStream::connect(address)?, Vec::new());
     stream.write_all(format!("GET / HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n").as_bytes())?;
-    stream.read_to_end(&mut answer)?;
-    Ok(answer)
+    stream.read_to_end(&mut response)?;
+    Ok(response)
 }
 
 fn medproof(program: &Path, data: &Path) -> Command {
@@ -191,9 +200,9 @@ fn medproof(program: &Path, data: &Path) -> Command {
 }
 
 /// A running node process. It is killed on drop.
-struct Running(Child);
+struct RunningNode(Child);
 
-impl Running {
+impl RunningNode {
     /// Starts a node and waits for `run.json`, which it writes once it is listening.
     fn start(node: &mut Command, data: &Path) -> Result<Self> {
         let mut running = Self(node.stdout(Stdio::null()).spawn()?);
@@ -202,7 +211,7 @@ impl Running {
             if let Some(status) = running.0.try_wait()? {
                 return Err(format!("the node ended: {status}").into());
             }
-            if begin.elapsed() > PATIENCE {
+            if begin.elapsed() > START_TIMEOUT {
                 return Err("the node does not listen".into());
             }
             thread::sleep(Duration::from_millis(50));
@@ -217,7 +226,7 @@ impl Running {
     }
 }
 
-impl Drop for Running {
+impl Drop for RunningNode {
     fn drop(&mut self) {
         // The process may have exited already.
         let _ = self.0.kill();

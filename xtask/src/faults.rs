@@ -2,7 +2,7 @@
 //!
 //! The node's tests inject the same faults a few times in every `cargo xtask test`.
 
-use crate::{Result, command, machine, place, programs, setup, table};
+use crate::{Result, command, machine, paths, programs, setup, table};
 use std::{ffi::OsString, path::PathBuf, time::Instant};
 
 /// The number of times each fault is injected.
@@ -13,14 +13,14 @@ struct Counts {
 }
 
 /// The test filter for each kind of fault, and the variable that sets its count.
-const HARMS: [(&str, &str); 3] = [
+const FAULTS: [(&str, &str); 3] = [
     ("killed::", "MEDPROOF_NODE_KILLS"),
     ("dispensing_kills::", "MEDPROOF_NODE_KILLS"),
     ("flipped::", "MEDPROOF_NODE_FLIPS"),
 ];
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    let harms: Vec<(&str, &str, OsString)> = match arguments {
+    let faults: Vec<(&str, &str, OsString)> = match arguments {
         ["network"] => vec![("network_faults::no_event", TIMED, "1".into())],
         ["upgrade"] => vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", released()?.into())],
         ["servers"] => {
@@ -30,13 +30,13 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["simulation"] => vec![(SIMULATION, "MEDPROOF_SEEDS", "0..1000".into())],
         _ => {
             let Counts { kills, flips } = Counts::read(arguments)?;
-            let harms = HARMS.into_iter().zip([kills, kills, flips]).filter(|(_, count)| *count > 0);
-            harms.map(|((test, variable), count)| (test, variable, count.to_string().into())).collect()
+            let faults = FAULTS.into_iter().zip([kills, kills, flips]).filter(|(_, count)| *count > 0);
+            faults.map(|((test, variable), count)| (test, variable, count.to_string().into())).collect()
         }
     };
     machine::print();
     let mut rows = Vec::new();
-    for (test, variable, value) in harms {
+    for (test, variable, value) in faults {
         let (started, mut cargo) =
             (Instant::now(), programs::tests(if test == SIMULATION { &["--lib"] } else { &["--test", "all"] }, test));
         command::run_reading(cargo.env(TIMED, "1").env(variable, value), |line| rows.extend(row(line)))?;
@@ -48,7 +48,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 
 /// Builds the released binary from the repository's history.
 fn released() -> Result<PathBuf> {
-    let (sources, archive) = (place::target().join("released"), place::target().join("released.tar"));
+    let (sources, archive) = (paths::target().join("released"), paths::target().join("released.tar"));
     std::fs::create_dir_all(&sources)?;
     command::run(command::program("git").args(["archive", RELEASED, "--output"]).arg(&archive))?;
     command::run(command::program("tar").arg("-xf").arg(&archive).current_dir(&sources))?;

@@ -1,12 +1,12 @@
 //! Checks that tests and binaries share their compiled dependencies. If only a dev-dependency enables a feature, cargo
 //! compiles that crate and all its dependents twice, which adds minutes to every clean build.
 
-use crate::stage::{Outcome, Run};
+use crate::stage::{Outcome, TestRun};
 use crate::{Result, command};
 use std::collections::BTreeSet;
 
 /// Fails if any crates have different features in tests than in binaries, and lists them.
-pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
     let (programs, tests) = (crates("normal,build")?, crates("normal,build,dev")?);
     let twice = compiled_twice(&programs, &tests);
     if twice.is_empty() {
@@ -20,8 +20,8 @@ pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
 /// Returns one line per crate with its version and features.
 fn crates(edges: &str) -> Result<BTreeSet<String>> {
     let tree = ["tree", "--workspace", "--all-features", "--prefix", "none", "--format", "{p} [{f}]", "--edges", edges];
-    let answer = command::answer(command::cargo().args(tree))?;
-    Ok(answer.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect())
+    let output = command::stdout(command::cargo().args(tree))?;
+    Ok(output.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect())
 }
 
 fn compiled_twice<'a>(programs: &'a BTreeSet<String>, tests: &'a BTreeSet<String>) -> Vec<&'a str> {

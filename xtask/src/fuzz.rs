@@ -1,15 +1,15 @@
 //! `cargo xtask fuzz`: runs every fuzz target for a fixed time, with memory and time limits.
 
-use crate::side_by_side::side_by_side;
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, made, place, setup, table};
+use crate::parallel::map_parallel;
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, build_cache, command, paths, setup, table};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
 /// The libFuzzer limits: memory in MB, seconds per input, and bytes per input.
-const BOUNDS: &[&str] = &["-rss_limit_mb=256", "-timeout=1", "-max_len=1048576"];
+const LIMITS: &[&str] = &["-rss_limit_mb=256", "-timeout=1", "-max_len=1048576"];
 
 const SECONDS: u32 = 60;
 
@@ -24,7 +24,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         targets => (SECONDS, targets),
     };
     setup::provide(&[&setup::NIGHTLY, &setup::CARGO_FUZZ])?;
-    let all = targets_there()?;
+    let all = list_targets()?;
     if let Some(unknown) = targets.iter().find(|target| !all.iter().any(|known| known == *target)) {
         return Err(format!("there is no fuzz target `{unknown}`; there are {}", all.join(", ")).into());
     }
@@ -33,12 +33,12 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 /// Runs each target briefly to detect broken ones. Skipped if there is no nightly compiler.
-pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
     if !(setup::NIGHTLY.present)() {
         return Ok(Outcome::Skipped("no nightly compiler; `cargo xtask setup nightly` installs it".into()));
     }
     build()?;
-    let targets = targets_there()?;
+    let targets = list_targets()?;
     fuzz(&targets.iter().map(String::as_str).collect::<Vec<_>>(), SECONDS_IN_TEST)?;
     Ok(Outcome::Passed)
 }
@@ -48,7 +48,7 @@ pub(crate) fn build() -> Result {
     if !(setup::NIGHTLY.present)() {
         return Ok(());
     }
-    made::once_a_run("the fuzz targets", || {
+    build_cache::once_per_run("the fuzz targets", || {
         setup::provide(&[&setup::CARGO_FUZZ])?;
         command::run(&mut cargo_fuzz("build"))
     })
@@ -57,8 +57,8 @@ pub(crate) fn build() -> Result {
 /// Runs `targets`, one per core at a time. A crash in one does not stop the others.
 fn fuzz(targets: &[&str], seconds: u32) -> Result {
     println!("fuzzing {} targets for {seconds} s each", targets.len());
-    let programs = built(targets)?;
-    let results = side_by_side(targets, |target| fuzz_one(&programs.join(target), target, seconds))?;
+    let programs = build_targets(targets)?;
+    let results = map_parallel(targets, |target| fuzz_one(&programs.join(target), target, seconds))?;
     let rows: Vec<_> = results.iter().map(|(target, report)| report.row(target)).collect();
     table::print("Fuzzing", &["target", "runs", "seconds", "slowest s", "peak MB", "crashes"], &rows);
     let crashes = results.iter().filter(|(_, report)| report.crashed).count();
@@ -106,43 +106,43 @@ impl Report {
 
 /// Fuzzes one target. Its output is shown only if it finds something.
 fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<Report> {
-    let [corpus, artifacts] = [place::corpus(target), artifacts().join(target)];
+    let [corpus, artifacts] = [paths::corpus(target), artifacts().join(target)];
     fs::create_dir_all(&corpus)?;
     fs::create_dir_all(&artifacts)?;
     let mut fuzzer = command::program(&program.display().to_string());
-    fuzzer.args(BOUNDS).args(["-print_final_stats=1", &format!("-max_total_time={seconds}")]);
+    fuzzer.args(LIMITS).args(["-print_final_stats=1", &format!("-max_total_time={seconds}")]);
     fuzzer.arg(format!("-artifact_prefix={}/", artifacts.display())).arg(corpus);
-    let seeds = place::root().join("core/fuzz/seeds").join(target);
+    let seeds = paths::root().join("core/fuzz/seeds").join(target);
     if seeds.exists() {
         fuzzer.arg(seeds);
     }
     let begin = Instant::now();
     let output = fuzzer.output()?;
-    let said = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     let mut report = Report { crashed: !output.status.success(), ..Report::default() };
-    said.lines().for_each(|line| report.read(line));
+    stderr.lines().for_each(|line| report.read(line));
     report.seconds = begin.elapsed().as_secs();
-    println!("  {target}: {}", if report.crashed { &said } else { "nothing found" });
+    println!("  {target}: {}", if report.crashed { &stderr } else { "nothing found" });
     Ok(report)
 }
 
 /// Builds the targets and returns the directory of their binaries.
-fn built(targets: &[&str]) -> Result<PathBuf> {
-    let all = targets_there()?;
+fn build_targets(targets: &[&str]) -> Result<PathBuf> {
+    let all = list_targets()?;
     if targets.len() == all.len() {
         build()?;
     } else {
         targets.iter().try_for_each(|target| command::run(cargo_fuzz("build").arg(target)))?;
     }
-    let about = command::answer(command::program("rustc").arg("-vV"))?;
+    let about = command::stdout(command::program("rustc").arg("-vV"))?;
     let host = about.lines().find_map(|line| line.strip_prefix("host: ")).ok_or("rustc names no host")?;
-    Ok(place::target().join("fuzz").join(host).join("release"))
+    Ok(paths::target().join("fuzz").join(host).join("release"))
 }
 
-fn targets_there() -> Result<Vec<String>> {
+fn list_targets() -> Result<Vec<String>> {
     let mut list = command::nightly_cargo();
     list.args(["fuzz", "list", "--fuzz-dir", "core/fuzz"]);
-    Ok(command::answer(&mut list)?.lines().map(str::to_owned).collect())
+    Ok(command::stdout(&mut list)?.lines().map(str::to_owned).collect())
 }
 
 /// Creates a `cargo fuzz` command without a sanitizer: core has no unsafe code, Miri covers the rest, and memory is
@@ -150,10 +150,10 @@ fn targets_there() -> Result<Vec<String>> {
 fn cargo_fuzz(verb: &str) -> Command {
     let mut cargo = command::nightly_cargo();
     cargo.args(["fuzz", verb, "--fuzz-dir", "core/fuzz", "--sanitizer", "none", "--target-dir"]);
-    cargo.arg(place::target().join("fuzz"));
+    cargo.arg(paths::target().join("fuzz"));
     cargo
 }
 
 fn artifacts() -> std::path::PathBuf {
-    place::target().join("fuzz-artifacts")
+    paths::target().join("fuzz-artifacts")
 }

@@ -2,8 +2,8 @@
 
 use crate::demonstration::DemoNode;
 use crate::setup::{self, Part};
-use crate::stage::{Outcome, Run};
-use crate::{Result, bindings, command, npm, place, reproduce};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, bindings, command, npm, paths, reproduce};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
@@ -19,22 +19,22 @@ struct Pack {
 
 impl Pack {
     /// Fails unless the command reports the pack as `ok`.
-    fn is_good(&self, run: &mut Run, name: &str, check: &mut std::process::Command) -> Result {
+    fn verify_with(&self, run: &mut TestRun, name: &str, check: &mut std::process::Command) -> Result {
         let cases = run.count(check.arg(&self.anchor).arg(&self.proof).arg(&self.code), name, |line| line == "ok")?;
         if cases == 1 { Ok(()) } else { Err(format!("{name} does not answer `ok`").into()) }
     }
 }
 
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
-    let folder = place::target().join("install");
-    bindings::renew(&folder)?;
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+    let folder = paths::target().join("install");
+    bindings::recreate_dir(&folder)?;
     let address = repository(&folder.join("repository"))?;
     let pack = node(run, &address, &folder)?;
     rust(run, &address, &folder.join("rust"), &pack)?;
     javascript(run, &folder.join("node"), &pack)?;
     python(run, &address, &folder.join("python"), &pack)?;
     bindings::kotlin::install(&folder.join("maven"))?
-        .map_or_else(|| Ok(()), |mut java| pack.is_good(run, "installed: jar in a Maven project", &mut java))?;
+        .map_or_else(|| Ok(()), |mut java| pack.verify_with(run, "installed: jar in a Maven project", &mut java))?;
     Ok(Outcome::Passed)
 }
 
@@ -45,7 +45,7 @@ fn repository(folder: &Path) -> Result<String> {
     let git = |arguments: &[&str]| {
         let mut git = command::program("git");
         git.current_dir(folder).args(["-c", "user.name=check", "-c", "user.email=check@localhost"]);
-        git.env("GIT_AUTHOR_DATE", MOMENT).env("GIT_COMMITTER_DATE", MOMENT).args(arguments);
+        git.env("GIT_AUTHOR_DATE", COMMIT_DATE).env("GIT_COMMITTER_DATE", COMMIT_DATE).args(arguments);
         command::run(&mut git)
     };
     git(&["init", "--quiet", "--initial-branch=main"])?;
@@ -54,19 +54,19 @@ fn repository(folder: &Path) -> Result<String> {
     Ok(format!("file://{}", folder.display()))
 }
 
-const MOMENT: &str = "2026-01-01T00:00:00Z";
+const COMMIT_DATE: &str = "2026-01-01T00:00:00Z";
 
 /// Installs the node with `cargo install --git` and runs a demo, which must report that it has no pages. Returns one of
 /// its packs.
-fn node(run: &mut Run, address: &str, folder: &Path) -> Result<Pack> {
+fn node(run: &mut TestRun, address: &str, folder: &Path) -> Result<Pack> {
     let mut cargo = command::cargo();
     // Build without optimisation, to reuse the compiled dependencies.
     cargo.args(["install", "--git", address, "medproof-node", "--debug", "--locked", "--root"]).arg(folder);
-    command::run(cargo.env("CARGO_TARGET_DIR", place::target()))?;
-    let (program, data, said) = (folder.join("bin/medproof"), folder.join("data"), folder.join("said.txt"));
-    let node = DemoNode::start_program(&program, &data, File::create(&said)?.into())?;
+    command::run(cargo.env("CARGO_TARGET_DIR", paths::target()))?;
+    let (program, data, output_file) = (folder.join("bin/medproof"), folder.join("data"), folder.join("said.txt"));
+    let node = DemoNode::start_program(&program, &data, File::create(&output_file)?.into())?;
     let read = "console.log(JSON.parse(require('node:fs').readFileSync(process.argv[1])).outcomes.ok.scan)";
-    let code = command::answer(command::program("node").args(["-e", read]).arg(data.join("demo.json")))?;
+    let code = command::stdout(command::program("node").args(["-e", read]).arg(data.join("demo.json")))?;
     let code = code.trim_end().to_owned();
     let (anchor, proof) = (data.join("anchor.mpanchor"), folder.join("pack.mproof"));
     let medproof = || {
@@ -80,15 +80,15 @@ fn node(run: &mut Run, address: &str, folder: &Path) -> Result<Pack> {
     // Its exit code is 0 only for "ok".
     run.count(verify.arg("--proof").arg(&proof), "installed: medproof by cargo", |line| !line.is_empty())?;
     drop(node);
-    if !fs::read_to_string(said)?.contains("cargo xtask web") {
+    if !fs::read_to_string(output_file)?.contains("cargo xtask web") {
         return Err("the demonstration does not say how to get the pages".into());
     }
     Ok(Pack { anchor, proof, code })
 }
 
 /// Tests a standalone crate that depends on the git URL.
-fn rust(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
-    place::copy(&projects().join("rust"), folder)?;
+fn rust(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Result {
+    paths::copy(&projects().join("rust"), folder)?;
     let manifest = format!(
         "[package]\nname = \"check\"\nedition = \"2024\"\n\n[dependencies]\nmedproof-core = {{ git = \"{address}\" }}\n\n\
          [workspace]\n"
@@ -98,28 +98,28 @@ fn rust(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
     cargo
         .args(["run", "--quiet", "--"])
         .current_dir(folder)
-        .env("CARGO_TARGET_DIR", place::target().join("install-rust"));
-    pack.is_good(run, "installed: medproof-core from git", &mut cargo)
+        .env("CARGO_TARGET_DIR", paths::target().join("install-rust"));
+    pack.verify_with(run, "installed: medproof-core from git", &mut cargo)
 }
 
 /// Tests the packed npm package.
-fn javascript(run: &mut Run, folder: &Path, pack: &Pack) -> Result {
-    place::copy(&projects().join("node"), folder)?;
+fn javascript(run: &mut TestRun, folder: &Path, pack: &Pack) -> Result {
+    paths::copy(&projects().join("node"), folder)?;
     fs::write(folder.join("package.json"), "{\"private\": true, \"type\": \"module\"}\n")?;
     let mut install = command::program("npm");
     install.args(["install", "--no-audit", "--no-fund", "--offline"]).arg(npm::pack(&npm::build()?)?);
     command::run(install.current_dir(folder))?;
-    pack.is_good(run, "installed: npm package", command::program("node").arg("check.mjs").current_dir(folder))
+    pack.verify_with(run, "installed: npm package", command::program("node").arg("check.mjs").current_dir(folder))
 }
 
 /// Tests the wheel that pip builds from the git URL, in a fresh virtual environment.
-fn python(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
+fn python(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Result {
     command::run(command::program("python3").args(["-m", "venv"]).arg(folder))?;
     let python = folder.join("bin/python").display().to_string();
     let mut wheel = command::program(&python);
     wheel.args(["-m", "pip", "wheel", "--quiet", "--no-deps", "--wheel-dir"]).arg(folder);
     wheel.arg(format!("git+{address}#subdirectory=mobile-bindings/python"));
-    command::run(wheel.env("CARGO_TARGET_DIR", place::target()))?;
+    command::run(wheel.env("CARGO_TARGET_DIR", paths::target()))?;
     let mut install = command::program(&python);
     install.args(["-m", "pip", "install", "--quiet", "--no-index", "--find-links"]).arg(folder).arg("medproof");
     command::run(&mut install)?;
@@ -132,5 +132,5 @@ fn python(run: &mut Run, address: &str, folder: &Path, pack: &Pack) -> Result {
 
 /// Returns the directory of the sample consumer projects.
 pub(crate) fn projects() -> PathBuf {
-    place::root().join("tests/install")
+    paths::root().join("tests/install")
 }

@@ -2,8 +2,8 @@
 //! exempt.
 
 use crate::setup::{self, Part};
-use crate::stage::{Outcome, Run};
-use crate::{Result, all_passed, command, npm, place};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, all_passed, command, npm, paths};
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -11,7 +11,7 @@ use std::path::Path;
 pub(crate) const NEEDS: &[&Part] = &[&setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::PYTHON_PACKAGING];
 
 /// Runs all linters, even if some of them fail.
-pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
     all_passed([scripts(), python(), python_types()]).map(|()| Outcome::Passed)
 }
 
@@ -28,13 +28,13 @@ fn python() -> Result {
 
 /// Type-checks the Python files that ruff lints, except tests.
 fn python_types() -> Result {
-    let files = command::answer(setup::package_python().args(RUFF).arg("--show-files"))?;
-    for source in source_by_folder(&files, &place::root()).values() {
+    let files = command::stdout(setup::package_python().args(RUFF).arg("--show-files"))?;
+    for source in source_by_folder(&files, &paths::root()).values() {
         let mut mypy = setup::package_python();
         // Read exempt files for their types, but do not check them.
         mypy.args(["-m", "mypy", "--strict", "--follow-imports=silent", "--cache-dir"]);
-        mypy.arg(place::target().join("mypy")).args(source);
-        command::run(mypy.env("MYPYPATH", place::root().join("mobile-bindings/python")))?;
+        mypy.arg(paths::target().join("mypy")).args(source);
+        command::run(mypy.env("MYPYPATH", paths::root().join("mobile-bindings/python")))?;
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! A description of the machine, printed with measurements to give them context.
 
-use crate::{command, side_by_side::cores};
+use crate::{command, parallel::cores};
 use std::fs;
 
 /// Prints the processor, the load and the tool versions.
@@ -13,7 +13,7 @@ pub(crate) fn print() {
         println!("load over 1, 5 and 15 minutes: {}", averages.join(" "));
     }
     for name in ["rustc", "node"] {
-        let version = command::answer(command::program(name).arg("--version"));
+        let version = command::stdout(command::program(name).arg("--version"));
         println!("{name}: {}", version.as_deref().unwrap_or("not found").trim().trim_start_matches("rustc "));
     }
 }

@@ -3,8 +3,8 @@
 mod advisories;
 mod app;
 mod bench;
-mod bill;
 mod bindings;
+mod build_cache;
 mod clients;
 mod command;
 mod cover;
@@ -18,15 +18,15 @@ mod install;
 mod junit;
 mod lint;
 mod machine;
-mod made;
 mod maven;
 mod miri;
 mod npm;
-mod place;
+mod parallel;
+mod paths;
 mod programs;
 mod reproduce;
+mod sbom;
 mod setup;
-mod side_by_side;
 mod size;
 mod stage;
 mod steps;
@@ -195,13 +195,13 @@ fn print_help(tasks: &[Task]) {
 }
 
 /// Fails with the errors of all failed `results`.
-pub(crate) fn all_passed(ends: impl IntoIterator<Item = Result>) -> Result {
-    let causes: Vec<String> = ends.into_iter().filter_map(Result::err).map(|cause| cause.to_string()).collect();
+pub(crate) fn all_passed(results: impl IntoIterator<Item = Result>) -> Result {
+    let causes: Vec<String> = results.into_iter().filter_map(Result::err).map(|cause| cause.to_string()).collect();
     if causes.is_empty() { Ok(()) } else { Err(causes.join("\n").into()) }
 }
 
 /// Fails if a task that takes no arguments was given some.
-pub(crate) fn refuse(arguments: &[&str]) -> Result {
+pub(crate) fn expect_no_arguments(arguments: &[&str]) -> Result {
     match arguments {
         [] => Ok(()),
         [first, ..] => Err(format!("unexpected argument `{first}`").into()),
@@ -215,7 +215,7 @@ mod tests {
     #[test]
     fn every_failure_is_named() {
         assert!(all_passed([Ok(()), Ok(())]).is_ok());
-        let end = all_passed([Err("one".into()), Ok(()), Err("two".into())]);
-        assert_eq!(end.map_err(|cause| cause.to_string()), Err("one\ntwo".into()));
+        let result = all_passed([Err("one".into()), Ok(()), Err("two".into())]);
+        assert_eq!(result.map_err(|cause| cause.to_string()), Err("one\ntwo".into()));
     }
 }

@@ -10,7 +10,7 @@ pub(crate) fn project(folder: &Path) -> Command {
     maven.args(["--batch-mode", "--no-transfer-progress", "--file"]).arg(folder);
     // The user's options come last, so they win.
     let own = std::env::var("MAVEN_OPTS").unwrap_or_default();
-    maven.env("MAVEN_OPTS", format!("{SHORT_LIVED} {own}"));
+    maven.env("MAVEN_OPTS", format!("{QUICK_JIT_OPTION} {own}"));
     // Cargo sets this variable, and JNA would load another build of the library from it.
     maven.env_remove("LD_LIBRARY_PATH");
     maven
@@ -18,7 +18,7 @@ pub(crate) fn project(folder: &Path) -> Command {
 
 /// The goals that run already compiled tests. The `test` phase would recompile all Kotlin code. The Java compiler has
 /// nothing to do, but it tells each module where the others' classes are.
-pub(crate) const TESTS_ALONE: [&str; 3] = ["resources:testResources", "compiler:compile", "surefire:test"];
+pub(crate) const TEST_ONLY_GOALS: [&str; 3] = ["resources:testResources", "compiler:compile", "surefire:test"];
 
 /// The Kotlin compiler runs inside Maven for only seconds, too briefly to benefit from Java's optimising compiler.
-const SHORT_LIVED: &str = "-XX:TieredStopAtLevel=1";
+const QUICK_JIT_OPTION: &str = "-XX:TieredStopAtLevel=1";

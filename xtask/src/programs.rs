@@ -1,6 +1,6 @@
 //! The workspace's own binaries, as used by tests and tasks.
 
-use crate::{Result, command, made, place};
+use crate::{Result, build_cache, command, paths};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -30,10 +30,10 @@ pub(crate) fn build_all() -> Result {
 /// It uses the features of the whole workspace, as `cargo test` does. Otherwise one differing feature would recompile
 /// hundreds of dependencies.
 pub(crate) fn build(name: &str) -> Result<PathBuf> {
-    made::once_a_run(name, || {
+    build_cache::once_per_run(name, || {
         command::run(command::cargo().args(["build", "--workspace", "--all-features", "--bin", name]))
     })?;
-    Ok(place::target().join("debug").join(name))
+    Ok(paths::target().join("debug").join(name))
 }
 
 /// Creates a command that runs the tests of `targets` that match `filter`, with the same features and with their output

@@ -2,18 +2,18 @@
 //!
 //! Anyone who builds the same commit with the same compiler can then compare what a node serves with the sources.
 
-use crate::bindings::renew;
-use crate::{Result, command, machine, place, refuse, setup, table, web};
+use crate::bindings::recreate_dir;
+use crate::{Result, command, expect_no_arguments, machine, paths, setup, table, web};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    refuse(arguments)?;
+    expect_no_arguments(arguments)?;
     setup::provide(web::NEEDS)?;
     let here = digests(&web::build()?)?;
-    let elsewhere = place::target().join("elsewhere");
-    renew(&elsewhere)?;
+    let elsewhere = paths::target().join("elsewhere");
+    recreate_dir(&elsewhere)?;
     let checkout = elsewhere.join("checkout");
     copy_checkout(&checkout)?;
     let target = elsewhere.join("built");
@@ -28,7 +28,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 
 /// Returns cargo arguments that keep the builder's home directory out of the `target` build, since panic messages
 /// contain source paths.
-pub(crate) fn without_home(target: &str) -> Result<[String; 2]> {
+pub(crate) fn path_remapping(target: &str) -> Result<[String; 2]> {
     let mut folders = vec![(crates()?, "crates".to_owned())];
     folders.extend(standard_library()?);
     let flags = folders.iter().map(|(from, to)| format!("'--remap-path-prefix={}={to}'", from.display()));
@@ -37,7 +37,7 @@ pub(crate) fn without_home(target: &str) -> Result<[String; 2]> {
 
 /// Returns the local path of the standard library's sources, and the path that panics use on machines without them.
 fn standard_library() -> Result<Option<(PathBuf, String)>> {
-    let about = command::answer(command::program("rustc").arg("--verbose").arg("--version"))?;
+    let about = command::stdout(command::program("rustc").arg("--verbose").arg("--version"))?;
     let commit = about.lines().find_map(|line| line.strip_prefix("commit-hash: "));
     match commit.filter(|commit| *commit != "unknown") {
         Some(commit) => Ok(Some((sources()?, format!("/rustc/{commit}")))),
@@ -47,15 +47,15 @@ fn standard_library() -> Result<Option<(PathBuf, String)>> {
 
 /// Returns the directory of the `rust-src` component.
 fn sources() -> Result<PathBuf> {
-    let compiler = command::answer(command::program("rustc").args(["--print", "sysroot"]))?;
+    let compiler = command::stdout(command::program("rustc").args(["--print", "sysroot"]))?;
     Ok(PathBuf::from(compiler.trim()).join("lib/rustlib/src/rust"))
 }
 
 /// Fails if a built file contains a local directory path, which would make the build irreproducible.
-pub(crate) fn names_no_folder(site: &Path) -> Result {
+pub(crate) fn check_no_local_paths(site: &Path) -> Result {
     let mut grep = command::program("grep");
     grep.args(["--recursive", "--files-with-matches", "--fixed-strings"]);
-    for folder in [crates()?, sources()?, place::root(), place::target()] {
+    for folder in [crates()?, sources()?, paths::root(), paths::target()] {
         grep.arg("-e").arg(folder);
     }
     let found = grep.arg(site).output()?;
@@ -75,9 +75,9 @@ fn crates() -> Result<PathBuf> {
 /// Copies the checkout's files, including uncommitted changes.
 pub(crate) fn copy_checkout(to: &Path) -> Result {
     let mut git = command::program("git");
-    let names = command::answer(git.args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]))?;
+    let names = command::stdout(git.args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]))?;
     for name in names.split('\0').filter(|name| !name.is_empty()) {
-        let (from, to) = (place::root().join(name), to.join(name));
+        let (from, to) = (paths::root().join(name), to.join(name));
         // A tracked file may have been deleted.
         if from.exists() {
             fs::create_dir_all(to.parent().unwrap_or(&to))?;
@@ -91,7 +91,7 @@ pub(crate) fn copy_checkout(to: &Path) -> Result {
 fn digests(folder: &Path) -> Result<BTreeMap<String, String>> {
     let mut find = command::program("find");
     find.current_dir(folder).args([".", "-type", "f", "-exec", "sha256sum", "{}", "+"]);
-    let lines = command::answer(&mut find)?;
+    let lines = command::stdout(&mut find)?;
     let files = lines.lines().filter_map(|line| line.split_once("  ./"));
     Ok(files.map(|(digest, name)| (name.to_owned(), digest.to_owned())).collect())
 }

@@ -1,7 +1,7 @@
 //! `cargo xtask size`: measures the web verifier without the npm package's scripts.
 
 use crate::setup::{self, cargo_for};
-use crate::{Result, command, made, place, reproduce, table, variants};
+use crate::{Result, build_cache, command, paths, reproduce, table, variants};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -61,19 +61,19 @@ pub(crate) fn compile(package: &str, arguments: &[&str], flags: Option<&str>) ->
     if let Some(flags) = flags {
         cargo.env("RUSTFLAGS", flags);
     }
-    cargo.args(["--locked", "--package", package, "--profile", "wasm", "--target-dir"]).arg(place::target());
-    command::run(cargo.args(reproduce::without_home(setup::WASM)?).args(arguments))?;
+    cargo.args(["--locked", "--package", package, "--profile", "wasm", "--target-dir"]).arg(paths::target());
+    command::run(cargo.args(reproduce::path_remapping(setup::WASM)?).args(arguments))?;
     let file = format!("{}.wasm", package.replace('-', "_"));
-    Ok(place::target().join(setup::WASM).join("wasm").join(file))
+    Ok(paths::target().join(setup::WASM).join("wasm").join(file))
 }
 
 /// Runs wasm-opt on a file and returns the path of the result, which is called `name`.
 pub(crate) fn optimise(wasm: &Path, passes: &[&str], name: &str) -> Result<PathBuf> {
-    let folder = place::target().join("web");
+    let folder = paths::target().join("web");
     fs::create_dir_all(&folder)?;
     let result = folder.join(name);
-    made::once(&result, &[wasm.to_path_buf()], || {
-        let program = place::node_tests().join("node_modules/.bin/wasm-opt").display().to_string();
+    build_cache::once(&result, &[wasm.to_path_buf()], || {
+        let program = paths::node_tests().join("node_modules/.bin/wasm-opt").display().to_string();
         command::run(
             command::program(&program).args(passes).args(FEATURES).args(STRIP).arg(wasm).arg("-o").arg(&result),
         )
@@ -91,7 +91,7 @@ fn print() -> Result {
 
 /// Returns the raw, gzip and brotli sizes in bytes.
 pub(crate) fn measure(wasm: &Path) -> Result<[u64; 3]> {
-    let sizes = command::answer(command::program("node").args(["-e", COMPRESS]).arg(wasm))?;
+    let sizes = command::stdout(command::program("node").args(["-e", COMPRESS]).arg(wasm))?;
     let sizes: Vec<u64> = sizes.lines().filter_map(|line| line.parse().ok()).collect();
     sizes.try_into().map_err(|_| "Node did not print three sizes".into())
 }

@@ -2,7 +2,7 @@
 
 use crate::setup::Part;
 use crate::tally::Tally;
-use crate::{Result, command, junit, place, suites, table};
+use crate::{Result, command, junit, paths, suites, table};
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant, SystemTime};
@@ -11,24 +11,24 @@ use std::time::{Duration, Instant, SystemTime};
 pub(crate) struct Stage {
     pub(crate) name: &'static str,
     pub(crate) needs: &'static [&'static Part],
-    pub(crate) run: fn(&mut Run) -> Result<Outcome>,
+    pub(crate) run: fn(&mut TestRun) -> Result<Outcome>,
     /// An optional build step that runs in the background during earlier stages. `run` must not rely on it and builds
     /// whatever is still missing.
-    pub(crate) ahead: Option<fn() -> Result>,
+    pub(crate) prebuild: Option<fn() -> Result>,
 }
 
 impl Stage {
     pub(crate) const fn new(
         name: &'static str,
         needs: &'static [&'static Part],
-        run: fn(&mut Run) -> Result<Outcome>,
+        run: fn(&mut TestRun) -> Result<Outcome>,
     ) -> Self {
-        Self { name, needs, run, ahead: None }
+        Self { name, needs, run, prebuild: None }
     }
 
     /// Adds a background build step. It runs at low priority, so it must not have time limits.
-    pub(crate) const fn ahead(self, build: fn() -> Result) -> Self {
-        Self { ahead: Some(build), ..self }
+    pub(crate) const fn with_prebuild(self, build: fn() -> Result) -> Self {
+        Self { prebuild: Some(build), ..self }
     }
 }
 
@@ -40,14 +40,14 @@ pub(crate) enum Outcome {
 }
 
 /// The state that all stages of one run share.
-pub(crate) struct Run {
+pub(crate) struct TestRun {
     suite_report: PathBuf,
     tally: Tally,
     rows: Vec<Vec<String>>,
     started: Instant,
 }
 
-impl Run {
+impl TestRun {
     pub(crate) fn begin() -> Result<Self> {
         Ok(Self { suite_report: suites::begin()?, tally: Tally::default(), rows: Vec::new(), started: Instant::now() })
     }
@@ -56,18 +56,18 @@ impl Run {
     pub(crate) fn stage(&mut self, name: &str, work: impl FnOnce(&mut Self) -> Result<Outcome>) -> Result {
         println!("\n== {name}");
         let begin = Instant::now();
-        let end = work(self);
-        let remark = match &end {
+        let result = work(self);
+        let remark = match &result {
             Ok(Outcome::Passed) => "passed".to_owned(),
             Ok(Outcome::Skipped(why)) => format!("skipped: {why}"),
             Err(_) => "failed".to_owned(),
         };
-        if let Ok(Outcome::Skipped(why)) = &end {
+        if let Ok(Outcome::Skipped(why)) = &result {
             println!("skipped: {why}");
             self.tally.skip(&format!("stage {name}"), why);
         }
         self.rows.push(vec![name.to_owned(), minutes(begin.elapsed()), remark]);
-        end.map(|_| ()).map_err(|cause| format!("{name}: {cause}").into())
+        result.map(|_| ()).map_err(|cause| format!("{name}: {cause}").into())
     }
 
     /// Runs a command that may report suites and test results.
@@ -108,7 +108,7 @@ impl Run {
         for (name, reason) in suites::skipped(&self.suite_report)? {
             self.tally.skip_passed(&name, &reason);
         }
-        for (name, reason) in junit::skipped(&place::target(), SystemTime::now() - self.started.elapsed())? {
+        for (name, reason) in junit::skipped(&paths::target(), SystemTime::now() - self.started.elapsed())? {
             self.tally.skip(&name, &reason);
         }
         let skipped = self.tally.skipped();

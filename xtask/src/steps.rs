@@ -6,29 +6,29 @@ use std::time::Instant;
 
 /// The ordered steps of a task.
 pub(crate) struct Steps<'a> {
-    left: &'a [&'a str],
-    all: usize,
+    remaining: &'a [&'a str],
+    total: usize,
 }
 
 impl<'a> Steps<'a> {
     pub(crate) fn new(names: &'a [&'a str]) -> Self {
-        Self { left: names, all: names.len() }
+        Self { remaining: names, total: names.len() }
     }
 
     /// Announces the last step, which runs until the user stops it.
     pub(crate) fn last(self, name: &str) {
-        println!("\n[{0}/{0}] {name}", self.all);
+        println!("\n[{0}/{0}] {name}", self.total);
     }
 
     /// Runs the next step.
     pub(crate) fn next<T>(&mut self, work: impl FnOnce() -> Result<T>) -> Result<T> {
-        let Some((name, left)) = self.left.split_first() else { return work() };
-        let number = self.all - left.len();
-        println!("\n[{number}/{}] {name} …", self.all);
+        let Some((name, left)) = self.remaining.split_first() else { return work() };
+        let number = self.total - left.len();
+        println!("\n[{number}/{}] {name} …", self.total);
         let begin = Instant::now();
         let done = work()?;
-        self.left = left;
-        println!("[{number}/{}] {name}: {} s{}", self.all, begin.elapsed().as_secs(), rest(left));
+        self.remaining = left;
+        println!("[{number}/{}] {name}: {} s{}", self.total, begin.elapsed().as_secs(), rest(left));
         Ok(done)
     }
 }
@@ -46,6 +46,6 @@ mod tests {
         let mut steps = Steps::new(&["one", "two"]);
         assert_eq!(steps.next(|| Ok(7)).ok(), Some(7));
         assert!(steps.next(|| Err::<(), _>("no".into())).is_err());
-        assert_eq!((rest(steps.left), rest(&[])), ("; left: two".into(), String::new()));
+        assert_eq!((rest(steps.remaining), rest(&[])), ("; left: two".into(), String::new()));
     }
 }

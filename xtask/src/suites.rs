@@ -3,7 +3,7 @@
 //! A test that runs a suite appends the line `suite<TAB>name<TAB>count` to the file that
 //! `MEDPROOF_SUITE_REPORT` names. A Rust test that returns early appends `skipped<TAB>test<TAB>reason`.
 
-use crate::{Result, place, table};
+use crate::{Result, paths, table};
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -13,8 +13,8 @@ pub(crate) const VARIABLE: &str = "MEDPROOF_SUITE_REPORT";
 
 /// Starts an empty report.
 pub(crate) fn begin() -> Result<PathBuf> {
-    let report = place::target().join("suites.tsv");
-    fs::create_dir_all(place::target())?;
+    let report = paths::target().join("suites.tsv");
+    fs::create_dir_all(paths::target())?;
     fs::write(&report, "")?;
     Ok(report)
 }

@@ -102,8 +102,8 @@ fn skip_in(line: &str) -> Option<(&str, &str)> {
     };
     let python = || line.split_once(" ... skipped ").map(|(name, reason)| (name, reason.trim_matches(['\'', '"'])));
     let swift = || {
-        let (place, reason) = line.split_once(" : Test skipped")?;
-        Some((place.rsplit(": ").next()?, reason.trim_start_matches([' ', '-', ':'])))
+        let (location, reason) = line.split_once(" : Test skipped")?;
+        Some((location.rsplit(": ").next()?, reason.trim_start_matches([' ', '-', ':'])))
     };
     cargo().or_else(node).or_else(python).or_else(swift)
 }

@@ -1,11 +1,11 @@
 //! `cargo xtask test`: every check that a change must pass.
 
+use crate::parallel::{cores, with_background};
 use crate::setup::{self, Part};
-use crate::side_by_side::{cores, in_spare_time};
-use crate::stage::{Outcome, Run, Stage};
+use crate::stage::{Outcome, Stage, TestRun};
 use crate::{
     Result, advisories, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install,
-    lint, miri, npm, place, programs, reproduce, size, vectors, web, witness,
+    lint, miri, npm, paths, programs, reproduce, size, vectors, web, witness,
 };
 use std::{env, process::Command};
 
@@ -25,28 +25,30 @@ const QUICK: &[Stage] = &[
 /// The first stages mostly wait for nodes and browsers, which leaves CPU time to prebuild for the later ones.
 const STAGES: &[Stage] = &[
     Stage::new("tests", &[&setup::SERVERS], tests),
-    Stage::new("vectors", &[], vectors::stage).ahead(programs::build_all),
-    Stage::new("witness", &[], witness::stage).ahead(witness::build),
-    Stage::new("vectors-node", WASM, vectors_node).ahead(|| size::build_with_messages().map(drop)),
-    Stage::new("bench-node", &[&setup::SERVERS], bench::node_stage).ahead(|| compile(bench::short_node())),
-    Stage::new("npm-size", npm::NEEDS, npm::weight).ahead(|| npm::build().map(drop)),
-    Stage::new("npm", NPM, npm::stage).ahead(|| npm::test::with_messages().map(drop)),
-    Stage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage).ahead(|| web::build().map(drop)),
+    Stage::new("vectors", &[], vectors::stage).with_prebuild(programs::build_all),
+    Stage::new("witness", &[], witness::stage).with_prebuild(witness::build),
+    Stage::new("vectors-node", WASM, vectors_node).with_prebuild(|| size::build_with_messages().map(drop)),
+    Stage::new("bench-node", &[&setup::SERVERS], bench::node_stage).with_prebuild(|| compile(bench::short_node())),
+    Stage::new("npm-size", npm::NEEDS, npm::weight).with_prebuild(|| npm::build().map(drop)),
+    Stage::new("npm", NPM, npm::stage).with_prebuild(|| npm::test::with_messages().map(drop)),
+    Stage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage).with_prebuild(|| web::build().map(drop)),
     Stage::new("web", web::TEST_NEEDS, web::stage),
-    Stage::new("mobile-size", &[], bindings::weight).ahead(|| bindings::library().map(drop)),
-    Stage::new("python-package", &[&setup::PYTHON_PACKAGING], bindings::python::stage).ahead(bindings::python::install),
+    Stage::new("mobile-size", &[], bindings::weight).with_prebuild(|| bindings::library().map(drop)),
+    Stage::new("python-package", &[&setup::PYTHON_PACKAGING], bindings::python::stage)
+        .with_prebuild(bindings::python::install),
     Stage::new("scans", bindings::scans::NEEDS, bindings::scans::stage),
-    Stage::new("kotlin", &[&setup::JVM], bindings::kotlin::stage).ahead(bindings::kotlin::package),
+    Stage::new("kotlin", &[&setup::JVM], bindings::kotlin::stage).with_prebuild(bindings::kotlin::package),
     Stage::new("swift", &[], bindings::swift::stage),
     Stage::new("samples", &[&setup::PYTHON_PACKAGING, &setup::JVM], bindings::samples::stage),
-    Stage::new("fhir-clients", clients::NEEDS, clients::stage).ahead(clients::build),
-    Stage::new("app", app::TEST_NEEDS, app::stage).ahead(app::build_tests),
-    Stage::new("fuzz", &[], fuzz::stage).ahead(fuzz::build),
-    Stage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy())).ahead(|| command::run(&mut clippy())),
-    Stage::new("docs", &[], |run| run.check(&mut docs())).ahead(|| command::run(&mut docs())),
-    Stage::new("core-plain", &[], |run| run.check(&mut core_plain())).ahead(|| compile(core_plain())),
+    Stage::new("fhir-clients", clients::NEEDS, clients::stage).with_prebuild(clients::build),
+    Stage::new("app", app::TEST_NEEDS, app::stage).with_prebuild(app::build_tests),
+    Stage::new("fuzz", &[], fuzz::stage).with_prebuild(fuzz::build),
+    Stage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy()))
+        .with_prebuild(|| command::run(&mut clippy())),
+    Stage::new("docs", &[], |run| run.check(&mut docs())).with_prebuild(|| command::run(&mut docs())),
+    Stage::new("core-plain", &[], |run| run.check(&mut core_plain())).with_prebuild(|| compile(core_plain())),
     Stage::new("no-std", &[&setup::BARE_TARGET], |run| run.check(&mut no_std()?))
-        .ahead(|| command::run(&mut no_std()?)),
+        .with_prebuild(|| command::run(&mut no_std()?)),
 ];
 
 const WASM: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
@@ -75,15 +77,15 @@ const LONG: &[Stage] = &[
 
 /// Runs all stages, or the named ones. A failing stage does not stop the others.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    let stages = chosen(arguments)?;
-    let mut run = Run::begin()?;
-    let end = run_stages(&mut run, &stages);
+    let stages = select_stages(arguments)?;
+    let mut run = TestRun::begin()?;
+    let result = run_stages(&mut run, &stages);
     run.close()?;
-    end
+    result
 }
 
 /// Returns the named stages, or all regular stages if none is named. Long stages need `--long` or their name.
-fn chosen(arguments: &[&str]) -> Result<Vec<&'static Stage>> {
+fn select_stages(arguments: &[&str]) -> Result<Vec<&'static Stage>> {
     let (flags, names): (Vec<&str>, Vec<&str>) = arguments.iter().partition(|argument| argument.starts_with('-'));
     if let Some(unknown) = flags.iter().find(|flag| **flag != "--long") {
         return Err(format!("unexpected argument `{unknown}`").into());
@@ -101,11 +103,11 @@ fn chosen(arguments: &[&str]) -> Result<Vec<&'static Stage>> {
     Ok(all().filter(|stage| names.contains(&stage.name)).collect())
 }
 
-fn passed(end: Result) -> Result<Outcome> {
-    end.map(|()| Outcome::Passed)
+fn passed(result: Result) -> Result<Outcome> {
+    result.map(|()| Outcome::Passed)
 }
 
-fn run_stages(run: &mut Run, stages: &[&Stage]) -> Result {
+fn run_stages(run: &mut TestRun, stages: &[&Stage]) -> Result {
     let mut needs: Vec<&Part> = Vec::new();
     for part in stages.iter().flat_map(|stage| stage.needs) {
         if !needs.iter().any(|known| known.name == part.name) {
@@ -117,19 +119,19 @@ fn run_stages(run: &mut Run, stages: &[&Stage]) -> Result {
     let (quick, rest): (Vec<&Stage>, Vec<&Stage>) =
         stages.iter().partition(|stage| QUICK.iter().any(|quick| quick.name == stage.name));
     let first = run_each(run, &quick);
-    let second = in_spare_time(|| run_each(run, &rest), || build_ahead(&rest));
+    let second = with_background(|| run_each(run, &rest), || run_prebuilds(&rest));
     all_passed([first, second.map(drop)])
 }
 
 /// Runs the stages in order, even if some of them fail.
-fn run_each(run: &mut Run, stages: &[&Stage]) -> Result {
+fn run_each(run: &mut TestRun, stages: &[&Stage]) -> Result {
     all_passed(stages.iter().map(|stage| run.stage(stage.name, stage.run)))
 }
 
 /// Runs the prebuild steps of all stages except the first, which shows its own build.
-fn build_ahead(stages: &[&Stage]) -> Result {
-    command::keep_quiet();
-    for build in stages.iter().skip(1).filter_map(|stage| stage.ahead) {
+fn run_prebuilds(stages: &[&Stage]) -> Result {
+    command::silence();
+    for build in stages.iter().skip(1).filter_map(|stage| stage.prebuild) {
         // Ignore errors: the stage retries the build and shows them.
         let _ = build();
     }
@@ -141,7 +143,7 @@ fn clippy() -> Command {
 }
 
 /// Runs two tests per core, because the node's tests spend more than half their time waiting for blocks and timeouts.
-fn tests(run: &mut Run) -> Result<Outcome> {
+fn tests(run: &mut TestRun) -> Result<Outcome> {
     let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast", "--", "--skip", witness::TEST]);
     if env::var_os(THREADS).is_none() {
         test.env(THREADS, (2 * cores()).to_string());
@@ -179,34 +181,34 @@ fn cargo(arguments: &[&str]) -> Command {
     cargo
 }
 
-fn deny(run: &mut Run) -> Result<Outcome> {
+fn deny(run: &mut TestRun) -> Result<Outcome> {
     run.cargo(&["deny", "--all-features", "check", "licenses", "bans", "sources"])
 }
 
 /// Runs every `*.test.mjs` file of the Node tests.
-fn node(run: &mut Run) -> Result<Outcome> {
+fn node(run: &mut TestRun) -> Result<Outcome> {
     let mut node = command::program("node");
-    node.args(["--test", "--test-reporter=tap"]).current_dir(place::node_tests());
+    node.args(["--test", "--test-reporter=tap"]).current_dir(paths::node_tests());
     run.check(&mut node)
 }
 
-fn vectors_node(run: &mut Run) -> Result<Outcome> {
-    let script = place::node_tests().join("verify.mjs");
-    run.check(command::program("node").arg(script).arg(place::vectors()).arg(size::build_with_messages()?))
+fn vectors_node(run: &mut TestRun) -> Result<Outcome> {
+    let script = paths::node_tests().join("verify.mjs");
+    run.check(command::program("node").arg(script).arg(paths::vectors()).arg(size::build_with_messages()?))
 }
 
-fn vectors_python(run: &mut Run) -> Result<Outcome> {
-    let script = place::root().join("tests/python/verify.py");
-    run.check(setup::python()?.arg(script).arg(place::vectors()))
+fn vectors_python(run: &mut TestRun) -> Result<Outcome> {
+    let script = paths::root().join("tests/python/verify.py");
+    run.check(setup::python()?.arg(script).arg(paths::vectors()))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{LONG, QUICK, STAGES, chosen};
+    use super::{LONG, QUICK, STAGES, select_stages};
 
     #[test]
     fn the_long_run_has_every_stage() {
-        let count = |arguments: &[&str]| chosen(arguments).map(|stages| stages.len()).ok();
+        let count = |arguments: &[&str]| select_stages(arguments).map(|stages| stages.len()).ok();
         assert_eq!(count(&[]), Some(QUICK.len() + STAGES.len()));
         assert_eq!(count(&["--long"]), Some(QUICK.len() + STAGES.len() + LONG.len()));
         assert_eq!(count(&["clippy", "miri"]), Some(2));

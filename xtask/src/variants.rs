@@ -1,6 +1,6 @@
 //! Alternative builds of the web verifier, so that the chosen configuration can be re-evaluated.
 
-use crate::{Result, place, size, table};
+use crate::{Result, paths, size, table};
 use std::fs;
 use std::path::Path;
 
@@ -38,7 +38,7 @@ impl Variant {
 }
 
 /// Flags that enable SIMD for the hash. Browsers have supported it since 2021 (Safari since 2023).
-const VECTORS: &str =
+const SIMD: &str =
     r#"--cfg curve25519_dalek_backend="fiat" -C target-feature=+simd128 -C llvm-args=-inline-threshold=50"#;
 
 /// The shipped flags, but with the curve's default arithmetic.
@@ -59,7 +59,7 @@ const VARIANTS: &[Variant] = &[
     Variant::new("curve-2-hash-2", "2", "2", "'z'"),
     Variant::new("curve-3-hash-3", "3", "3", "'z'"),
     Variant::new("curve-3-hash-3-unrolled", "3", "3", "'z'").unrolled(),
-    Variant::new("vectors", "3", "3", "'z'").with(VECTORS),
+    Variant::new("vectors", "3", "3", "'z'").with(SIMD),
 ];
 
 /// The wasm-opt levels that are applied to each variant.
@@ -73,9 +73,9 @@ pub(crate) fn compare() -> Result {
         let settings = variant.settings();
         let arguments: Vec<&str> = settings.iter().flat_map(|setting| ["--config", setting]).collect();
         let compiled = size::compile(size::PACKAGE, &arguments, variant.flags)?;
-        rows.push(row(variant.name, "none", &keep(&compiled, variant.name)?)?);
+        rows.push(row(variant.name, "none", &save_copy(&compiled, variant.name)?)?);
         for (level, passes) in LEVELS {
-            let vectors: &[&str] = if variant.flags == Some(VECTORS) { &["--enable-simd"] } else { &[] };
+            let vectors: &[&str] = if variant.flags == Some(SIMD) { &["--enable-simd"] } else { &[] };
             let passes = &[passes, vectors].concat();
             let file =
                 size::optimise(&compiled, passes, &format!("{}-{}.wasm", variant.name, level.trim_start_matches('-')))?;
@@ -83,14 +83,14 @@ pub(crate) fn compare() -> Result {
         }
     }
     table::print("Builds of the verifier for the web", &["build", "wasm-opt", "raw", "gzip -9", "brotli"], &rows);
-    println!("  the files lie in {}", place::target().join("web").display());
+    println!("  the files lie in {}", paths::target().join("web").display());
     Ok(())
 }
 
 /// Copies the compiled file, because the next variant overwrites it.
-fn keep(compiled: &Path, name: &str) -> Result<std::path::PathBuf> {
-    let file = place::target().join("web").join(format!("{name}.wasm"));
-    fs::create_dir_all(place::target().join("web"))?;
+fn save_copy(compiled: &Path, name: &str) -> Result<std::path::PathBuf> {
+    let file = paths::target().join("web").join(format!("{name}.wasm"));
+    fs::create_dir_all(paths::target().join("web"))?;
     fs::copy(compiled, &file)?;
     Ok(file)
 }

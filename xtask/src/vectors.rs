@@ -1,7 +1,7 @@
 //! `cargo xtask vectors`: generates the deterministic test vectors with the `tests` crate.
 
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, place, programs};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, command, paths, programs};
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs;
@@ -9,13 +9,13 @@ use std::path::Path;
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     match arguments {
-        [] => write_to(&place::vectors()),
+        [] => write_to(&paths::vectors()),
         ["--check"] => check(),
         _ => Err("usage: cargo xtask vectors [--check]".into()),
     }
 }
 
-pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
     check().map(|()| Outcome::Passed)
 }
 
@@ -25,13 +25,13 @@ fn write_to(folder: &Path) -> Result {
 
 /// Generates the vectors in a scratch directory and compares them with the committed ones.
 fn check() -> Result {
-    let fresh = place::target().join("vectors");
+    let fresh = paths::target().join("vectors");
     if fresh.exists() {
         fs::remove_dir_all(&fresh)?;
     }
     fs::create_dir_all(&fresh)?;
     write_to(&fresh)?;
-    let differing = differing(&place::vectors(), &fresh)?;
+    let differing = differing(&paths::vectors(), &fresh)?;
     if differing.is_empty() {
         println!("the committed vectors are what is written");
         return Ok(());

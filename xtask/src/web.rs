@@ -1,8 +1,8 @@
 //! The pages: built on the npm package into the target directory, and tested in a browser.
 
 use crate::setup::{self, Part};
-use crate::stage::{Outcome, Run};
-use crate::{Result, bindings, command, demonstration, made, npm, place, programs, reproduce, size, table};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, bindings, build_cache, command, demonstration, npm, paths, programs, reproduce, size, table};
 use std::{
     path::{Path, PathBuf},
     process::Command,
@@ -17,7 +17,7 @@ pub(crate) const TEST_NEEDS: &[&Part] =
 
 /// `cargo xtask web`: builds the pages.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    crate::refuse(arguments)?;
+    crate::expect_no_arguments(arguments)?;
     setup::provide(NEEDS)?;
     println!("  the pages lie in {}", build()?.display());
     Ok(())
@@ -25,24 +25,24 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 
 /// Builds the widget and the pages if they are out of date, and returns their directory.
 pub(crate) fn build() -> Result<PathBuf> {
-    let (package, site) = (npm::build()?, place::target().join("web/site"));
-    let inputs = [npm::read_by_build(), vec![place::demo_web()]].concat();
-    made::once(&site, &inputs, || build_into(&site, &package))?;
+    let (package, site) = (npm::build()?, paths::target().join("web/site"));
+    let inputs = [npm::build_inputs(), vec![paths::demo_web()]].concat();
+    build_cache::once(&site, &inputs, || build_into(&site, &package))?;
     Ok(site)
 }
 
 fn build_into(site: &Path, package: &Path) -> Result {
-    let modules = place::demo_web().join("node_modules");
+    let modules = paths::demo_web().join("node_modules");
     let installed = modules.join("@medproof/verify");
-    bindings::renew(&installed)?;
+    bindings::recreate_dir(&installed)?;
     // Install it as npm would, without its sources.
     for folder in ["dist", "messages"] {
-        place::copy(&package.join(folder), &installed.join(folder))?;
+        paths::copy(&package.join(folder), &installed.join(folder))?;
     }
     std::fs::copy(package.join("package.json"), installed.join("package.json"))?;
     let node = |script: &str| {
         let mut node = command::program("node");
-        node.arg(modules.join(script)).current_dir(place::demo_web());
+        node.arg(modules.join(script)).current_dir(paths::demo_web());
         node
     };
     for project in [".", "src/saved"] {
@@ -66,16 +66,16 @@ fn build_into(site: &Path, package: &Path) -> Result {
 
 /// Runs all tests of the pages, against the lying node and a real one. Screenshots of each state go to the directory in
 /// `MEDPROOF_PICTURES`.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     let site = build()?;
-    reproduce::names_no_folder(&site)?;
+    reproduce::check_no_local_paths(&site)?;
     sizes(&site)?;
     run.check(&mut in_browser(&site)?)
 }
 
 /// Prints the download sizes of the patient page, the npm package and the widget, and checks their limits.
 pub(crate) fn sizes(site: &Path) -> Result {
-    weigh(site)?;
+    check_page_size(site)?;
     npm::widget(site)
 }
 
@@ -99,45 +99,45 @@ fn in_browser(site: &Path) -> Result<Command> {
     let mut runner = command::program("node");
     // Run two files at a time. Node would run only one on two cores, and the tests spend much of their time waiting.
     runner.args(["--test", "--test-concurrency=2", "--test-reporter=tap"]);
-    runner.current_dir(place::root().join("tests/web"));
+    runner.current_dir(paths::root().join("tests/web"));
     runner.env("MEDPROOF_SITE", site).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
     runner.env("MEDPROOF_NODE", programs::build(programs::NODE)?);
     runner.env("MEDPROOF_DEMO", demonstration::data()?);
-    runner.env("MEDPROOF_TOOLS_NODE", place::node_tests().join("node_modules"));
+    runner.env("MEDPROOF_TOOLS_NODE", paths::node_tests().join("node_modules"));
     Ok(runner)
 }
 
 /// Prints what a first-time visitor of the patient page downloads, without the scanner, and checks the limit.
-fn weigh(site: &Path) -> Result {
+fn check_page_size(site: &Path) -> Result {
     let mut rows = Vec::new();
-    let mut together = 0;
+    let mut total = 0;
     for path in std::fs::read_dir(site.join("assets"))?.map(|entry| entry.map(|entry| entry.path())) {
         let path = path?;
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         // Only one of the two languages is loaded, so count the larger one.
-        if NOT_LOADED.iter().any(|start| name.starts_with(start)) {
+        if LAZY_LOADED.iter().any(|start| name.starts_with(start)) {
             continue;
         }
         let [raw, gzip, _] = size::measure(&path)?;
-        together += gzip;
+        total += gzip;
         rows.push(vec![name, raw.to_string(), gzip.to_string()]);
     }
     rows.sort();
     let [raw, gzip, _] = size::measure(&site.join("index.html"))?;
-    together += gzip;
+    total += gzip;
     rows.push(vec!["index.html".into(), raw.to_string(), gzip.to_string()]);
-    rows.push(vec!["together".into(), String::new(), together.to_string()]);
+    rows.push(vec!["together".into(), String::new(), total.to_string()]);
     table::print("The patient page, without its scanner", &["file", "raw", "gzip -9"], &rows);
-    if together > BOUND_GZIP {
-        return Err(format!("the patient page has {together} bytes by gzip, more than {BOUND_GZIP}").into());
+    if total > MAX_GZIP_BYTES {
+        return Err(format!("the patient page has {total} bytes by gzip, more than {MAX_GZIP_BYTES}").into());
     }
-    println!("  by gzip {together} of at most {BOUND_GZIP} bytes");
+    println!("  by gzip {total} of at most {MAX_GZIP_BYTES} bytes");
     Ok(())
 }
 
 /// Prefixes of the files that do not count: the smaller language, and those loaded on demand for scanning, saved packs,
 /// checking several packs, history (current or saved) and recalls.
-const NOT_LOADED: &[&str] = &[
+const LAZY_LOADED: &[&str] = &[
     "zxing_",
     "scan_worker",
     "cabinet-",
@@ -156,4 +156,4 @@ const NOT_LOADED: &[&str] = &[
 
 /// The maximum gzipped size of the patient page up to its first verdict. `light.test.js` checks the same in a browser,
 /// including the node's responses.
-const BOUND_GZIP: u64 = 300 * 1024;
+const MAX_GZIP_BYTES: u64 = 300 * 1024;

@@ -1,7 +1,7 @@
 //! Runs a third-party witness and log reader, both written in Go, against a node.
 
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, made, place, programs};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, build_cache, command, paths, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -9,7 +9,7 @@ use std::process::Command;
 pub(crate) const TEST: &str = "witnesses::a_witness_cosigns";
 
 /// Builds both programs and runs the test that needs them.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     if !command::succeeds(&mut go(&["list", "-m"])) || !command::succeeds(command::program("ssh").arg("-V")) {
         return Ok(Outcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
     }
@@ -24,7 +24,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
 
 /// Builds both programs, once per run.
 pub(crate) fn build() -> Result {
-    made::once_a_run("the witness", || {
+    build_cache::once_per_run("the witness", || {
         command::run(&mut go(&["vet", "."]))?;
         command::run(go(&["install", "-buildvcs=false", ".", "tool"]).env("GOBIN", folder()))
     })
@@ -32,10 +32,10 @@ pub(crate) fn build() -> Result {
 
 fn go(arguments: &[&str]) -> Command {
     let mut go = command::program("go");
-    go.args(arguments).current_dir(place::root().join("tests/clients/tlog"));
+    go.args(arguments).current_dir(paths::root().join("tests/clients/tlog"));
     go
 }
 
 fn folder() -> PathBuf {
-    place::target().join("clients/tlog")
+    paths::target().join("clients/tlog")
 }

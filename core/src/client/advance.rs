@@ -12,7 +12,7 @@ use crate::{
     handover::{HandOver, get_hand_overs, put_hand_overs},
     header::{Header, Height, UnixMillis},
     log::{self, LogProof, TreeSize},
-    trust_error::Refusal,
+    trust_error::BoxedTrustError,
 };
 use alloc::vec::Vec;
 
@@ -55,10 +55,10 @@ pub struct Advanced {
 impl Client {
     /// Advances to the update's header. On error the trusted header is unchanged, but any fork evidence is recorded.
     pub fn advance(&mut self, update: &Update, now: UnixMillis) -> Result<Advanced, TrustError> {
-        self.go_forward(update, now).map_err(|refusal| *refusal)
+        self.apply_update(update, now).map_err(|refusal| *refusal)
     }
 
-    fn go_forward(&mut self, update: &Update, now: UnixMillis) -> Result<Advanced, Refusal> {
+    fn apply_update(&mut self, update: &Update, now: UnixMillis) -> Result<Advanced, BoxedTrustError> {
         self.check_period(now)?;
         let header = &update.header;
         if header.height() < self.newest.height() {
@@ -83,7 +83,7 @@ impl Client {
         self.history.0
     }
 
-    fn check_consistency(&self, header: &Header, consistency: Option<&Consistency>) -> Result<bool, Refusal> {
+    fn check_consistency(&self, header: &Header, consistency: Option<&Consistency>) -> Result<bool, BoxedTrustError> {
         let (size, root) = header.log().ok_or(TrustError::NewerHeader)?;
         let (first_size, first_root) = self.history;
         // Every log contains the empty one.
@@ -125,7 +125,7 @@ impl Wire for Update {
                 None
             },
         };
-        reader.sound(update)
+        reader.check(update)
     }
 }
 

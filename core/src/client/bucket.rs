@@ -2,7 +2,7 @@
 
 use super::{
     Client, TrustError,
-    verify::{Recorder, alone, as_it_stands, keys, unread},
+    verify::{Recorder, keys, primary_reading, unchecked_verdict, verdict_for_scan},
 };
 use crate::{
     bucket::{Bucket, MAX_BITS, MIN_BITS},
@@ -13,8 +13,8 @@ use crate::{
     proof::Key,
     scan::{Reading, Scan},
     state::{Path, Prefix},
-    trust_error::Refusal,
-    verdict::{Checked, Policy, Verdict, ask_first, judge},
+    trust_error::BoxedTrustError,
+    verdict::{Policy, Verdict, VerifiedFacts, flag_possible_typo, judge},
 };
 
 impl Client {
@@ -35,38 +35,44 @@ impl Client {
     /// [`Self::verify`], only one reading of an ambiguous scan is checked. As in [`Self::settle`], a typed code that is
     /// not found prompts the user to check it first.
     pub fn verify_bucket(&mut self, scan: &Scan, bucket: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
-        let Some(reading) = as_it_stands(scan) else { return unread(scan) };
+        let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
         let verdict = match self.check_bucket(reading, bucket, now) {
-            Ok(checked) => ask_first(reading, judge(reading, &checked, now, policy)),
+            Ok(checked) => flag_possible_typo(reading, judge(reading, &checked, now, policy)),
             Err(refusal) => Verdict::from(*refusal),
         };
-        alone(scan, verdict)
+        verdict_for_scan(scan, verdict)
     }
 
-    fn check_bucket(&mut self, reading: &Reading, bucket: &[u8], now: UnixMillis) -> Result<Checked, Refusal> {
+    fn check_bucket(
+        &mut self,
+        reading: &Reading,
+        bucket: &[u8],
+        now: UnixMillis,
+    ) -> Result<VerifiedFacts, BoxedTrustError> {
         self.check_period(now)?;
         let bucket = Bucket::from_bytes(bucket)?;
         let keys = keys(reading);
         let chain_id = *self.anchor.chain_id();
         let paths = Paths::new(&chain_id);
-        check_asked(&paths, &keys, &bucket)?;
+        check_covers_scan(&paths, &keys, &bucket)?;
         let header = &bucket.header;
-        let ranges = self.vouch(&bucket.hand_overs, header, &bucket.certificate, bucket.state.as_state_proof())?;
+        let ranges =
+            self.verify_state(&bucket.hand_overs, header, &bucket.certificate, bucket.state.as_state_proof())?;
         let facts = bucket_facts(&paths, &keys, &bucket)?;
-        let mut checked = self.take(ranges, header, alloc::vec![facts]);
+        let mut checked = self.accept(ranges, header, alloc::vec![facts]);
         Ok(checked.pop().ok_or(TrustError::OtherScan)?)
     }
 }
 
 /// Checks that the scan identifies one pack of the bucket's product and that the prefix covers it.
-fn check_asked(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<(), Refusal> {
+fn check_covers_scan(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<(), BoxedTrustError> {
     let [Key::Pack(pack)] = keys else { return Err(TrustError::OtherScan.into()) };
     let is_covered = bucket.prefix.len_bits() >= MIN_BITS && bucket.prefix.contains(&paths.pack(pack));
     if pack.product == bucket.product && is_covered { Ok(()) } else { Err(TrustError::OtherScan.into()) }
 }
 
 /// Derives the facts for the scan and checks that the proof has exactly the bucket's leaves.
-fn bucket_facts(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<Facts, Refusal> {
+fn bucket_facts(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<Facts, BoxedTrustError> {
     let proof = bucket.state.as_state_proof();
     let mut recorder = Recorder::new(proof);
     let facts = facts::derive(paths, keys, &mut recorder)?;
@@ -80,8 +86,8 @@ fn bucket_facts(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<Fact
         is_newer |= facts::derive_pack(paths, &path, value, &mut recorder)?.newer;
     }
     if !is_newer {
-        let asked: alloc::vec::Vec<Path> = recorder.into_asked();
-        bucket.state.check_exact(&bucket.prefix, &asked).map_err(TrustError::State)?;
+        let requested: alloc::vec::Vec<Path> = recorder.into_requested();
+        bucket.state.check_exact(&bucket.prefix, &requested).map_err(TrustError::State)?;
     }
     Ok(facts)
 }

@@ -2,7 +2,7 @@
 
 use super::{
     Client,
-    verify::{alone, as_it_stands, keys, unread},
+    verify::{keys, primary_reading, unchecked_verdict, verdict_for_scan},
 };
 use crate::{
     bundle::Bundle,
@@ -16,8 +16,8 @@ use crate::{
     scan::{Reading, Scan},
     state::Path,
     timeline::unfold,
-    trust_error::Refusal,
-    verdict::{Checked, Policy, Trust, Verdict, ask_first, judge},
+    trust_error::BoxedTrustError,
+    verdict::{Policy, Trust, Verdict, VerifiedFacts, flag_possible_typo, judge},
 };
 use alloc::vec::Vec;
 
@@ -64,16 +64,17 @@ impl Client {
     /// Verifies a scan against the bundle's proof, like [`Self::verify`], and checks the bundle's other parts against
     /// the proved leaves.
     pub fn verify_bundle(&mut self, scan: &Scan, bundle: &[u8], now: UnixMillis, policy: &Policy) -> Opened {
-        let Some(reading) = as_it_stands(scan) else { return Opened::bare(unread(scan)) };
+        let Some(reading) = primary_reading(scan) else { return Opened::bare(unchecked_verdict(scan)) };
         match self.check_bundle(reading, bundle, now) {
             Ok((bundle, checked)) => {
-                let verdict = alone(scan, ask_first(reading, judge(reading, &checked, now, policy)));
+                let verdict =
+                    verdict_for_scan(scan, flag_possible_typo(reading, judge(reading, &checked, now, policy)));
                 if verdict.trust == Trust::NotChecked {
                     return Opened::bare(verdict);
                 }
                 Opened::new(verdict, bundle, &checked.facts, &Paths::new(self.anchor.chain_id()))
             }
-            Err(refusal) => Opened::bare(alone(scan, Verdict::from(*refusal))),
+            Err(refusal) => Opened::bare(verdict_for_scan(scan, Verdict::from(*refusal))),
         }
     }
 
@@ -82,7 +83,7 @@ impl Client {
         reading: &Reading,
         bundle: &[u8],
         now: UnixMillis,
-    ) -> Result<(Bundle, Checked), Refusal> {
+    ) -> Result<(Bundle, VerifiedFacts), BoxedTrustError> {
         self.check_period(now)?;
         let bundle = Bundle::from_bytes(bundle)?;
         let mut checked = self.check(&[keys(reading)], &bundle.proof, now)?;
@@ -100,14 +101,14 @@ impl Opened {
         let mut opened = Self::bare(verdict);
         if let Some(info) = bundle.product {
             let hash = info.hash();
-            let is_held = facts.products.iter().any(|(_, product)| product.info_hash == hash);
-            opened.product = opened.held(is_held.then_some(info), BundlePart::Product);
+            let is_proved = facts.products.iter().any(|(_, product)| product.info_hash == hash);
+            opened.product = opened.accept_part(is_proved.then_some(info), BundlePart::Product);
         }
         if let Some(info) = bundle.issuer {
             let hash = info.hash();
-            let is_held =
+            let is_proved =
                 facts.issuers.iter().filter_map(|issuer| issuer.leaf.as_ref()).any(|leaf| leaf.info_hash == hash);
-            opened.issuer = opened.held(is_held.then_some(info), BundlePart::Issuer);
+            opened.issuer = opened.accept_part(is_proved.then_some(info), BundlePart::Issuer);
         }
         if !bundle.chains.is_empty() {
             let above: Vec<_> = facts
@@ -115,14 +116,15 @@ impl Opened {
                 .iter()
                 .map(|(unit, leaf)| (paths.unit(*unit), Custody { events: leaf.events, hash: leaf.custody }))
                 .collect();
-            let timeline = item(facts, &above).and_then(|(path, head)| unfold(&bundle.chains, &path, head, &above));
-            opened.timeline = opened.held(timeline, BundlePart::Timeline);
+            let timeline =
+                timeline_subject(facts, &above).and_then(|(path, head)| unfold(&bundle.chains, &path, head, &above));
+            opened.timeline = opened.accept_part(timeline, BundlePart::Timeline);
         }
         opened
     }
 
     /// Passes `part` through, recording it as refused if it is `None`.
-    fn held<T>(&mut self, part: Option<T>, name: BundlePart) -> Option<T> {
+    fn accept_part<T>(&mut self, part: Option<T>, name: BundlePart) -> Option<T> {
         if part.is_none() {
             self.refused.push(name);
         }
@@ -131,7 +133,7 @@ impl Opened {
 }
 
 /// Returns the path and custody head of the timeline's pack or unit, if the scan identifies exactly one.
-fn item(facts: &Facts, units: &[(Path, Custody)]) -> Option<(Path, Custody)> {
+fn timeline_subject(facts: &Facts, units: &[(Path, Custody)]) -> Option<(Path, Custody)> {
     match facts.packs.as_slice() {
         [] => units.first().copied(),
         [pack] => match &pack.leaf {

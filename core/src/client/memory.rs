@@ -12,8 +12,8 @@
 
 use super::{
     Client,
+    cache::{CertifiedHeaders, MAX_CERTIFIED, MAX_SEEN, SeenHeights},
     ranges::Ranges,
-    remembered::{Certified, MAX_CERTIFIED, MAX_SEEN, Seen},
 };
 use crate::{
     anchor::Anchor,
@@ -68,14 +68,14 @@ impl Wire for Client {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let anchor = reader.vector(2, 0, usize::from(u16::MAX));
-        reader.sound(())?;
+        reader.check(())?;
         let anchor = Anchor::from_bytes(anchor)?;
         let newest = Header::read(reader);
         let ranges = Ranges::read(reader);
         let is_reached = newest.chain_id() == anchor.chain_id() && newest.height() >= anchor.header().height();
         reader.require(is_reached && ranges.is_newest(newest.next_set_hash()), DecodeError::Value);
         let history = (TreeSize(reader.number(8)), LogHash::read(reader));
-        let mut certified = Certified::default();
+        let mut certified = CertifiedHeaders::default();
         for _ in 0..reader.count(2, 0, MAX_CERTIFIED, 2) {
             let (header, certificate) = (Header::read(reader), Certificate::read(reader));
             reader.require(!certified.contains(&header), DecodeError::Order);
@@ -91,7 +91,7 @@ impl Wire for Client {
                 (Some(fork.height()), Some(fork))
             }
         };
-        reader.sound(Self { anchor, newest, ranges, history, certified, seen, forked_at, fork })
+        reader.check(Self { anchor, newest, ranges, history, certified, seen, forked_at, fork })
     }
 }
 
@@ -99,7 +99,7 @@ impl Message for Client {
     const TYPE: MessageType = MessageType::Memory;
 }
 
-fn read_seen(reader: &mut Reader<'_>) -> Seen {
+fn read_seen(reader: &mut Reader<'_>) -> SeenHeights {
     let count = reader.count(2, 0, MAX_SEEN, 40);
     let (mut entries, mut paths) = (Vec::with_capacity(count), Vec::new());
     for _ in 0..count {
@@ -108,5 +108,5 @@ fn read_seen(reader: &mut Reader<'_>) -> Seen {
         entries.push((path, Height(reader.number(8))));
     }
     reader.require(paths.len() == count, DecodeError::Order);
-    Seen::resume(entries)
+    SeenHeights::resume(entries)
 }

@@ -11,10 +11,10 @@
 mod advance;
 mod bucket;
 mod bundle;
+mod cache;
 mod memory;
 mod notice;
 mod ranges;
-mod remembered;
 mod seller;
 mod settle;
 mod trust;
@@ -33,8 +33,8 @@ use crate::{
     header::{Header, Height},
     log::{LogHash, TreeSize},
 };
+use cache::{CertifiedHeaders, SeenHeights};
 use ranges::Ranges;
-use remembered::{Certified, Seen};
 
 /// A light client. Verifies data from nodes against its trusted state.
 #[derive(Clone, Debug)]
@@ -44,8 +44,8 @@ pub struct Client {
     ranges: Ranges,
     /// Size and root of the log that is known to contain everything seen before.
     history: (TreeSize, LogHash),
-    certified: Certified,
-    seen: Seen,
+    certified: CertifiedHeaders,
+    seen: SeenHeights,
     /// The height at which a fork was seen.
     forked_at: Option<Height>,
     fork: Option<Fork>,
@@ -62,8 +62,8 @@ impl Client {
             newest,
             ranges,
             history,
-            certified: Certified::default(),
-            seen: Seen::default(),
+            certified: CertifiedHeaders::default(),
+            seen: SeenHeights::default(),
             forked_at: None,
             fork: None,
         }

@@ -12,7 +12,7 @@ use crate::{
     notice::{Measure, Notice},
     proof::Key,
     state::Lookup,
-    trust_error::Refusal,
+    trust_error::BoxedTrustError,
 };
 
 /// An active recall or withdrawal, as recorded in the event that ordered it.
@@ -49,12 +49,12 @@ impl Client {
         self.check_notice(key, notice, now).map_err(|refusal| *refusal)
     }
 
-    fn check_notice(&mut self, asked: Key, notice: &[u8], now: UnixMillis) -> Result<Recalled, Refusal> {
+    fn check_notice(&mut self, key: Key, notice: &[u8], now: UnixMillis) -> Result<Recalled, BoxedTrustError> {
         self.check_period(now)?;
         let Notice { proof, sender, index, inclusion, event } = Notice::from_bytes(notice)?;
         let (proof, head) = (self.decode(&proof)?, event.head());
         let member = Key::Member(head.member);
-        let checked = self.check_decoded(&[alloc::vec![asked], alloc::vec![member]], &proof)?;
+        let checked = self.check_decoded(&[alloc::vec![key], alloc::vec![member]], &proof)?;
         let (size, root) = proof.header().log().ok_or(TrustError::NewerHeader)?;
         let entry = LogHash::leaf(&event.log_entry().to_wire());
         verify_inclusion(&entry, index, size, &inclusion, &root).map_err(TrustError::Event)?;
@@ -74,7 +74,7 @@ impl Client {
             Lookup::Present(value) => Leaf::from_value(value).ok(),
             _ => None,
         };
-        let is_held = |info: &MemberInfo| matches!(&leaf, Some(Leaf::Member(leaf)) if leaf.info_hash == info.hash());
-        Ok(Recalled { measure, kind: head.kind, day: head.day, role: head.role, sender: sender.filter(is_held) })
+        let is_proved = |info: &MemberInfo| matches!(&leaf, Some(Leaf::Member(leaf)) if leaf.info_hash == info.hash());
+        Ok(Recalled { measure, kind: head.kind, day: head.day, role: head.role, sender: sender.filter(is_proved) })
     }
 }

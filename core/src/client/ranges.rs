@@ -15,7 +15,7 @@ use crate::{
     handover::HandOver,
     hash::Digest,
     header::{Header, Height, UnixMillis},
-    trust_error::Refusal,
+    trust_error::BoxedTrustError,
     validators::ValidatorSet,
 };
 use alloc::vec::Vec;
@@ -51,7 +51,7 @@ impl Ranges {
     }
 
     /// Returns the set that is active at the header's height. Fails if the header names a different set.
-    pub(super) fn set_for(&self, header: &Header) -> Result<&ValidatorSet, Refusal> {
+    pub(super) fn set_for(&self, header: &Header) -> Result<&ValidatorSet, BoxedTrustError> {
         let height = header.height();
         let index = self.0.partition_point(|range| range.after.height < height);
         let (Some(range), later) = (index.checked_sub(1).and_then(|i| self.0.get(i)), self.0.get(index)) else {
@@ -91,7 +91,7 @@ impl Ranges {
     /// Verifies a hand-over, including its certificate, and appends the new set.
     ///
     /// Precondition: the hand-over's header is higher than every trusted header.
-    pub(super) fn hand_over(&mut self, hand_over: &HandOver) -> Result<(), Refusal> {
+    pub(super) fn hand_over(&mut self, hand_over: &HandOver) -> Result<(), BoxedTrustError> {
         let HandOver { header, certificate, new_set } = hand_over;
         if self.0.last().is_none_or(|range| header.height() <= range.after.height) {
             return Err(TrustError::HandOverOrder.into());
@@ -144,7 +144,7 @@ impl Wire for Ranges {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 

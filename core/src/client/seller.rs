@@ -22,8 +22,8 @@ use crate::{
     info::{MemberInfo, is_domain},
     leaf::{Leaf, Member, MemberState, Paths},
     proof::Key,
-    trust_error::Refusal,
-    verdict::{AsOf, Checked, Freshness, Policy, Trust, codes, freshness},
+    trust_error::BoxedTrustError,
+    verdict::{AsOf, Freshness, Policy, Trust, VerifiedFacts, codes, freshness},
 };
 
 /// The result of verifying the seller at a domain.
@@ -117,14 +117,14 @@ impl Client {
         }
     }
 
-    fn check_seller(&mut self, bundle: &[u8], now: UnixMillis) -> Result<Found, Refusal> {
+    fn check_seller(&mut self, bundle: &[u8], now: UnixMillis) -> Result<ProvedMember, BoxedTrustError> {
         self.check_period(now)?;
         let bundle = Bundle::from_bytes(bundle)?;
         let proof = self.decode(&bundle.proof)?;
         let keys = proof.keys();
         let [Key::Member(member)] = keys.as_slice() else { return Err(TrustError::OtherScan.into()) };
         let path = Paths::new(self.anchor.chain_id()).member(*member);
-        let (mut checked, leaf) = self.check_alone(Key::Member(*member), &path, &proof)?;
+        let (mut checked, leaf) = self.check_single_key(Key::Member(*member), &path, &proof)?;
         let height = checked.as_of.height;
         checked.is_superseded = self.seen.newest(&path).is_some_and(|seen| seen > height);
         let leaf = match leaf {
@@ -134,25 +134,26 @@ impl Client {
         if leaf.is_some() || checked.facts.newer {
             self.seen.remember(&path, height);
         }
-        Ok(Found { member: *member, leaf, checked, info: bundle.issuer })
+        Ok(ProvedMember { member: *member, leaf, checked, info: bundle.issuer })
     }
 }
 
 /// A proved member leaf and the unverified information that came with it.
-struct Found {
+struct ProvedMember {
     member: MemberId,
     leaf: Option<Member>,
-    checked: Checked,
+    checked: VerifiedFacts,
     info: Option<MemberInfo>,
 }
 
-impl Found {
+impl ProvedMember {
     fn judge(self, domain: &str, now: UnixMillis, policy: &Policy) -> Seller {
         let freshness = freshness(&self.checked, now, policy);
         let doubt = self.doubt(domain, freshness);
         let is_newer = doubt == Some(SellerDoubt::Newer);
         let leaf = self.leaf;
-        let is_named = leaf.as_ref().zip(self.info.as_ref()).is_some_and(|(leaf, info)| holds(leaf, info, domain));
+        let is_named =
+            leaf.as_ref().zip(self.info.as_ref()).is_some_and(|(leaf, info)| lists_domain(leaf, info, domain));
         Seller {
             doubt,
             trust: if is_newer { Trust::NeedsNewerClient } else { Trust::Quorum },
@@ -173,7 +174,7 @@ impl Found {
         if info.hash() != leaf.info_hash {
             return Some(SellerDoubt::OtherInformation);
         }
-        if !holds(leaf, info, domain) {
+        if !lists_domain(leaf, info, domain) {
             return Some(SellerDoubt::OtherDomain);
         }
         match state {
@@ -193,7 +194,7 @@ impl Found {
 }
 
 /// Returns true if the leaf commits to `info` and `info` lists `domain` exactly (no suffix matching).
-fn holds(leaf: &Member, info: &MemberInfo, domain: &str) -> bool {
+fn lists_domain(leaf: &Member, info: &MemberInfo, domain: &str) -> bool {
     info.hash() == leaf.info_hash && info.domains.iter().any(|known| known == domain)
 }
 
@@ -239,16 +240,19 @@ mod tests {
         let header = Header::from(&fields(&set(&[1])));
         let as_of = AsOf { height: header.height(), time: header.time() };
         let facts = crate::facts::Facts::default();
-        let checked = Checked { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
+        let checked = VerifiedFacts { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
         let policy = Policy::new(Purpose::Buyer, Mode::Online);
-        let seller =
-            Found { member: MemberId(5), leaf, checked, info }.judge(domain, UnixMillis(as_of.time.0 + ms), &policy);
+        let seller = ProvedMember { member: MemberId(5), leaf, checked, info }.judge(
+            domain,
+            UnixMillis(as_of.time.0 + ms),
+            &policy,
+        );
         assert_eq!(seller.is_proved(), seller.doubt.is_none());
         seller.doubt
     }
 
     #[test]
-    fn each_refusal_is_its_own() {
+    fn each_failure_has_its_own_reason() {
         let with = |change: fn(&mut Member)| {
             let mut leaf = leaf();
             change(&mut leaf);

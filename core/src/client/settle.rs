@@ -1,6 +1,6 @@
 //! Verification of ambiguous scans.
 
-use super::{Client, Contents, verify::unread};
+use super::{Client, Contents, verify::unchecked_verdict};
 use crate::{
     header::UnixMillis,
     scan::{Reading, Scan},
@@ -26,7 +26,7 @@ impl Client {
             let (judged, rest) = verdicts.split_at_checked(readings.len()).unwrap_or_default();
             verdicts = rest;
             if readings.is_empty() {
-                Settled { verdict: unread(scan), reading: None }
+                Settled { verdict: unchecked_verdict(scan), reading: None }
             } else {
                 settle(readings, judged)
             }

@@ -8,7 +8,7 @@ use crate::{
     hash::Digest,
     header::{Header, Height, UnixMillis},
     state::StateProof,
-    trust_error::Refusal,
+    trust_error::BoxedTrustError,
     validators::ValidatorSet,
 };
 
@@ -16,7 +16,7 @@ impl Client {
     /// Fails if a fork was detected or the trusting period has expired.
     ///
     /// The period is measured once, from the newest header trusted before this step.
-    pub(super) fn check_period(&self, now: UnixMillis) -> Result<(), Refusal> {
+    pub(super) fn check_period(&self, now: UnixMillis) -> Result<(), BoxedTrustError> {
         if let Some(height) = self.forked_at {
             return Err(TrustError::Fork { height }.into());
         }
@@ -27,7 +27,7 @@ impl Client {
     /// Returns the ranges after applying `hand_overs`. Known hand-overs are checked and skipped.
     ///
     /// A header that contradicts a known one is a fork, if it is certified.
-    pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<Ranges, Refusal> {
+    pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<Ranges, BoxedTrustError> {
         let mut ranges = self.ranges.clone();
         if !hand_overs.is_sorted_by(|a, b| a.header.height() < b.header.height()) {
             return Err(TrustError::HandOverOrder.into());
@@ -54,13 +54,13 @@ impl Client {
     }
 
     /// Checks `state` against a certified header and returns the updated ranges.
-    pub(super) fn vouch(
+    pub(super) fn verify_state(
         &mut self,
         hand_overs: &[HandOver],
         header: &Header,
         certificate: &Certificate,
         state: &StateProof,
-    ) -> Result<Ranges, Refusal> {
+    ) -> Result<Ranges, BoxedTrustError> {
         let ranges = self.ranges_after(hand_overs)?;
         self.certify(&ranges, header, certificate)?;
         let state_root = header.state_root().ok_or(TrustError::NewerHeader)?;
@@ -76,7 +76,7 @@ impl Client {
         ranges: &Ranges,
         header: &Header,
         certificate: &Certificate,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), BoxedTrustError> {
         if header.chain_id() != self.anchor.chain_id() {
             return Err(TrustError::OtherChain.into());
         }
@@ -101,12 +101,12 @@ impl Client {
         }
         self.ranges = ranges;
         self.newest = header.clone();
-        let kept_from = header.time().0.saturating_sub(self.anchor.trusting_period_ms());
-        self.ranges.forget_before(UnixMillis(kept_from));
+        let cutoff = header.time().0.saturating_sub(self.anchor.trusting_period_ms());
+        self.ranges.forget_before(UnixMillis(cutoff));
     }
 
     /// Returns the hash of the set that must have signed the header at `height`.
-    pub(super) fn set_hash_at(&self, height: Height) -> Result<&Digest, Refusal> {
+    pub(super) fn set_hash_at(&self, height: Height) -> Result<&Digest, BoxedTrustError> {
         let anchor = self.anchor.header();
         if height == anchor.height() && self.ranges.is_boundary(anchor) {
             return Ok(anchor.next_set_hash());
@@ -119,7 +119,7 @@ impl Client {
     ///
     /// Proofs may use the anchor's own header if the anchor's set also signed it, but only until that set is dropped.
     /// Otherwise an attacker with the retired keys could fake a fork and disable this client.
-    fn set_for<'a>(&'a self, ranges: &'a Ranges, header: &Header) -> Result<&'a ValidatorSet, Refusal> {
+    fn set_for<'a>(&'a self, ranges: &'a Ranges, header: &Header) -> Result<&'a ValidatorSet, BoxedTrustError> {
         let anchor = self.anchor.header();
         let is_at_anchor = header.height() == anchor.height() && header.set_hash() == anchor.next_set_hash();
         if is_at_anchor && ranges.is_boundary(anchor) {
@@ -135,7 +135,7 @@ impl Client {
         set: ValidatorSet,
         header: &Header,
         certificate: &Certificate,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), BoxedTrustError> {
         let height = header.height();
         let conflicting = self.certified.conflicting(header);
         let trusted = [&self.newest, self.anchor.header()];
@@ -150,7 +150,7 @@ impl Client {
     }
 
     /// Checks that time increases with height. Equal heights pass here and are left to fork detection.
-    fn check_time_order(&self, header: &Header) -> Result<(), Refusal> {
+    fn check_time_order(&self, header: &Header) -> Result<(), BoxedTrustError> {
         let (bound, found) = (self.newest.time(), header.time());
         let is_ordered = match header.height().cmp(&self.newest.height()) {
             core::cmp::Ordering::Greater => found > bound,
@@ -161,6 +161,10 @@ impl Client {
     }
 }
 
-pub(super) fn check_certificate(certificate: &Certificate, header: &Header, set: &ValidatorSet) -> Result<(), Refusal> {
+pub(super) fn check_certificate(
+    certificate: &Certificate,
+    header: &Header,
+    set: &ValidatorSet,
+) -> Result<(), BoxedTrustError> {
     Ok(certificate.verify(header, set).map_err(TrustError::Certificate)?)
 }

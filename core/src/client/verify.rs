@@ -3,15 +3,15 @@
 use super::{Client, TrustError, ranges::Ranges};
 use crate::{
     disclosure::Disclosure,
-    encoding::{Message, MessageType, PRELUDE_LEN_BYTES, Wire, add_distinct, place_among, put},
+    encoding::{Message, MessageType, PRELUDE_LEN_BYTES, Wire, add_distinct, insertion_index, put},
     facts::{self, Facts, Found, Gap, PackFact, PackLeaf, ProofGap, Source},
     header::{Header, UnixMillis},
     leaf::{Leaf, MAX_UNIT_DEPTH, Pack, Parent, Paths, Place, Unit, UnitPlace},
     proof::{Key, Proof, QrProof},
     scan::{Reading, Scan, Target},
     state::{Path, StateProof},
-    trust_error::Refusal,
-    verdict::{AsOf, Checked, Identifier, Policy, Trust, Verdict, fits, judge, judge_unchecked},
+    trust_error::BoxedTrustError,
+    verdict::{AsOf, Identifier, Policy, Trust, Verdict, VerifiedFacts, fits, judge, judge_unchecked},
 };
 use alloc::vec::Vec;
 
@@ -61,21 +61,21 @@ impl Client {
     /// match. An ambiguous scan is therefore never reported as bad here. [`Self::settle`] checks all readings, and
     /// prompts the user to check a typed code that is not found before reporting it as bad.
     pub fn verify(&mut self, scan: &Scan, proof: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
-        let Some(reading) = as_it_stands(scan) else { return unread(scan) };
+        let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
         let mut many = self.verify_many(&[Scan::Read(reading.clone())], proof, now, policy);
         let verdict = many.verdicts.pop();
-        alone(scan, verdict.unwrap_or_else(|| judge_unchecked(Trust::NotChecked, Identifier::NotProved)))
+        verdict_for_scan(scan, verdict.unwrap_or_else(|| judge_unchecked(Trust::NotChecked, Identifier::NotProved)))
     }
 
     /// Verifies several scans against one proof, which must cover exactly these scans.
     ///
     /// Unreadable scans are not part of the proof.
     pub fn verify_many(&mut self, scans: &[Scan], proof: &[u8], now: UnixMillis, policy: &Policy) -> Many {
-        let mut questions = Vec::new();
+        let mut queries = Vec::new();
         for scan in scans {
-            questions.extend(read(scan).map(keys));
+            queries.extend(read(scan).map(keys));
         }
-        let result = if questions.is_empty() { Ok(Vec::new()) } else { self.check(&questions, proof, now) };
+        let result = if queries.is_empty() { Ok(Vec::new()) } else { self.check(&queries, proof, now) };
         let (checked, error) = (result.as_deref().unwrap_or_default(), result.as_ref().err());
         let mut rest = checked.iter();
         let mut verdicts = Vec::with_capacity(scans.len());
@@ -84,7 +84,7 @@ impl Client {
             verdicts.push(match (reading, error, reading.and_then(|_| rest.next())) {
                 (Some(reading), None, Some(checked)) => judge(reading, checked, now, policy),
                 (Some(_), Some(error), _) => Verdict::from(**error),
-                _ => unread(scan),
+                _ => unchecked_verdict(scan),
             });
         }
         Many { verdicts, contents: contents(checked) }
@@ -101,7 +101,7 @@ impl Client {
         let key = Key::Record(*disclosure.record_id());
         let proof = self.decode(proof).map_err(|refusal| *refusal)?;
         let path = Paths::new(self.anchor.chain_id()).record(disclosure.record_id());
-        let (checked, leaf) = self.check_alone(key, &path, &proof).map_err(|refusal| *refusal)?;
+        let (checked, leaf) = self.check_single_key(key, &path, &proof).map_err(|refusal| *refusal)?;
         if checked.facts.newer {
             // A leaf exists, but this client is too old to decode it.
             return Err(ProofGap::Newer.into());
@@ -114,45 +114,49 @@ impl Client {
     }
 
     /// Verifies a proof for a single key. Also returns the leaf at `path`, if it exists and this client can decode it.
-    pub(super) fn check_alone(
+    pub(super) fn check_single_key(
         &mut self,
         key: Key,
         path: &Path,
         proof: &Proof,
-    ) -> Result<(Checked, Option<Leaf>), Refusal> {
+    ) -> Result<(VerifiedFacts, Option<Leaf>), BoxedTrustError> {
         let checked = self.check_decoded(&[alloc::vec![key]], proof)?.pop().ok_or(TrustError::OtherScan)?;
         let mut state = proof.state();
         let value = state.find(path).ok().flatten();
         Ok((checked, value.and_then(|value| Leaf::from_value(value).ok())))
     }
 
-    /// Verifies a proof without interpreting its leaves. Returns one `Checked` per query.
+    /// Verifies a proof without interpreting its leaves. Returns one `VerifiedFacts` per query.
     pub(super) fn check(
         &mut self,
-        questions: &[Vec<Key>],
+        queries: &[Vec<Key>],
         proof: &[u8],
         now: UnixMillis,
-    ) -> Result<Vec<Checked>, Refusal> {
+    ) -> Result<Vec<VerifiedFacts>, BoxedTrustError> {
         self.check_period(now)?;
         let proof = self.decode(proof)?;
-        self.check_decoded(questions, &proof)
+        self.check_decoded(queries, &proof)
     }
 
     /// Like [`Self::check`], but for a proof that is already decoded.
-    pub(super) fn check_decoded(&mut self, questions: &[Vec<Key>], proof: &Proof) -> Result<Vec<Checked>, Refusal> {
-        let mut asked = Vec::new();
-        questions.iter().flatten().for_each(|key| add_distinct(&mut asked, key.to_wire()));
-        if !proof.answers(&asked) {
+    pub(super) fn check_decoded(
+        &mut self,
+        queries: &[Vec<Key>],
+        proof: &Proof,
+    ) -> Result<Vec<VerifiedFacts>, BoxedTrustError> {
+        let mut requested = Vec::new();
+        queries.iter().flatten().for_each(|key| add_distinct(&mut requested, key.to_wire()));
+        if !proof.has_keys(&requested) {
             return Err(TrustError::OtherScan.into());
         }
         let header = proof.header();
-        let ranges = self.vouch(proof.hand_overs(), header, proof.certificate(), proof.state())?;
-        let facts = self.facts(questions, proof.state())?;
-        Ok(self.take(ranges, header, facts))
+        let ranges = self.verify_state(proof.hand_overs(), header, proof.certificate(), proof.state())?;
+        let facts = self.facts(queries, proof.state())?;
+        Ok(self.accept(ranges, header, facts))
     }
 
     /// Advances to a fully verified header and records the packs seen under it.
-    pub(super) fn take(&mut self, ranges: Ranges, header: &Header, facts: Vec<Facts>) -> Vec<Checked> {
+    pub(super) fn accept(&mut self, ranges: Ranges, header: &Header, facts: Vec<Facts>) -> Vec<VerifiedFacts> {
         let is_older = header.height() < self.newest.height();
         self.move_forward(ranges, header);
         let as_of = AsOf { height: header.height(), time: header.time() };
@@ -161,7 +165,7 @@ impl Client {
         checked
     }
 
-    pub(super) fn decode(&self, bytes: &[u8]) -> Result<Proof, Refusal> {
+    pub(super) fn decode(&self, bytes: &[u8]) -> Result<Proof, BoxedTrustError> {
         if bytes.get(PRELUDE_LEN_BYTES - 3) != Some(&(MessageType::QrProof as u8)) {
             return Ok(Proof::from_bytes(bytes)?);
         }
@@ -170,29 +174,29 @@ impl Client {
         Ok(short.expand(self.anchor.chain_id(), set_hash)?)
     }
 
-    fn facts(&self, questions: &[Vec<Key>], state: &StateProof) -> Result<Vec<Facts>, Refusal> {
+    fn facts(&self, queries: &[Vec<Key>], state: &StateProof) -> Result<Vec<Facts>, BoxedTrustError> {
         let paths = Paths::new(self.anchor.chain_id());
         let mut recorder = Recorder::new(state);
-        let mut facts = Vec::with_capacity(questions.len());
-        for keys in questions {
+        let mut facts = Vec::with_capacity(queries.len());
+        for keys in queries {
             facts.push(facts::derive(&paths, keys, &mut recorder)?);
         }
         // A leaf that this client cannot decode may require further leaves, so skip the exactness check.
         if !facts.iter().any(|facts| facts.newer) {
-            state.check_exact(&recorder.into_asked()).map_err(TrustError::State)?;
+            state.check_exact(&recorder.into_requested()).map_err(TrustError::State)?;
         }
         Ok(facts)
     }
 
     /// Builds the result and flags packs already seen at a greater height. Call this for all packs of a proof before
     /// recording any of them.
-    fn checked(&self, facts: Facts, as_of: AsOf, is_older: bool) -> Checked {
+    fn checked(&self, facts: Facts, as_of: AsOf, is_older: bool) -> VerifiedFacts {
         let is_newer_known = |pack: &PackFact| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
         let is_superseded = facts.packs.iter().any(is_newer_known);
-        Checked { facts, as_of, newest: self.newest.time().max(as_of.time), is_older, is_superseded }
+        VerifiedFacts { facts, as_of, newest: self.newest.time().max(as_of.time), is_older, is_superseded }
     }
 
-    fn remember(&mut self, checked: &Checked) {
+    fn remember(&mut self, checked: &VerifiedFacts) {
         for pack in &checked.facts.packs {
             self.seen.remember(&pack.path, checked.as_of.height);
         }
@@ -202,23 +206,23 @@ impl Client {
 /// A wrapper that records which paths are looked up in a state proof.
 pub(super) struct Recorder<'a> {
     state: &'a StateProof,
-    asked: Vec<Path>,
+    requested: Vec<Path>,
 }
 
 impl<'a> Recorder<'a> {
     pub(super) const fn new(state: &'a StateProof) -> Self {
-        Self { state, asked: Vec::new() }
+        Self { state, requested: Vec::new() }
     }
 
     /// Returns the requested paths, including duplicates.
-    pub(super) fn into_asked(self) -> Vec<Path> {
-        self.asked
+    pub(super) fn into_requested(self) -> Vec<Path> {
+        self.requested
     }
 }
 
 impl<'a> Source<'a> for Recorder<'a> {
     fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
-        self.asked.push(*path);
+        self.requested.push(*path);
         let mut state = self.state;
         state.find(path)
     }
@@ -228,19 +232,21 @@ impl<'a> Source<'a> for Recorder<'a> {
 pub(crate) fn keys(reading: &Reading) -> Vec<Key> {
     let mut keys = Vec::new();
     match &reading.target {
-        Target::Pack(packs) => packs.iter().for_each(|pack| add(&mut keys, Key::Pack(pack.clone()))),
+        Target::Pack(packs) => packs.iter().for_each(|pack| insert_sorted(&mut keys, Key::Pack(pack.clone()))),
         Target::Lot { products, lot } => {
-            products.iter().for_each(|product| add(&mut keys, Key::Lot(product.clone(), lot.clone())));
+            products.iter().for_each(|product| insert_sorted(&mut keys, Key::Lot(product.clone(), lot.clone())));
         }
-        Target::Product(products) => products.iter().for_each(|product| add(&mut keys, Key::Product(product.clone()))),
-        Target::Unit(sscc) => add(&mut keys, Key::Unit(*sscc)),
+        Target::Product(products) => {
+            products.iter().for_each(|product| insert_sorted(&mut keys, Key::Product(product.clone())))
+        }
+        Target::Unit(sscc) => insert_sorted(&mut keys, Key::Unit(*sscc)),
     }
     keys
 }
 
 /// Inserts a key in sorted order.
 #[inline(never)]
-fn add(ascending: &mut Vec<Key>, key: Key) {
+fn insert_sorted(ascending: &mut Vec<Key>, key: Key) {
     ascending.insert(ascending.partition_point(|before| *before < key), key);
 }
 
@@ -252,7 +258,7 @@ fn read(scan: &Scan) -> Option<&Reading> {
 }
 
 /// Returns the reading that can be verified alone: the only one, or the first of several if it needed no repairs.
-pub(super) fn as_it_stands(scan: &Scan) -> Option<&Reading> {
+pub(super) fn primary_reading(scan: &Scan) -> Option<&Reading> {
     match scan {
         Scan::Read(reading) => Some(reading),
         Scan::Ambiguous(readings) => readings.first().filter(|first| first.repairs.is_empty()),
@@ -261,15 +267,15 @@ pub(super) fn as_it_stands(scan: &Scan) -> Option<&Reading> {
 }
 
 /// Converts the primary reading's verdict into the scan's verdict. An ambiguous scan is never reported as bad.
-pub(super) fn alone(scan: &Scan, verdict: Verdict) -> Verdict {
+pub(super) fn verdict_for_scan(scan: &Scan, verdict: Verdict) -> Verdict {
     match scan {
         Scan::Read(_) => verdict,
         _ if fits(&verdict) => verdict,
-        _ => unread(scan),
+        _ => unchecked_verdict(scan),
     }
 }
 
-pub(super) fn unread(scan: &Scan) -> Verdict {
+pub(super) fn unchecked_verdict(scan: &Scan) -> Verdict {
     let identifier = match scan {
         Scan::Unreadable(error) => Identifier::Unreadable(*error),
         Scan::Ambiguous(_) => Identifier::Ambiguous,
@@ -281,11 +287,11 @@ pub(super) fn unread(scan: &Scan) -> Verdict {
 /// Returns, for each scanned SSCC, its current unit and the number of direct children the scans cover.
 ///
 /// A pack or unit is covered if it was scanned. A unit is also covered if all of its children are.
-fn contents(checked: &[Checked]) -> Vec<Contents> {
+fn contents(checked: &[VerifiedFacts]) -> Vec<Contents> {
     let mut scanned = Vec::new();
     // Sorted encodings of (unit, covered child) pairs.
     let mut covered = Vec::new();
-    for Checked { facts, .. } in checked {
+    for VerifiedFacts { facts, .. } in checked {
         // Skip a box whose codes match several packs, since we cannot tell which one it is.
         if let [pack] = facts.packs.as_slice()
             && let PackLeaf::Live(Pack { place: Place::Inside(unit), .. }) = &pack.leaf
@@ -300,7 +306,7 @@ fn contents(checked: &[Checked]) -> Vec<Contents> {
     }
     // Propagate coverage upward, one level per pass.
     for _ in 1..MAX_UNIT_DEPTH {
-        for Checked { facts, .. } in checked {
+        for VerifiedFacts { facts, .. } in checked {
             for unit in &facts.units {
                 if covered_from(&covered, &unit.0, unit.1.children.saturating_sub(1)) > 0 {
                     add_unit(&mut covered, unit);
@@ -333,6 +339,6 @@ fn add_pair(covered: &mut Vec<Vec<u8>>, unit: &Parent, child: Vec<u8>) {
 #[inline(never)]
 fn covered_from(covered: &[Vec<u8>], unit: &Parent, start: u32) -> u32 {
     let unit = unit.to_wire();
-    let behind = covered.iter().skip(place_among(covered, &unit).saturating_add(start as usize));
-    behind.take_while(|pair| pair.starts_with(&unit)).count() as u32
+    let remaining = covered.iter().skip(insertion_index(covered, &unit).saturating_add(start as usize));
+    remaining.take_while(|pair| pair.starts_with(&unit)).count() as u32
 }

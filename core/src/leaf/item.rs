@@ -174,7 +174,7 @@ impl Wire for Product {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -202,7 +202,7 @@ impl Wire for Lot {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -235,7 +235,7 @@ impl Wire for Pack {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -266,7 +266,7 @@ impl Wire for RetiredPack {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -349,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_are_there_or_not_and_in_order() {
+    fn limits_are_optional_and_ordered() {
         let limits = |min, max| StorageLimits { min_decicelsius: min, max_decicelsius: max, cumulative_minutes: 9 };
         for some in [None, Some(limits(-200, 80)), Some(limits(i16::MIN, i16::MAX)), Some(limits(7, 7))] {
             let mut bytes = Vec::new();
@@ -357,14 +357,14 @@ mod tests {
             assert_eq!(bytes.len(), if some.is_some() { 7 } else { 1 });
             assert_eq!(read(&bytes, get_limits), Ok(some));
         }
-        let mut turned = Vec::new();
-        put_limits(Some(limits(1, 0)), &mut turned);
-        assert_eq!(read(&turned, get_limits), Err(DecodeError::Value));
+        let mut inverted = Vec::new();
+        put_limits(Some(limits(1, 0)), &mut inverted);
+        assert_eq!(read(&inverted, get_limits), Err(DecodeError::Value));
         assert_eq!(read(&[2], get_limits), Err(DecodeError::Value));
     }
 
     #[test]
-    fn holds_are_bits_and_at_least_one() {
+    fn holds_need_at_least_one_bit() {
         assert_eq!(Holds::new(0), Err(DecodeError::Value));
         for bits in 1..=255 {
             let holds = Holds::new(bits);

@@ -109,7 +109,7 @@ impl Leaf {
             return Err(LeafError::Newer);
         }
         let leaf_type = reader.number(2) as u8;
-        reader.sound(()).map_err(LeafError::Malformed)?;
+        reader.check(()).map_err(LeafError::Malformed)?;
         let leaf = Self::read(leaf_type, &mut reader).ok_or(LeafError::Newer)?;
         reader.finish().map_err(LeafError::Malformed)?;
         Ok(leaf)
@@ -188,7 +188,7 @@ mod tests {
     use alloc::vec;
 
     #[test]
-    fn versions_and_types_of_the_future_are_newer_and_not_invalid() {
+    fn unknown_versions_and_types_need_a_newer_client() {
         let rules = Leaf::Rules(7).to_value();
         assert_eq!(rules, [0, 15, 0, 0, 0, 7]);
         assert_eq!(Leaf::from_value(&rules), Ok(Leaf::Rules(7)));
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_ends_with_its_fields() {
+    fn rejects_truncated_and_trailing_bytes() {
         let malformed = |value: &[u8]| Leaf::from_value(value).err();
         assert_eq!(malformed(&[]), Some(LeafError::Malformed(DecodeError::Truncated)));
         assert_eq!(malformed(&[0]), Some(LeafError::Malformed(DecodeError::Truncated)));
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_of_types_are_those_of_the_format() {
+    fn type_numbers_match_the_specification() {
         let digest = Digest([1; 32]);
         let counter = Counter { highest: (1 << 48) - 1, used: [2; 32] };
         let record = Record { commitment: digest, issuer: digest };

@@ -86,7 +86,7 @@ impl Wire for LotRef {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn every_leaf_has_a_place_of_its_own() {
+    fn paths_are_distinct() {
         let other = Digest([4; 32]);
         let mut found = all(&Paths::new(&CHAIN));
         found.extend(all(&Paths::new(&other)));
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn family_and_kind_stand_in_the_path() {
+    fn path_encodes_family_and_kind() {
         let found: Vec<(u8, u8)> =
             all(&Paths::new(&CHAIN)).iter().map(|path| (path.as_bytes()[0] >> 4, path.as_bytes()[3] & 15)).collect();
         let trade = [(0, 0), (0, 1), (0, 2), (0, 3)];
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn the_formula_is_that_of_the_format() {
+    fn formula_matches_the_specification() {
         let identity = pack("S1").to_wire();
         let owner = tagged(Tag::Owner, &[&CHAIN.0, &[0], &product("09504000059101").to_wire()]);
         let rest = tagged(Tag::Path, &[&CHAIN.0, &[0, 2], &identity]);
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn what_belongs_to_a_product_lies_together() {
+    fn packs_share_their_products_prefix() {
         let paths = Paths::new(&CHAIN);
         let packs = (0..50).map(|n| paths.pack(&pack(&std::format!("S{n}"))));
         let product_path = paths.product(&product("09504000059101"));
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pack_names_its_lot_by_the_rest_of_the_path() {
+    fn lot_reference_resolves_to_lot_path() {
         let paths = Paths::new(&CHAIN);
         let (product, lot) = (product("09504000059101"), Lot::new("L1").expect("a lot"));
         let reference = paths.lot_ref(&product, &lot);

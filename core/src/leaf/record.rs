@@ -23,7 +23,7 @@ impl Wire for Record {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 

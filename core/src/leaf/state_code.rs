@@ -91,7 +91,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn numbers_are_known_from_1_to_12_and_rise_with_badness() {
+    fn codes_1_to_12_are_ordered_by_severity() {
         for (number, state) in (1..).zip(State::ALL) {
             assert_eq!(StateCode::from(state), StateCode(number));
             assert_eq!(StateCode(number).known(), Some(state));

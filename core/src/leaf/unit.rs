@@ -122,7 +122,7 @@ impl Wire for Parent {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -141,7 +141,7 @@ impl Wire for Place {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -177,7 +177,7 @@ impl Wire for UnitPlace {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -209,7 +209,7 @@ impl Wire for Unit {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -236,7 +236,7 @@ impl Wire for Interval {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -254,7 +254,7 @@ impl Wire for Exposure {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -263,8 +263,8 @@ impl Field for Exposure {
         let accepted_minutes = reader.number(4) as u32;
         let count = reader.count(2, 0, MAX_INTERVALS, 16);
         let intervals = reader.fields(count);
-        if let Err(fault) = check_intervals(&intervals) {
-            reader.fail(fault);
+        if let Err(error) = check_intervals(&intervals) {
+            reader.fail(error);
         }
         Self { accepted_minutes, intervals }
     }
@@ -303,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pack_is_in_no_dissolved_place() {
+    fn pack_place_cannot_be_dissolved() {
         let dissolved = UnitPlace::Dissolved(Digest([7; 32])).to_wire();
         assert_eq!(UnitPlace::from_wire(&dissolved), Ok(UnitPlace::Dissolved(Digest([7; 32]))));
         assert_eq!(Place::from_wire(&dissolved), Err(DecodeError::Value));

@@ -41,7 +41,7 @@ impl Wire for LogHash {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn hashes_are_those_of_certificate_transparency() {
+    fn hashes_match_certificate_transparency() {
         let [a, b, c] = [&[][..], &[0], &[0x10]].map(LogHash::leaf);
         assert_eq!(hex(LogHash::empty_root()), "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
         assert_eq!(hex(a), "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d");

@@ -32,7 +32,7 @@ impl Wire for LogProof {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn levels_are_those_of_the_tree() {
+    fn counts_inner_and_border_levels() {
         // Seven entries: 0 to 3 under one node, 4 and 5 under another, 6 alone at the border.
         assert_eq!([0, 3, 4, 5, 6].map(|index| levels(index, 7)), [(3, 0), (3, 0), (2, 1), (2, 1), (0, 2)]);
         assert_eq!(levels(0, 1), (0, 0));

@@ -16,23 +16,23 @@ mod records;
 
 use super::{Client, Problem, check_fork as fork_height, message_from_text as message, read_scan, scan_codes as codes};
 use alloc::vec::Vec;
-use fields::{Answer, Request};
+use fields::{Request, Response};
 use records::Put;
 
 /// Encodes a problem as a response.
 #[must_use]
 pub fn problem(problem: &Problem) -> Vec<u8> {
-    let mut answer = Answer::new();
-    false.put(&mut answer);
-    problem.put(&mut answer);
-    answer.given()
+    let mut response = Response::new();
+    false.put(&mut response);
+    problem.put(&mut response);
+    response.into_bytes()
 }
 
 /// Encodes a number as a response.
 #[must_use]
 pub fn number(number: u64) -> Vec<u8> {
-    answered(&[], &mut |_, answer| {
-        number.put(answer);
+    respond(&[], &mut |_, response| {
+        number.put(response);
         Ok(())
     })
 }
@@ -41,11 +41,11 @@ pub fn number(number: u64) -> Vec<u8> {
 /// for the next update, and any fork evidence.
 #[must_use]
 pub fn info(client: &Client) -> Vec<u8> {
-    answered(&[], &mut |_, answer| {
-        client.anchor().put(answer);
-        client.height().put(answer);
-        client.history_size().put(answer);
-        client.fork().put(answer);
+    respond(&[], &mut |_, response| {
+        client.anchor().put(response);
+        client.height().put(response);
+        client.history_size().put(response);
+        client.fork().put(response);
         Ok(())
     })
 }
@@ -53,8 +53,8 @@ pub fn info(client: &Client) -> Vec<u8> {
 /// Returns the client state to save.
 #[must_use]
 pub fn memory(client: &Client) -> Vec<u8> {
-    answered(&[], &mut |_, answer| {
-        client.memory().put(answer);
+    respond(&[], &mut |_, response| {
+        client.memory().put(response);
         Ok(())
     })
 }
@@ -62,8 +62,8 @@ pub fn memory(client: &Client) -> Vec<u8> {
 /// Takes a scan and a number of bits. Returns the bucket prefix, if the scan identifies one pack.
 #[must_use]
 pub fn bucket_prefix(client: &Client, request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
-        client.bucket_prefix(request.text()?, request.byte()?).put(answer);
+    respond(request, &mut |request, response| {
+        client.bucket_prefix(request.text()?, request.byte()?).put(response);
         Ok(())
     })
 }
@@ -71,8 +71,8 @@ pub fn bucket_prefix(client: &Client, request: &[u8]) -> Vec<u8> {
 /// Takes an update and the current time. Returns the result of applying it.
 #[must_use]
 pub fn advance(client: &mut Client, request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
-        client.advance(request.bytes()?, request.number()?)?.put(answer);
+    respond(request, &mut |request, response| {
+        client.advance(request.bytes()?, request.number()?)?.put(response);
         Ok(())
     })
 }
@@ -80,9 +80,9 @@ pub fn advance(client: &mut Client, request: &[u8]) -> Vec<u8> {
 /// Takes a scan, proof, current time and policy. Returns a verdict.
 #[must_use]
 pub fn verify(client: &mut Client, request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
+    respond(request, &mut |request, response| {
         let (scan, proof, now_ms) = (request.text()?, request.bytes()?, request.number()?);
-        client.judge(scan, proof, now_ms, &request.policy()?).put(answer);
+        client.judge(scan, proof, now_ms, &request.policy()?).put(response);
         Ok(())
     })
 }
@@ -91,11 +91,11 @@ pub fn verify(client: &mut Client, request: &[u8]) -> Vec<u8> {
 /// and code, followed by the unit contents.
 #[must_use]
 pub fn settle(client: &mut Client, request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
+    respond(request, &mut |request, response| {
         let (scans, proof, now_ms) = (request.texts()?, request.bytes()?, request.number()?);
         let (settled, contents) = client.judge_all(&scans, proof, now_ms, &request.policy()?);
-        settled.as_slice().put(answer);
-        contents.as_slice().put(answer);
+        settled.as_slice().put(response);
+        contents.as_slice().put(response);
         Ok(())
     })
 }
@@ -103,9 +103,9 @@ pub fn settle(client: &mut Client, request: &[u8]) -> Vec<u8> {
 /// Takes a scan, bucket, current time and policy. Returns a verdict.
 #[must_use]
 pub fn verify_bucket(client: &mut Client, request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
+    respond(request, &mut |request, response| {
         let (scan, bucket, now_ms) = (request.text()?, request.bytes()?, request.number()?);
-        client.judge_bucket(scan, bucket, now_ms, &request.policy()?).put(answer);
+        client.judge_bucket(scan, bucket, now_ms, &request.policy()?).put(response);
         Ok(())
     })
 }
@@ -114,9 +114,9 @@ pub fn verify_bucket(client: &mut Client, request: &[u8]) -> Vec<u8> {
 /// and the parts that failed verification.
 #[must_use]
 pub fn verify_bundle(client: &mut Client, request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
+    respond(request, &mut |request, response| {
         let (scan, bundle, now_ms) = (request.text()?, request.bytes()?, request.number()?);
-        client.judge_bundle(scan, bundle, now_ms, &request.policy()?).put(answer);
+        client.judge_bundle(scan, bundle, now_ms, &request.policy()?).put(response);
         Ok(())
     })
 }
@@ -124,9 +124,9 @@ pub fn verify_bundle(client: &mut Client, request: &[u8]) -> Vec<u8> {
 /// Takes scans, a proof, the current time and a policy. Returns verdicts and unit contents.
 #[must_use]
 pub fn verify_many(client: &mut Client, request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
+    respond(request, &mut |request, response| {
         let (scans, proof, now_ms) = (request.texts()?, request.bytes()?, request.number()?);
-        client.judge_many(&scans, proof, now_ms, &request.policy()?).put(answer);
+        client.judge_many(&scans, proof, now_ms, &request.policy()?).put(response);
         Ok(())
     })
 }
@@ -134,8 +134,8 @@ pub fn verify_many(client: &mut Client, request: &[u8]) -> Vec<u8> {
 /// Takes the text of a scan and a strictness flag. Returns the parse result.
 #[must_use]
 pub fn parse_scan(request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
-        read_scan(request.text()?, request.flag()?).put(answer);
+    respond(request, &mut |request, response| {
+        read_scan(request.text()?, request.flag()?).put(response);
         Ok(())
     })
 }
@@ -143,8 +143,8 @@ pub fn parse_scan(request: &[u8]) -> Vec<u8> {
 /// Takes the text of a scan. Returns a code for each reading.
 #[must_use]
 pub fn scan_codes(request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
-        codes(request.text()?).as_slice().put(answer);
+    respond(request, &mut |request, response| {
+        codes(request.text()?).as_slice().put(response);
         Ok(())
     })
 }
@@ -152,8 +152,8 @@ pub fn scan_codes(request: &[u8]) -> Vec<u8> {
 /// Takes fork evidence. Returns its height.
 #[must_use]
 pub fn check_fork(request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
-        fork_height(request.bytes()?)?.put(answer);
+    respond(request, &mut |request, response| {
+        fork_height(request.bytes()?)?.put(response);
         Ok(())
     })
 }
@@ -161,8 +161,8 @@ pub fn check_fork(request: &[u8]) -> Vec<u8> {
 /// Takes QR code text or a URL fragment. Returns the message in it, if any.
 #[must_use]
 pub fn message_from_text(request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
-        message(request.text()?).put(answer);
+    respond(request, &mut |request, response| {
+        message(request.text()?).put(response);
         Ok(())
     })
 }
@@ -170,19 +170,19 @@ pub fn message_from_text(request: &[u8]) -> Vec<u8> {
 /// Takes a type and a message. Returns the re-encoded message.
 #[must_use]
 pub fn read_message(request: &[u8]) -> Vec<u8> {
-    answered(request, &mut |request, answer| {
-        super::read_message(request.text()?, request.bytes()?)?.put(answer);
+    respond(request, &mut |request, response| {
+        super::read_message(request.text()?, request.bytes()?)?.put(response);
         Ok(())
     })
 }
 
-type Work<'a> = &'a mut dyn FnMut(&mut Request<'_>, &mut Answer) -> Result<(), Problem>;
+type Handler<'a> = &'a mut dyn FnMut(&mut Request<'_>, &mut Response) -> Result<(), Problem>;
 
-fn answered(request: &[u8], work: Work<'_>) -> Vec<u8> {
-    let mut answer = Answer::new();
-    true.put(&mut answer);
-    match work(&mut Request::new(request), &mut answer) {
-        Ok(()) => answer.given(),
+fn respond(request: &[u8], handler: Handler<'_>) -> Vec<u8> {
+    let mut response = Response::new();
+    true.put(&mut response);
+    match handler(&mut Request::new(request), &mut response) {
+        Ok(()) => response.into_bytes(),
         Err(refusal) => problem(&refusal),
     }
 }
@@ -214,8 +214,8 @@ mod tests {
         let whole = [field("(01)09504000059101".as_bytes()), Vec::from([0])].concat();
         assert_eq!(parse_scan(&whole).first(), Some(&1));
         for (len, _) in whole.iter().enumerate() {
-            let answer = parse_scan(whole.get(..len).unwrap_or_default());
-            let mut fields = Request::new(&answer);
+            let response = parse_scan(whole.get(..len).unwrap_or_default());
+            let mut fields = Request::new(&response);
             assert_eq!(fields.flag().ok(), Some(false));
             assert_eq!(fields.text().ok(), Some("request.malformed"));
         }
@@ -223,14 +223,14 @@ mod tests {
     }
 
     #[test]
-    fn answers_begin_with_whether_they_could_be_given() {
+    fn responses_start_with_a_success_flag() {
         assert_eq!(check_fork(&field(b"no fork")).first(), Some(&0));
         assert_eq!(read_message(&[field(b"proof"), field(b"none")].concat()).first(), Some(&0));
         assert_eq!(message_from_text(&field(b"neither")), [1, 0]);
     }
 
     #[test]
-    fn fields_come_back_as_they_were_put() {
+    fn request_fields_round_trip() {
         let texts = [Vec::from(2_u32.to_le_bytes()), field(b"a"), field("\u{4e2d}".as_bytes())].concat();
         assert_eq!(Request::new(&texts).texts().ok(), Some(Vec::from(["a", "\u{4e2d}"].map(String::from))));
         assert_eq!(Request::new(&[1, 7, 0, 0, 0, 0, 0, 0, 0]).optional_number().ok(), Some(Some(7)));
@@ -246,16 +246,16 @@ mod tests {
     }
 
     /// Builds the fields that follow the scans: an invalid proof, the header's time and a default policy.
-    fn judged() -> Vec<u8> {
+    fn request_tail() -> Vec<u8> {
         let now = fields(&set(&[1])).time.0.to_le_bytes();
         [field(b"none"), Vec::from(now), field(b"buyer"), field(b"online"), Vec::from([0; 3])].concat()
     }
 
     #[test]
-    fn what_a_client_trusts_comes_back_field_by_field() {
+    fn encodes_client_info() {
         let (client, anchor) = client();
-        let (told, shown) = (info(&client), client.anchor());
-        let mut fields = Request::new(&told);
+        let (encoded, shown) = (info(&client), client.anchor());
+        let mut fields = Request::new(&encoded);
         assert_eq!(
             (fields.flag().ok(), fields.text().ok(), fields.flag().ok()),
             (Some(true), Some("chain"), Some(true))
@@ -274,11 +274,11 @@ mod tests {
     }
 
     #[test]
-    fn a_verdict_comes_back_field_by_field() {
+    fn encodes_verdicts() {
         let (mut client, _) = client();
-        let request = [field(SCAN), judged()].concat();
-        for answer in [verify(&mut client, &request), verify_bucket(&mut client, &request)] {
-            let mut fields = Request::new(&answer);
+        let request = [field(SCAN), request_tail()].concat();
+        for response in [verify(&mut client, &request), verify_bucket(&mut client, &request)] {
+            let mut fields = Request::new(&response);
             assert_eq!((fields.flag().ok(), fields.text().ok()), (Some(true), Some("cannot-tell")));
             assert_eq!(fields.texts().ok(), Some(Vec::from(["trust.message.magic".into()])));
             assert_eq!((fields.text().ok(), fields.flag().ok()), (Some("invalid"), Some(true)), "trust, and a problem");
@@ -287,7 +287,7 @@ mod tests {
         let many = verify_many(&mut client, &[Vec::from(1_u32.to_le_bytes()), request].concat());
         assert_eq!(many.get(..5), Some(&[1, 1, 0, 0, 0][..]), "one verdict");
         assert_eq!(Request::new(many.get(5..).unwrap_or_default()).text().ok(), Some("cannot-tell"));
-        let refused = advance(&mut client, &judged());
+        let refused = advance(&mut client, &request_tail());
         assert_eq!(Request::new(refused.get(1..).unwrap_or_default()).text().ok(), Some("trust.message.magic"));
     }
 }

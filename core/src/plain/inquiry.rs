@@ -10,7 +10,7 @@
 
 mod judge;
 mod question;
-mod scanned;
+mod scan_lookup;
 mod subject;
 
 pub use question::Question;
@@ -18,9 +18,9 @@ pub use question::Question;
 use super::{Client, Many, Opened, Problem, Reading, Recalled, Verdict};
 use alloc::{format, string::String, vec, vec::Vec};
 use core::mem;
-use judge::{Judged, Rank};
-use question::Ask;
-use scanned::Scanned;
+use judge::{Evaluation, Rank};
+use question::Query;
+use scan_lookup::ScanLookup;
 use subject::Subject;
 
 /// The outcome of a request.
@@ -93,13 +93,13 @@ pub struct Inquiry {
     /// The nodes not yet tried.
     order: vec::IntoIter<String>,
     /// The outstanding requests and their nodes.
-    asked: Vec<(String, Ask)>,
+    pending: Vec<(String, Query)>,
     /// The best result so far. Later failures from any node do not replace it.
     best: Option<(Rank, Finding)>,
     /// Whether the pack was revealed to any node, even if the best result came from a bucket.
-    is_pack_learnt: bool,
+    is_pack_revealed: bool,
     history_shown: bool,
-    faults: Vec<Fault>,
+    failures: Vec<Fault>,
 }
 
 impl Inquiry {
@@ -107,7 +107,7 @@ impl Inquiry {
     /// `bucket-only`, `exact`, or `bundle` (the pack with names and timeline). `carried` is an earlier proof to use if
     /// no node sends one.
     pub fn check(scan: &str, purpose: &str, lookup: &str, carried: Option<&[u8]>) -> Result<Self, Problem> {
-        Ok(Self::new(Subject::Scan(Scanned::new(scan, purpose, lookup, carried)?)))
+        Ok(Self::new(Subject::Scan(ScanLookup::new(scan, purpose, lookup, carried)?)))
     }
 
     /// Creates an inquiry that checks one scan against a carried proof, without contacting any node.
@@ -131,93 +131,107 @@ impl Inquiry {
         Self {
             subject,
             order: Vec::new().into_iter(),
-            asked: Vec::new(),
+            pending: Vec::new(),
             best: None,
-            is_pack_learnt: false,
+            is_pack_revealed: false,
             history_shown: false,
-            faults: Vec::new(),
+            failures: Vec::new(),
         }
     }
 
     /// Returns the first requests. All `nodes` are queried for their newest header at once; then the nodes in `order`
     /// are tried one by one.
     pub fn begin(&mut self, client: &mut Client, nodes: &[String], order: Vec<String>, now_ms: u64) -> Vec<Question> {
-        let mut asked = Vec::new();
-        if self.subject.is_asked() {
+        let mut queries = Vec::new();
+        if self.subject.needs_nodes() {
             self.order = order.into_iter();
-            let nodes = nodes.iter().filter(|_| self.subject.is_about_now());
-            asked.extend(nodes.map(|node| (node.clone(), Ask::Update)));
+            let nodes = nodes.iter().filter(|_| self.subject.needs_newest_header());
+            queries.extend(nodes.map(|node| (node.clone(), Query::Update)));
         }
-        self.ask(client, asked, now_ms)
+        self.issue_queries(client, queries, now_ms)
     }
 
     /// Takes one reply per outstanding request, in order, and returns the next requests. An empty list means the
     /// inquiry is finished.
     pub fn next(&mut self, client: &mut Client, replies: Vec<Reply>, now_ms: u64) -> Vec<Question> {
-        let mut further = Vec::new();
-        for ((node, ask), reply) in mem::take(&mut self.asked).into_iter().zip(replies) {
-            let ask = self.take(client, &node, &ask, reply, now_ms);
-            further.extend(ask.map(|ask| (node, ask)));
+        let mut follow_up = Vec::new();
+        for ((node, query), reply) in mem::take(&mut self.pending).into_iter().zip(replies) {
+            let query = self.handle_reply(client, &node, &query, reply, now_ms);
+            follow_up.extend(query.map(|query| (node, query)));
         }
         // After a fork no result can be trusted, so reveal nothing more to nodes.
-        further.retain(|_| client.0.forked_at().is_none());
-        self.ask(client, further, now_ms)
+        follow_up.retain(|_| client.0.forked_at().is_none());
+        self.issue_queries(client, follow_up, now_ms)
     }
 
     /// Returns the client state to save before showing the result, or `None` if it cannot have changed.
     pub fn memory(&self, client: &Client) -> Option<Vec<u8>> {
-        self.subject.is_learnt_from().then(|| client.memory())
+        self.subject.may_change_client().then(|| client.memory())
     }
 
     /// Returns the result. Call this once no requests are left.
     pub fn finding(&self) -> Finding {
         let best = self.best.as_ref().map(|(_, best)| best.clone()).unwrap_or_default();
-        let is_exact = self.is_pack_learnt && best.node.is_some();
+        let is_exact = self.is_pack_revealed && best.node.is_some();
         let lookup = if is_exact { Some("exact") } else { best.lookup };
-        Finding { lookup, history_shown: self.history_shown, faults: self.faults.clone(), ..best }
+        Finding { lookup, history_shown: self.history_shown, faults: self.failures.clone(), ..best }
     }
 
     /// Issues the given queries or, if there are none, the first query for the next node.
-    fn ask(&mut self, client: &mut Client, mut asked: Vec<(String, Ask)>, now_ms: u64) -> Vec<Question> {
-        while asked.is_empty() && client.0.forked_at().is_none() && !self.has(Rank::Newest) {
+    fn issue_queries(&mut self, client: &mut Client, mut queries: Vec<(String, Query)>, now_ms: u64) -> Vec<Question> {
+        while queries.is_empty() && client.0.forked_at().is_none() && !self.has_reached(Rank::Newest) {
             let Some(node) = self.order.next() else { break };
-            asked.extend(self.subject.first(client).map(|ask| (node, ask)));
+            queries.extend(self.subject.first_query(client).map(|query| (node, query)));
         }
-        if asked.is_empty() && self.best.is_none() {
+        if queries.is_empty() && self.best.is_none() {
             self.best = Some((Rank::Refused, self.subject.without_nodes(client, now_ms)));
         }
-        self.is_pack_learnt |= asked.iter().any(|(_, ask)| ask.tells_the_pack());
-        self.asked = asked;
-        self.asked.iter().map(|(node, ask)| ask.question(client, node)).collect()
+        self.is_pack_revealed |= queries.iter().any(|(_, query)| query.reveals_pack());
+        self.pending = queries;
+        self.pending.iter().map(|(node, query)| query.question(client, node)).collect()
     }
 
     /// Processes a reply and returns the follow-up query for the same node, if any.
-    fn take(&mut self, client: &mut Client, node: &str, ask: &Ask, reply: Reply, now_ms: u64) -> Option<Ask> {
+    fn handle_reply(
+        &mut self,
+        client: &mut Client,
+        node: &str,
+        query: &Query,
+        reply: Reply,
+        now_ms: u64,
+    ) -> Option<Query> {
         match reply {
-            Reply::Answered { body } => self.judge(client, node, ask, body, now_ms),
+            Reply::Answered { body } => self.handle_body(client, node, query, body, now_ms),
             Reply::Refused { status, code, bits } => {
                 let code = code.filter(|code| is_code(code));
-                let longer = ask.longer(code.as_deref(), bits);
+                let longer = query.longer(code.as_deref(), bits);
                 if longer.is_none() {
-                    self.note(node, code.unwrap_or_else(|| format!("network: status {status}")));
+                    self.record_failure(node, code.unwrap_or_else(|| format!("network: status {status}")));
                 }
-                longer.or_else(|| self.subject.scan()?.instead_of(ask))
+                longer.or_else(|| self.subject.scan()?.fallback_query(query))
             }
             Reply::Broken { cause } => {
-                self.note(node, format!("network: {cause}"));
+                self.record_failure(node, format!("network: {cause}"));
                 None
             }
         }
     }
 
-    fn judge(&mut self, client: &mut Client, node: &str, ask: &Ask, answer: Vec<u8>, now_ms: u64) -> Option<Ask> {
-        match ask {
-            Ask::Update => self.advance(client, node, &answer, now_ms),
-            Ask::Names { code } => {
-                let opened = self.subject.scan().and_then(|scan| scan.open(client, code, &answer, now_ms));
+    fn handle_body(
+        &mut self,
+        client: &mut Client,
+        node: &str,
+        query: &Query,
+        response: Vec<u8>,
+        now_ms: u64,
+    ) -> Option<Query> {
+        match query {
+            Query::Update => self.advance(client, node, &response, now_ms),
+            Query::Names { code } => {
+                let opened = self.subject.scan().and_then(|scan| scan.open(client, code, &response, now_ms));
                 self.best.iter_mut().for_each(|(_, best)| best.opened.clone_from(&opened));
             }
-            _ => return self.weigh(client, node, ask, answer, now_ms),
+            _ => return self.update_best(client, node, query, response, now_ms),
         }
         None
     }
@@ -225,36 +239,43 @@ impl Inquiry {
     fn advance(&mut self, client: &mut Client, node: &str, update: &[u8], now_ms: u64) {
         match client.advance(update, now_ms) {
             Ok(advanced) => self.history_shown |= advanced.history_shown,
-            Err(problem) => self.note(node, problem.code.into()),
+            Err(problem) => self.record_failure(node, problem.code.into()),
         }
     }
 
     /// Evaluates a response and stores it if it is the best so far.
-    fn weigh(&mut self, client: &mut Client, node: &str, ask: &Ask, answer: Vec<u8>, now_ms: u64) -> Option<Ask> {
-        let Judged { rank, finding, doubt } = self.subject.judge(client, ask, &answer, now_ms);
+    fn update_best(
+        &mut self,
+        client: &mut Client,
+        node: &str,
+        query: &Query,
+        response: Vec<u8>,
+        now_ms: u64,
+    ) -> Option<Query> {
+        let Evaluation { rank, finding, doubt } = self.subject.judge(client, query, &response, now_ms);
         if let Some(doubt) = doubt {
-            self.note(node, doubt.into());
+            self.record_failure(node, doubt.into());
         }
         let is_signed = finding.is_some() && rank > Rank::Refused;
-        let finding = finding.filter(|_| !self.has(rank));
-        let further = self.subject.scan().and_then(|scan| match &finding {
-            _ if !is_signed => scan.instead_of(ask),
-            Some(finding) => scan.names(ask, finding),
+        let finding = finding.filter(|_| !self.has_reached(rank));
+        let follow_up = self.subject.scan().and_then(|scan| match &finding {
+            _ if !is_signed => scan.fallback_query(query),
+            Some(finding) => scan.names_query(query, finding),
             None => None,
         });
         if let Some(finding) = finding {
-            self.best = Some((rank, Finding { node: Some(node.into()), proof: Some(answer), ..finding }));
+            self.best = Some((rank, Finding { node: Some(node.into()), proof: Some(response), ..finding }));
         }
-        further
+        follow_up
     }
 
     /// Returns true if the best result so far has at least this rank.
-    fn has(&self, rank: Rank) -> bool {
+    fn has_reached(&self, rank: Rank) -> bool {
         self.best.as_ref().is_some_and(|(best, _)| *best >= rank)
     }
 
-    fn note(&mut self, node: &str, reason: String) {
-        self.faults.push(Fault { node: node.into(), reason });
+    fn record_failure(&mut self, node: &str, reason: String) {
+        self.failures.push(Fault { node: node.into(), reason });
     }
 }
 

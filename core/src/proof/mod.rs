@@ -32,7 +32,7 @@ pub const MAX_KEYS: usize = 10_000;
 /// A decoded full proof that has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
-    keys: Keys,
+    keys: EncodedKeys,
     hand_overs: Vec<HandOver>,
     header: Header,
     certificate: Certificate,
@@ -53,7 +53,7 @@ impl Proof {
             return Err(DecodeError::Bounds);
         }
         check_ends(&state, keys.len())?;
-        Ok(Self { keys: Keys::of(&keys), hand_overs, header, certificate, state })
+        Ok(Self { keys: EncodedKeys::of(&keys), hand_overs, header, certificate, state })
     }
 
     /// Returns the requested keys in ascending order.
@@ -62,11 +62,11 @@ impl Proof {
     }
 
     /// Returns true if the proof has exactly these keys, given as strictly ascending encodings.
-    pub(crate) fn answers(&self, keys: &[Vec<u8>]) -> bool {
+    pub(crate) fn has_keys(&self, keys: &[Vec<u8>]) -> bool {
         let mut rest = self.keys.bytes.as_slice();
         for key in keys {
-            let Some(behind) = rest.strip_prefix(key.as_slice()) else { return false };
-            rest = behind;
+            let Some(remaining) = rest.strip_prefix(key.as_slice()) else { return false };
+            rest = remaining;
         }
         rest.is_empty()
     }
@@ -102,12 +102,12 @@ impl Wire for Proof {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let keys = Keys::read(reader);
+        let keys = EncodedKeys::read(reader);
         let hand_overs = get_hand_overs(reader);
         let header = Header::read(reader);
         let certificate = Certificate::read(reader);
         let state = StateProof::read(reader);
-        reader.sound(())?;
+        reader.check(())?;
         check_ends(&state, keys.count)?;
         Ok(Self { keys, hand_overs, header, certificate, state })
     }
@@ -122,12 +122,12 @@ const MAX_ENDS_PER_KEY: usize = 16;
 
 /// Keys in encoded form, so that they take no more memory than they do in the message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Keys {
+struct EncodedKeys {
     count: usize,
     bytes: Vec<u8>,
 }
 
-impl Keys {
+impl EncodedKeys {
     fn of<'k>(keys: impl IntoIterator<Item = &'k Key>) -> Self {
         let (mut count, mut bytes) = (0, Vec::new());
         for key in keys {

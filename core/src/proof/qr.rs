@@ -54,11 +54,11 @@ impl QrProof {
             return None;
         }
         let keys = proof.keys();
-        let mut asked = Asked { source: &proof.state, answers: Vec::new() };
-        facts::derive(&Paths::new(&header.chain_id), &keys, &mut asked).ok()?;
-        let pairs: Vec<_> = asked.answers.iter().map(|(path, value)| (*path, value.as_deref())).collect();
+        let mut recorded = RecordingSource { source: &proof.state, answers: Vec::new() };
+        facts::derive(&Paths::new(&header.chain_id), &keys, &mut recorded).ok()?;
+        let pairs: Vec<_> = recorded.answers.iter().map(|(path, value)| (*path, value.as_deref())).collect();
         let compact = state::compress(&proof.state, &pairs)?;
-        let answers: Vec<Answer> = asked.answers.into_iter().map(|(_, value)| value).collect();
+        let answers: Vec<Answer> = recorded.answers.into_iter().map(|(_, value)| value).collect();
         if !(1..=MAX_ANSWERS).contains(&answers.len()) {
             return None;
         }
@@ -106,13 +106,13 @@ impl QrProof {
     }
 
     fn state(&self, chain_id: &Digest) -> Result<StateProof, ProofGap> {
-        let mut source = InOrder { rest: self.answers.iter(), asked: Vec::new() };
+        let mut source = SequentialSource { rest: self.answers.iter(), visited: Vec::new() };
         facts::derive(&Paths::new(chain_id), &self.keys, &mut source)?;
         if source.rest.next().is_some() {
             return Err(ProofGap::Superfluous);
         }
         let mut reader = Reader::new(&self.compact);
-        let state = state::expand(&source.asked, &mut reader).map_err(ProofGap::Malformed)?;
+        let state = state::expand(&source.visited, &mut reader).map_err(ProofGap::Malformed)?;
         reader.finish().map_err(ProofGap::Malformed)?;
         Ok(state)
     }
@@ -176,7 +176,7 @@ impl Wire for QrProof {
             answers: read_answers(reader),
             compact: reader.next(reader.rest().len()).to_vec(),
         };
-        reader.sound(proof)
+        reader.check(proof)
     }
 }
 
@@ -195,33 +195,33 @@ fn read_answers(reader: &mut Reader<'_>) -> Vec<Answer> {
 }
 
 /// A leaf source that yields answers in the order in which paths are derived.
-struct InOrder<'a> {
+struct SequentialSource<'a> {
     rest: core::slice::Iter<'a, Answer>,
-    asked: Vec<(Path, Option<&'a [u8]>)>,
+    visited: Vec<(Path, Option<&'a [u8]>)>,
 }
 
-impl<'a> Source<'a> for InOrder<'a> {
+impl<'a> Source<'a> for SequentialSource<'a> {
     fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
-        if let Some((_, value)) = self.asked.iter().find(|(asked, _)| asked == path) {
+        if let Some((_, value)) = self.visited.iter().find(|(recorded, _)| recorded == path) {
             return Ok(*value);
         }
         let value = self.rest.next().ok_or(Gap)?.as_deref();
-        self.asked.push((*path, value));
+        self.visited.push((*path, value));
         Ok(value)
     }
 }
 
 /// A leaf source that records each derived path and its value.
-struct Asked<'a> {
+struct RecordingSource<'a> {
     source: &'a state::StateProof,
     answers: Vec<(Path, Answer)>,
 }
 
-impl<'a> Source<'a> for Asked<'a> {
+impl<'a> Source<'a> for RecordingSource<'a> {
     fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
         let mut source = self.source;
         let found = source.find(path)?;
-        if !self.answers.iter().any(|(asked, _)| asked == path) {
+        if !self.answers.iter().any(|(recorded, _)| recorded == path) {
             self.answers.push((*path, found.map(<[u8]>::to_vec)));
         }
         Ok(found)

@@ -17,7 +17,7 @@ use super::{
     gtin::gtin14,
     reading::{Form, Repair, Repairs},
     split::{any_part, cut, cut_last, is_digits, look_up},
-    target::Draft,
+    target::ReadingBuilder,
 };
 use alloc::{string::String, vec::Vec};
 
@@ -46,9 +46,9 @@ pub fn qualifiers(ai: &str) -> Option<&'static str> {
 /// Older editions allow GTINs of 8, 12 and 13 digits, and the words `gtin`, `itip`, `cpid`, `sscc`, `cpv`, `lot`, `ser`
 /// and `exp` for 01, 8006, 8010, 00, 22, 10, 21 and 17.
 pub fn parse(uri: &str, older: bool) -> Result<Link, ScanError> {
-    let mut draft = Draft::new(if older { Mode::Tolerant } else { Mode::Strict });
+    let mut draft = ReadingBuilder::new(if older { Mode::Tolerant } else { Mode::Strict });
     let path_len = read_into(uri.as_bytes(), &mut draft)?;
-    let Draft { elements, repairs, host, .. } = draft;
+    let ReadingBuilder { elements, repairs, host, .. } = draft;
     Ok(Link { host: host.unwrap_or_default(), elements, path_len, repairs })
 }
 
@@ -60,13 +60,13 @@ pub(super) fn after_scheme(uri: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses a link. Tolerant mode also accepts older editions.
-pub(super) fn read(uri: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read(uri: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     let path_len = read_into(uri, draft)?;
     draft.finish_with(path_len)
 }
 
 /// Fills `draft` and returns the number of elements in the path.
-fn read_into(uri: &[u8], draft: &mut Draft) -> Result<usize, ScanError> {
+fn read_into(uri: &[u8], draft: &mut ReadingBuilder) -> Result<usize, ScanError> {
     draft.begin(Form::DigitalLink);
     let rest = after_scheme(uri).filter(|_| uri.iter().all(is_uri_character)).ok_or(ScanError::Link)?;
     let (rest, _fragment) = cut(rest, b'#');
@@ -76,7 +76,7 @@ fn read_into(uri: &[u8], draft: &mut Draft) -> Result<usize, ScanError> {
         return Err(ScanError::Link);
     }
     draft.host = core::str::from_utf8(host).ok().map(String::from);
-    let mut link = Reader { older: draft.mode == Mode::Tolerant, draft, sequences: b"" };
+    let mut link = LinkParser { older: draft.mode == Mode::Tolerant, draft, sequences: b"" };
     link.read_path(path.ok_or(ScanError::NoKey)?)?;
     let path_len = link.draft.elements.len();
     if let Some(query) = query {
@@ -85,14 +85,14 @@ fn read_into(uri: &[u8], draft: &mut Draft) -> Result<usize, ScanError> {
     Ok(path_len)
 }
 
-struct Reader<'a> {
-    draft: &'a mut Draft,
+struct LinkParser<'a> {
+    draft: &'a mut ReadingBuilder,
     older: bool,
     /// The allowed qualifier sequences for the path's key. The first qualifier narrows them to one.
     sequences: &'static [u8],
 }
 
-impl Reader<'_> {
+impl LinkParser<'_> {
     /// Parses the path, starting at the rightmost key.
     fn read_path(&mut self, path: &[u8]) -> Result<(), ScanError> {
         let mut path = path;
@@ -111,7 +111,7 @@ impl Reader<'_> {
                     self.sequences = look_up(KEYS, ai).unwrap_or_default();
                     self.sequences
                 }
-                Some(sequences) => self.open_after(sequences, ai).ok_or_else(|| self.misplaced(ai))?,
+                Some(sequences) => self.allowed_after(sequences, ai).ok_or_else(|| self.misplaced(ai))?,
             });
             self.add(ai, row_of(ai).ok_or(ScanError::UnknownAi)?, value, false)?;
             rest = tail;
@@ -120,7 +120,7 @@ impl Reader<'_> {
     }
 
     /// Returns the qualifiers allowed after `ai` in `sequences`, or `None` if `ai` itself is not allowed.
-    fn open_after(&mut self, sequences: &'static [u8], ai: &[u8]) -> Option<&'static [u8]> {
+    fn allowed_after(&mut self, sequences: &'static [u8], ai: &[u8]) -> Option<&'static [u8]> {
         let mut alternatives = Some(sequences);
         while let Some(text) = alternatives {
             let (sequence, others) = cut(text, b'|');

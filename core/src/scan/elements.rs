@@ -7,11 +7,11 @@ use alloc::vec::Vec;
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Elements {
     text: Vec<u8>,
-    parts: Vec<Part>,
+    parts: Vec<ElementSpan>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Part {
+struct ElementSpan {
     label: Label,
     start: u16,
     end: u16,
@@ -72,7 +72,7 @@ impl Elements {
             return Err(ScanError::TooLong);
         };
         self.text.extend_from_slice(value);
-        self.parts.push(Part { label: Label::of(label), start, end });
+        self.parts.push(ElementSpan { label: Label::of(label), start, end });
         Ok(())
     }
 
@@ -99,7 +99,7 @@ impl Elements {
         self.parts.iter().any(|part| test(part.label))
     }
 
-    fn text_of(&self, part: Part) -> &str {
+    fn text_of(&self, part: ElementSpan) -> &str {
         let bytes = self.text.get(usize::from(part.start)..usize::from(part.end));
         core::str::from_utf8(bytes.unwrap_or_default()).unwrap_or("")
     }

@@ -19,7 +19,7 @@ use super::{
     error::ScanError,
     reading::{Form, Repair},
     split::{GS, cut, is_digits},
-    target::Draft,
+    target::ReadingBuilder,
 };
 use crate::identity::{ProductCode, Scheme};
 
@@ -27,7 +27,7 @@ use crate::identity::{ProductCode, Scheme};
 pub(super) const OPENING: &[u8] = b"[)>\x1e";
 
 /// Parses the text after [`OPENING`].
-pub(super) fn read(text: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read(text: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     draft.begin(Form::IfaPpn);
     let mut body = text.strip_suffix(b"\x1e\x04");
     if body.is_none() && draft.mode == Mode::Tolerant {
@@ -56,7 +56,7 @@ pub(super) fn without_head(data: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses the fields returned by [`without_head`].
-pub(super) fn read_headless(fields: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read_headless(fields: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     draft.begin(Form::IfaPpn);
     draft.repaired(Repair::EnvelopeEnd);
     let fields = fields.strip_suffix(b"\x04").unwrap_or(fields);
@@ -65,7 +65,7 @@ pub(super) fn read_headless(fields: &[u8], draft: &mut Draft) -> Result<(), Scan
 }
 
 /// Parses the fields. Each starts with a data identifier: up to three digits and a capital letter.
-fn read_fields(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+fn read_fields(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     let mut rest = Some(data);
     while let Some(text) = rest {
         let (field, tail) = cut(text, GS);

@@ -14,7 +14,7 @@ use super::{
     error::ScanError,
     reading::Form,
     split::{cut, is_digits, look_up},
-    target::Draft,
+    target::ReadingBuilder,
 };
 use crate::identity::is_cset82;
 use alloc::vec::Vec;
@@ -26,7 +26,7 @@ pub(super) fn strip(text: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses the text after `urn:epc:`.
-pub(super) fn read(urn: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read(urn: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     let (class, rest) = cut(urn, b':');
     let (scheme, body) = cut(rest.ok_or(ScanError::Urn)?, b':');
     let kind = urn.get(..class.len() + 1 + scheme.len()).unwrap_or(urn);

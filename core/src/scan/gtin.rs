@@ -1,9 +1,11 @@
 //! Bare GTINs of EAN-13, UPC-A, UPC-E (expanded), EAN-8 and ITF-14 symbols.
 
-use super::{ai::check_digit, element_string, error::ScanError, reading::Form, split::is_digits, target::Draft};
+use super::{
+    ai::check_digit, element_string, error::ScanError, reading::Form, split::is_digits, target::ReadingBuilder,
+};
 
 /// Parses a GTIN of `len` digits and any composite symbol elements after `|]e0`.
-pub(super) fn read(data: &[u8], len: usize, draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read(data: &[u8], len: usize, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     let (digits, composite) = data.split_at_checked(len).ok_or(ScanError::BadValue)?;
     draft.begin(Form::Gtin);
     draft.elements.add(b"01", &gtin14(digits)?)?;

@@ -3,10 +3,9 @@
 use super::{
     ai::find,
     carrier::Carrier,
-    element_string,
+    control_names, element_string,
     elements::Elements,
     error::ScanError,
-    names,
     split::{GS, cut, is_digits},
 };
 
@@ -19,10 +18,10 @@ pub(super) fn reason(text: &[u8], error: ScanError) -> ScanError {
     if !is_general {
         return error;
     }
-    let exchanged = names::exchanged(text);
+    let exchanged = control_names::replace_names(text);
     let text = exchanged.as_deref().unwrap_or(text);
     let Ok(Carrier { symbology, data, .. }) = Carrier::open(text) else { return error };
-    if symbology.is_none() && is_of_another_keyboard(text) {
+    if symbology.is_none() && looks_like_non_latin_keyboard(text) {
         ScanError::Keyboard
     } else if symbology.is_none_or(|id| id.starts_with(b"]A")) && is_code_32(data) {
         ScanError::Code32
@@ -36,7 +35,7 @@ pub(super) fn reason(text: &[u8], error: ScanError) -> ScanError {
 }
 
 /// Returns true if the text has at least eight digits and also non-ASCII characters, which no scanner sends.
-fn is_of_another_keyboard(text: &[u8]) -> bool {
+fn looks_like_non_latin_keyboard(text: &[u8]) -> bool {
     !text.is_ascii() && text.iter().filter(|c| c.is_ascii_digit()).count() >= 8
 }
 
@@ -57,11 +56,11 @@ fn lacks_separator(data: &[u8]) -> bool {
     }
     let mut rest = data;
     while let Some((row, len)) = find(rest) {
-        let behind = rest.get(len..).unwrap_or_default();
+        let remaining = rest.get(len..).unwrap_or_default();
         if !row.is_predefined() {
-            return behind.len() > row.max_len_bytes();
+            return remaining.len() > row.max_len_bytes();
         }
-        rest = behind.get(row.max_len_bytes()..).unwrap_or_default();
+        rest = remaining.get(row.max_len_bytes()..).unwrap_or_default();
     }
     data.starts_with(b"[)>")
 }

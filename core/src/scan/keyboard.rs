@@ -15,7 +15,7 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)
         add(&mut variants, text, swapped, Repair::CapsLock);
     }
     let is_digit_first = text.first().is_some_and(u8::is_ascii_digit);
-    if is_digit_first && text.iter().all(|c| is_everywhere(*c)) {
+    if is_digit_first && text.iter().all(|c| is_layout_independent(*c)) {
         return variants;
     }
     for (at, layout) in LAYOUTS.iter().enumerate() {
@@ -45,17 +45,17 @@ fn add(variants: &mut Vec<(Vec<u8>, Repairs)>, text: &[u8], typed: Vec<u8>, repa
 /// Returns true if Caps Lock may have inverted a readable text, meaning that it has a lowercase letter. Any capital in
 /// bracketed text rules this out, as does a lowercase letter before the path of a link or URN.
 fn may_be_swapped(text: &[u8]) -> bool {
-    let has_small = |text: &[u8]| text.iter().any(u8::is_ascii_lowercase);
+    let has_lowercase = |text: &[u8]| text.iter().any(u8::is_ascii_lowercase);
     let front = match text.first() {
-        Some(b'(') => return has_small(text) && !text.iter().any(u8::is_ascii_uppercase),
+        Some(b'(') => return has_lowercase(text) && !text.iter().any(u8::is_ascii_uppercase),
         Some(c) if c.is_ascii_alphabetic() => text.split_inclusive(|c| *c == b'/').take(3).map(<[u8]>::len).sum(),
         _ => 0,
     };
-    has_small(text) && !text.get(..front).is_some_and(has_small)
+    has_lowercase(text) && !text.get(..front).is_some_and(has_lowercase)
 }
 
 /// Returns true if `c` is on the same key as in the US layout in all layouts with [unshifted digits](WITH_DIGITS).
-const fn is_everywhere(c: u8) -> bool {
+const fn is_layout_independent(c: u8) -> bool {
     c < b' ' || c.is_ascii_alphanumeric() && !matches!(c, b'Y' | b'Z' | b'i' | b'y' | b'z')
 }
 
@@ -63,7 +63,7 @@ const fn is_everywhere(c: u8) -> bool {
 fn typed_on(text: &[u8], layout: &str, has_digits: bool) -> Option<Vec<u8>> {
     let mut typed = Vec::with_capacity(text.len());
     for shown in core::str::from_utf8(text).ok()?.chars() {
-        let same = u8::try_from(shown).ok().filter(|c| *c < b' ' || has_digits && is_everywhere(*c));
+        let same = u8::try_from(shown).ok().filter(|c| *c < b' ' || has_digits && is_layout_independent(*c));
         typed.push(same.or_else(|| key_of(shown, layout))?);
     }
     Some(typed)
@@ -134,7 +134,7 @@ mod tests {
         for (at, layout) in LAYOUTS.into_iter().enumerate() {
             assert_eq!(layout.chars().count(), 95, "{layout}");
             let is_same = |c: u8| key_of(char::from(c), layout) == Some(c);
-            let common = (b' '..=b'~').filter(|c| is_everywhere(*c));
+            let common = (b' '..=b'~').filter(|c| is_layout_independent(*c));
             assert_eq!(common.into_iter().all(is_same), at < WITH_DIGITS, "{layout}");
         }
     }

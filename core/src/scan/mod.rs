@@ -36,6 +36,8 @@ pub mod write;
 
 mod ai;
 mod ai_table;
+mod concatenated;
+mod control_names;
 mod elements;
 mod envelope;
 mod epc_urn;
@@ -43,7 +45,6 @@ mod error;
 mod gtin;
 mod hint;
 mod keyboard;
-mod names;
 mod notation;
 mod plausible;
 mod printed;
@@ -56,7 +57,6 @@ mod target;
 #[cfg(test)]
 #[expect(clippy::panic, clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 mod tests;
-mod together;
 mod trace_code;
 
 pub use elements::{Element, Elements, Label};

@@ -8,7 +8,7 @@ use super::{
     gtin, printed, pzn,
     reading::{Form, Reading, Repair, Scan},
     split::GS,
-    target::Draft,
+    target::ReadingBuilder,
     trace_code,
 };
 use alloc::vec::Vec;
@@ -26,7 +26,7 @@ impl Scan {
 /// Returns the readings of the unrepaired `text`: one, or two if a trace code is also a valid element string.
 pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
     let Carrier { symbology, kind, data } = Carrier::open(text)?;
-    let mut draft = Draft::new(mode);
+    let mut draft = ReadingBuilder::new(mode);
     match kind {
         CarrierKind::Gs1 => read_elements(data, &mut draft),
         CarrierKind::Gtin(len) => gtin::read(data, usize::from(len), &mut draft),
@@ -49,7 +49,7 @@ pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
 }
 
 /// Parses bracketed text and the notations that only a symbology identifier could distinguish.
-fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut Draft) -> Result<(), ScanError> {
+fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     if printed::is_bracketed(data, draft.mode) {
         return printed::read(data, draft);
     }
@@ -82,7 +82,7 @@ fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut Draft) -> Result<(), S
 }
 
 /// Parses an element string. Tolerant mode skips a leading separator.
-fn read_elements(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+fn read_elements(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     if draft.mode == Mode::Tolerant && printed::is_bracketed(data, draft.mode) {
         return printed::read(data, draft);
     }

@@ -3,7 +3,7 @@
 use super::{
     MAX_READINGS, Mode, parse,
     reading::{Form, Reading, Repair, Scan},
-    target::Draft,
+    target::ReadingBuilder,
     write,
 };
 use alloc::{string::String, vec::Vec};
@@ -18,9 +18,9 @@ impl Scan {
             Self::Unreadable(_) => Vec::new(),
         };
         for at in 0..all.len() {
-            for change in [u8::to_ascii_uppercase, u8::to_ascii_lowercase, exchanged] {
+            for change in [u8::to_ascii_uppercase, u8::to_ascii_lowercase, swap_case] {
                 let other =
-                    all.get(at).filter(|reading| reading.is_typed()).and_then(|reading| changed(reading, change));
+                    all.get(at).filter(|reading| reading.is_typed()).and_then(|reading| map_values(reading, change));
                 if let Some(other) = other
                     && !all.iter().any(|known| known.elements == other.elements)
                 {
@@ -63,13 +63,13 @@ impl Reading {
     }
 }
 
-const fn exchanged(c: &u8) -> u8 {
+const fn swap_case(c: &u8) -> u8 {
     if c.is_ascii_alphabetic() { *c ^ 0x20 } else { *c }
 }
 
 /// Returns `reading` with `change` applied to every character of its values.
-fn changed(reading: &Reading, change: impl Fn(&u8) -> u8) -> Option<Reading> {
-    let mut draft = Draft::new(Mode::Tolerant);
+fn map_values(reading: &Reading, change: impl Fn(&u8) -> u8) -> Option<Reading> {
+    let mut draft = ReadingBuilder::new(Mode::Tolerant);
     draft.begin(reading.form);
     draft.repairs = reading.repairs.and(Repair::LetterCase);
     for element in reading.elements.iter() {

@@ -17,7 +17,7 @@ use super::{
     gtin::gtin14,
     reading::{Form, Repair},
     split::is_digits,
-    target::Draft,
+    target::ReadingBuilder,
 };
 use crate::identity::is_cset82;
 use alloc::vec::Vec;
@@ -28,10 +28,10 @@ pub(super) fn is_bracketed(data: &[u8], mode: Mode) -> bool {
 }
 
 /// Parses `data`, for which [`is_bracketed`] must be true.
-pub(super) fn read(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     let parts = parts(data, draft.mode);
     let dashed = || parts.iter().filter(|part| part.undashed().len() < part.value.len());
-    let is_number = |part: &Part<'_>| part.undashed().len() >= 4 && is_digits(part.undashed());
+    let is_number = |part: &BracketedElement<'_>| part.undashed().len() >= 4 && is_digits(part.undashed());
     if dashed().next().is_none() {
         return add(&parts, false, draft);
     }
@@ -40,13 +40,13 @@ pub(super) fn read(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
 }
 
 /// One identifier with its value.
-struct Part<'a> {
+struct BracketedElement<'a> {
     label: &'a [u8],
     value: Vec<u8>,
     is_last: bool,
 }
 
-impl Part<'_> {
+impl BracketedElement<'_> {
     /// Returns the value without a dash, comma or semicolon before the next bracket.
     fn undashed(&self) -> &[u8] {
         match self.value.as_slice() {
@@ -57,7 +57,7 @@ impl Part<'_> {
 }
 
 /// Adds a reading built from `parts`.
-fn add(parts: &[Part<'_>], is_undashed: bool, draft: &mut Draft) -> Result<(), ScanError> {
+fn add(parts: &[BracketedElement<'_>], is_undashed: bool, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     draft.begin(Form::ElementString);
     draft.repaired(Repair::Brackets);
     if is_undashed {
@@ -77,13 +77,13 @@ fn add(parts: &[Part<'_>], is_undashed: bool, draft: &mut Draft) -> Result<(), S
     draft.finish()
 }
 
-fn parts(data: &[u8], mode: Mode) -> Vec<Part<'_>> {
+fn parts(data: &[u8], mode: Mode) -> Vec<BracketedElement<'_>> {
     let mut parts = Vec::new();
     let mut next = opening(data, mode);
     while let Some((label, rest)) = next {
-        let (value, behind) = value(rest, mode);
-        next = opening(behind, mode);
-        parts.push(Part { label, value, is_last: next.is_none() });
+        let (value, remaining) = value(rest, mode);
+        next = opening(remaining, mode);
+        parts.push(BracketedElement { label, value, is_last: next.is_none() });
     }
     parts
 }

@@ -7,7 +7,7 @@ use super::{
     error::ScanError,
     reading::Form,
     split::is_digits,
-    target::Draft,
+    target::ReadingBuilder,
 };
 
 /// Returns the digits if `data` looks like a PZN.
@@ -22,7 +22,7 @@ pub(super) fn strip(data: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses the digits returned by [`strip`].
-pub(super) fn read(digits: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read(digits: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     draft.begin(Form::IfaPpn);
     let ppn = ppn_of(digits);
     product_of_ppn(&ppn)?;

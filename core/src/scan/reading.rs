@@ -233,7 +233,7 @@ mod tests {
     use std::{collections::BTreeSet, format};
 
     #[test]
-    fn a_set_of_repairs_keeps_each_once_and_in_order() {
+    fn repair_set_is_ordered_and_deduplicated() {
         let mut repairs = Repairs::NONE;
         assert!(repairs.is_empty());
         for repair in Repair::ALL.into_iter().rev() {

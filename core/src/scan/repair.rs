@@ -13,13 +13,12 @@
 //! A scan that contains a patient identifier is rejected in step 3 and never repaired.
 
 use super::{
-    MAX_READINGS, Mode,
+    MAX_READINGS, Mode, concatenated, control_names,
     error::ScanError,
-    hint, keyboard, names, notation,
+    hint, keyboard, notation,
     reading::{Form, Reading, Repair, Repairs, Scan, Target},
     restore,
     split::GS,
-    together,
 };
 use crate::identity::is_cset82;
 use alloc::{string::String, vec::Vec};
@@ -39,8 +38,8 @@ pub(super) fn read(text: &str) -> Scan {
 
 /// Runs step 2 and the later steps.
 fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
-    let shorter = together::without_ean(text);
-    let mut found = Found::default();
+    let shorter = concatenated::without_ean(text);
+    let mut found = ReadingSet::default();
     // After a symbology identifier, the digits may belong to the code itself.
     if !shorter.is_empty() && text.starts_with(b"]") {
         found.add(steps(text).unwrap_or_default(), Repairs::NONE);
@@ -53,26 +52,26 @@ fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
 
 /// Runs steps 3 and 4.
 fn steps(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
-    let shown = whole(text, true);
+    let shown = parse_complete(text, true);
     if let Err(error @ (ScanError::PatientData | ScanError::TwoKeys | ScanError::TooManyReadings)) = shown {
         return Err(error);
     }
-    let typed = typed(text, shown.is_ok());
-    let mut found = Found::default();
+    let typed = keyboard_variants(text, shown.is_ok());
+    let mut found = ReadingSet::default();
     let error = shown.map(|readings| found.add(readings, Repairs::NONE)).err();
     for (text, repairs) in &typed {
-        match whole(text, false) {
+        match parse_complete(text, false) {
             Ok(readings) => found.add(readings, *repairs),
             Err(ScanError::TooManyReadings) => return Err(ScanError::TooManyReadings),
             Err(_) => {}
         }
     }
     if let (Some(error), true) = (error, found.readings.is_empty()) {
-        if together::is_two(text) {
+        if concatenated::is_double_scan(text) {
             return Err(ScanError::TwoScans);
         }
         found.add(restored(text)?, Repairs::NONE);
-        let typed = if found.readings.is_empty() { typed } else { self::typed(text, true) };
+        let typed = if found.readings.is_empty() { typed } else { self::keyboard_variants(text, true) };
         for (text, repairs) in &typed {
             found.add(restored(text)?, *repairs);
         }
@@ -85,11 +84,11 @@ fn steps(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
 
 /// Distinct readings.
 #[derive(Default)]
-struct Found {
+struct ReadingSet {
     readings: Vec<Reading>,
 }
 
-impl Found {
+impl ReadingSet {
     /// Adds the readings that are not in the set yet.
     fn add(&mut self, readings: Vec<Reading>, repairs: Repairs) {
         for mut reading in readings {
@@ -103,9 +102,9 @@ impl Found {
 
 /// Runs step 1: normalizes and trims the text.
 fn cleaned(text: &str) -> (String, Repairs) {
-    let (mut usual, mut repairs) = (String::with_capacity(text.len()), Repairs::NONE);
+    let (mut normalized, mut repairs) = (String::with_capacity(text.len()), Repairs::NONE);
     for c in text.chars() {
-        usual.push(match c {
+        normalized.push(match c {
             '\u{ff01}'..='\u{ff5e}' => char::from_u32(c as u32 - 0xfee0).unwrap_or(c),
             '【' | '〔' => '(',
             '】' | '〕' => ')',
@@ -113,11 +112,11 @@ fn cleaned(text: &str) -> (String, Repairs) {
             _ => c,
         });
     }
-    if usual != text {
+    if normalized != text {
         repairs = repairs.and(Repair::FullWidth);
     }
-    let rest = usual.trim_start_matches(is_blank);
-    if rest.len() < usual.len() {
+    let rest = normalized.trim_start_matches(is_blank);
+    if rest.len() < normalized.len() {
         repairs = repairs.and(Repair::LeadingByte);
     }
     // A separator, record separator or end of transmission at the end belongs to the data.
@@ -134,11 +133,12 @@ const fn is_blank(c: char) -> bool {
 }
 
 /// Returns the text's variants under other keyboard settings. A readable text with a symbology identifier has none.
-fn typed(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
+fn keyboard_variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
     if is_readable && text.starts_with(b"]") {
         return Vec::new();
     }
-    let exchanged = names::exchanged(text).or_else(|| foreign(text).filter(|_| is_readable));
+    let exchanged =
+        control_names::replace_names(text).or_else(|| replace_substitute_separator(text).filter(|_| is_readable));
     let Some(exchanged) = exchanged else { return keyboard::variants(text, is_readable) };
     let mut typed = keyboard::variants(&exchanged, is_readable);
     for (_, repairs) in &mut typed {
@@ -148,11 +148,11 @@ fn typed(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
 }
 
 /// Runs step 3 on one text. Separators may be spelled out or, if `as_shown`, replaced by one other character.
-fn whole(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError> {
+fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError> {
     let shown = notation::read(text, Mode::Tolerant);
-    let named = names::exchanged(text);
-    let other = if named.is_none() && shown.is_err() && as_shown { foreign(text) } else { named };
-    let Some(other) = other else { return shown.and_then(|readings| with_swallowed(text, readings)) };
+    let named = control_names::replace_names(text);
+    let other = if named.is_none() && shown.is_err() && as_shown { replace_substitute_separator(text) } else { named };
+    let Some(other) = other else { return shown.and_then(|readings| with_split_values(text, readings)) };
     match (shown, notation::read(&other, Mode::Tolerant)) {
         (Err(ScanError::PatientData), _) | (_, Err(ScanError::PatientData)) => Err(ScanError::PatientData),
         (shown, Err(_)) => shown,
@@ -165,13 +165,14 @@ fn whole(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError> {
 }
 
 /// Adds readings in which a value is split into further elements, if the scan has no separators.
-fn with_swallowed(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading>, ScanError> {
+fn with_split_values(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading>, ScanError> {
     if let [reading] = readings.as_slice()
         && reading.form == Form::ElementString
         && !reading.repairs.contains(Repair::Brackets)
         && !text.contains(&GS)
     {
-        let others = restore::restored(text).map(|others| others.into_iter().filter(|other| says_more(other, reading)));
+        let others =
+            restore::restored(text).map(|others| others.into_iter().filter(|other| is_more_complete(other, reading)));
         match others.map(Vec::from_iter) {
             Ok(others) if others.len() < MAX_READINGS => readings.extend(marked(others, Repair::SeparatorRestored)),
             // Data with a symbology identifier conforms, so it is never rejected for having too many other readings.
@@ -183,7 +184,7 @@ fn with_swallowed(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading
 }
 
 /// Returns true if `other` is a pack and adds a serial, an expiry, or a lot together with an expiry.
-fn says_more(other: &Reading, reading: &Reading) -> bool {
+fn is_more_complete(other: &Reading, reading: &Reading) -> bool {
     let is_pack = |reading: &Reading| matches!(reading.target, Target::Pack(_));
     is_pack(other)
         && (!is_pack(reading)
@@ -192,7 +193,7 @@ fn says_more(other: &Reading, reading: &Reading) -> bool {
 
 /// Runs step 4 on one text.
 fn restored(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
-    let replaced = names::exchanged(text).or_else(|| foreign(text));
+    let replaced = control_names::replace_names(text).or_else(|| replace_substitute_separator(text));
     let readings = restore::restored(replaced.as_deref().unwrap_or(text)).map_err(|_| ScanError::TooManyReadings)?;
     let readings = marked(readings, Repair::SeparatorRestored);
     Ok(if replaced.is_some() { marked(readings, Repair::SeparatorReplaced) } else { readings })
@@ -206,7 +207,7 @@ fn marked(mut readings: Vec<Reading>, repair: Repair) -> Vec<Reading> {
 }
 
 /// Replaces a character with GS if it is ASCII and the only one in the text that is invalid in values.
-fn foreign(text: &[u8]) -> Option<Vec<u8>> {
+fn replace_substitute_separator(text: &[u8]) -> Option<Vec<u8>> {
     let (id, data) = text.split_at_checked(if text.starts_with(b"]") { 3 } else { 0 })?;
     let first = *data.iter().find(|c| !is_cset82(**c))?;
     if first == GS || !first.is_ascii() || data.iter().any(|c| !is_cset82(*c) && *c != first) {

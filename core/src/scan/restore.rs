@@ -10,7 +10,7 @@ use super::{
     elements::{Elements, Label},
     reading::{CryptoTail, Form, Reading},
     split::{GS, cut},
-    target::Draft,
+    target::ReadingBuilder,
 };
 use alloc::{vec, vec::Vec};
 
@@ -25,20 +25,20 @@ const MAX_STEPS: u32 = 20_000;
 
 /// The search exceeded the limit on readings or steps.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct TooMany;
+pub(super) struct SearchLimitExceeded;
 
 /// Returns all readings of `text` as an element string, with separators restored before AI 01, 10, 11, 17, 21, 7003,
 /// 710–717, 91, 92 and 93.
 ///
 /// Every reading conforms: no identifier repeats, the pairing rules hold, and AI 91, 92 and 93 have the lengths of a
 /// Russian verification code.
-pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, TooMany> {
+pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, SearchLimitExceeded> {
     let Ok(Carrier { symbology, kind, data }) = Carrier::open(text) else { return Ok(Vec::new()) };
     let data = data.strip_prefix(&[GS]).unwrap_or(data);
     if matches!(kind, CarrierKind::Gtin(_)) || data.len() > MAX_LEN_BYTES {
         return Ok(Vec::new());
     }
-    let (readable, draft) = (vec![false; data.len() + 1], Draft::new(Mode::Strict));
+    let (readable, draft) = (vec![false; data.len() + 1], ReadingBuilder::new(Mode::Strict));
     let mut search = Search { data, readable, steps: 0, path: Elements::new(), mark: None, draft };
     search.mark_readable();
     search.walk(0)?;
@@ -55,13 +55,13 @@ struct Search<'a> {
     readable: Vec<bool>,
     steps: u32,
     path: Elements,
-    mark: Option<Mark>,
-    draft: Draft,
+    mark: Option<SeparatorGuess>,
+    draft: ReadingBuilder,
 }
 
 /// A character before an identifier. It must consistently be either a separator or part of a value.
 #[derive(Clone, Copy)]
-struct Mark {
+struct SeparatorGuess {
     character: u8,
     is_separator: bool,
 }
@@ -72,7 +72,7 @@ struct Candidate<'a> {
     value: &'a [u8],
     /// The offset after the element and its separator.
     next: usize,
-    mark: Option<Mark>,
+    mark: Option<SeparatorGuess>,
 }
 
 impl<'a> Search<'a> {
@@ -87,7 +87,7 @@ impl<'a> Search<'a> {
     }
 
     /// Explores every way to parse the text from offset `at`.
-    fn walk(&mut self, at: usize) -> Result<(), TooMany> {
+    fn walk(&mut self, at: usize) -> Result<(), SearchLimitExceeded> {
         if at == self.data.len() {
             self.draft.begin(Form::ElementString);
             self.draft.elements = self.path.clone();
@@ -95,13 +95,13 @@ impl<'a> Search<'a> {
             let _ = self.draft.finish();
             let readings = &mut self.draft.readings;
             readings.pop_if(|reading| reading.crypto_tail == CryptoTail::WrongLength);
-            return if readings.len() > MAX_READINGS { Err(TooMany) } else { Ok(()) };
+            return if readings.len() > MAX_READINGS { Err(SearchLimitExceeded) } else { Ok(()) };
         }
         let mut len = 0;
         while let Some(Candidate { label, value, next, mark }) = self.candidate(at, len) {
             self.steps += 1;
             if self.steps > MAX_STEPS {
-                return Err(TooMany);
+                return Err(SearchLimitExceeded);
             }
             len = value.len() + 1;
             let is_new = self.path.first(Label::of(label), MAX_DEPTH).is_none() && self.path.len() < MAX_DEPTH;
@@ -116,7 +116,7 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    fn contradicts(&self, mark: Option<Mark>) -> bool {
+    fn contradicts(&self, mark: Option<SeparatorGuess>) -> bool {
         let (Some(one), Some(other)) = (self.mark, mark) else { return false };
         one.character == other.character && one.is_separator != other.is_separator
     }
@@ -131,11 +131,11 @@ impl<'a> Search<'a> {
         let shortest = if row.is_predefined() { longest } else { row.head_len_bytes() };
         for len in len.max(shortest)..=longest {
             let (value, tail) = body.split_at_checked(len)?;
-            let stand_in = if row.is_predefined() && tail.starts_with(b"0") { 0 } else { stand_in(tail) };
-            let next = at + label_len + len + stand_in;
-            let is_end = row.is_predefined() || len == natural || stand_in > 0 || is_restored(tail);
+            let gap_len = if row.is_predefined() && tail.starts_with(b"0") { 0 } else { separator_len(tail) };
+            let next = at + label_len + len + gap_len;
+            let is_end = row.is_predefined() || len == natural || gap_len > 0 || may_follow_separator(tail);
             if is_end && self.readable.get(next) == Some(&true) && fits(row, label, value) {
-                let mark = if len == natural || row.is_predefined() { None } else { mark(value, tail, stand_in) };
+                let mark = if len == natural || row.is_predefined() { None } else { mark(value, tail, gap_len) };
                 return Some(Candidate { label, value, next, mark });
             }
         }
@@ -144,7 +144,7 @@ impl<'a> Search<'a> {
 }
 
 /// Returns true if a separator may be restored before `rest`.
-fn is_restored(rest: &[u8]) -> bool {
+fn may_follow_separator(rest: &[u8]) -> bool {
     // No identifier is a prefix of another.
     matches!(
         rest,
@@ -158,20 +158,20 @@ fn is_restored(rest: &[u8]) -> bool {
 }
 
 /// Returns the length of the separator, or of its substitute, at the start of `tail`.
-fn stand_in(tail: &[u8]) -> usize {
+fn separator_len(tail: &[u8]) -> usize {
     match tail {
         [GS, ..] => 1,
-        [b'0', b'2', b'9', rest @ ..] if is_restored(rest) => 3,
-        [c, rest @ ..] if !c.is_ascii_alphanumeric() && is_restored(rest) => 1,
+        [b'0', b'2', b'9', rest @ ..] if may_follow_separator(rest) => 3,
+        [c, rest @ ..] if !c.is_ascii_alphanumeric() && may_follow_separator(rest) => 1,
         _ => 0,
     }
 }
 
 /// Returns the non-alphanumeric character before the next identifier, which either follows `value` or ends it.
-fn mark(value: &[u8], tail: &[u8], stand_in: usize) -> Option<Mark> {
-    let is_separator = stand_in == 1;
+fn mark(value: &[u8], tail: &[u8], gap_len: usize) -> Option<SeparatorGuess> {
+    let is_separator = gap_len == 1;
     let character = *if is_separator { tail.first() } else { value.last() }?;
-    (!character.is_ascii_alphanumeric()).then_some(Mark { character, is_separator })
+    (!character.is_ascii_alphanumeric()).then_some(SeparatorGuess { character, is_separator })
 }
 
 fn fits(row: &Row, label: &[u8], value: &[u8]) -> bool {

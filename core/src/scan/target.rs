@@ -24,7 +24,7 @@ use alloc::{string::String, vec::Vec};
 
 /// A builder that holds the reading in progress and the finished readings.
 #[derive(Debug)]
-pub(super) struct Draft {
+pub(super) struct ReadingBuilder {
     pub(super) mode: Mode,
     pub(super) form: Form,
     pub(super) elements: Elements,
@@ -33,7 +33,7 @@ pub(super) struct Draft {
     pub(super) readings: Vec<Reading>,
 }
 
-impl Draft {
+impl ReadingBuilder {
     /// Creates an empty builder.
     pub(super) fn new(mode: Mode) -> Self {
         let (elements, readings) = (Elements::new(), Vec::new());

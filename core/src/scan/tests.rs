@@ -65,7 +65,7 @@ fn one_pack_in_every_notation() {
 }
 
 #[test]
-fn ppn_ntin_and_pzn_meet() {
+fn ppn_ntin_and_pzn_give_the_same_identity() {
     let ppn = "[)>\u{1e}06\u{1d}9N111234567842\u{1d}1TLOT1\u{1d}D271200\u{1d}SABC\u{1e}\u{4}";
     let reading = read(ppn, Mode::Strict);
     assert_eq!(reading.form, Form::IfaPpn);
@@ -85,7 +85,7 @@ fn ppn_ntin_and_pzn_meet() {
 }
 
 #[test]
-fn national_codes_stand_beside_the_gtin() {
+fn national_codes_accompany_the_gtin() {
     let reading = read("]d20109504000059101715614140567890\u{1d}7101234\u{1d}21S1", Mode::Strict);
     assert_eq!(packs(&reading), [(Scheme::Gtin, "09504000059101", "S1"), (Scheme::National, "US614140567890", "S1")]);
     for (ai, country) in [("711", "FR"), ("712", "ES"), ("713", "BR"), ("714", "PT"), ("716", "IT"), ("717", "CR")] {
@@ -126,7 +126,7 @@ fn levels() {
 }
 
 #[test]
-fn trace_codes_and_their_doubles() {
+fn trace_codes_can_be_ambiguous() {
     let code = "81234567890123456789";
     for scan in [format!("]C0{code}"), format!("]d1{code}")] {
         let reading = read(&scan, Mode::Strict);
@@ -169,7 +169,7 @@ fn strict_refuses_what_tolerant_reads() {
 }
 
 #[test]
-fn superfluous_separators_are_read_over() {
+fn skips_redundant_separators() {
     for mode in [Mode::Strict, Mode::Tolerant] {
         let reading = read("]d20109504000059101\u{1d}21A1\u{1d}17280101\u{1d}", mode);
         assert_eq!(packs(&reading), [(Scheme::Gtin, "09504000059101", "A1")]);

@@ -3,10 +3,10 @@
 //! The check scheme of the issuing platforms is not public, so only the length and character set (digits and capital
 //! letters) are validated.
 
-use super::{error::ScanError, reading::Form, target::Draft};
+use super::{error::ScanError, reading::Form, target::ReadingBuilder};
 
 /// Reads `data` if it is a trace code.
-pub(super) fn read(data: &[u8], draft: &mut Draft) -> Result<(), ScanError> {
+pub(super) fn read(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     if data.len() != 20 || !data.iter().all(|c| c.is_ascii_digit() || c.is_ascii_uppercase()) {
         return Err(ScanError::NotMedicine);
     }

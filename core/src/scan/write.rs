@@ -301,7 +301,7 @@ pub(super) fn joined(front: &str, back: &str) -> String {
 
 /// Splits `text` at the first `separator`.
 fn cut(text: &str, separator: char) -> (&str, Option<&str>) {
-    text.split_once(separator).map_or((text, None), |(before, behind)| (before, Some(behind)))
+    text.split_once(separator).map_or((text, None), |(before, after)| (before, Some(after)))
 }
 
 fn gtin14(digits: &str) -> Result<[u8; 14], ScanError> {

@@ -23,7 +23,7 @@ use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_count1
 use alloc::vec::Vec;
 
 /// A requested path and, if the leaf is present, its value.
-type Key<'a> = (Path, Option<&'a [u8]>);
+type PathValue<'a> = (Path, Option<&'a [u8]>);
 
 /// Decodes a compact proof for `keys`: the requested paths, each with its value if present.
 ///
@@ -39,12 +39,12 @@ pub fn expand(keys: &[(Path, Option<&[u8]>)], reader: &mut Reader<'_>) -> Result
         get_end(&mut rest, reader)?.put(&mut bytes);
     }
     reader.require(rest.is_empty(), DecodeError::Bounds);
-    reader.sound(())?;
+    reader.check(())?;
     let ends_len_bytes = bytes.len();
     put(&mut bytes, reader.rest());
     let proof = StateProof::get(&mut Reader::new(&bytes))?;
     reader.next(proof.len_bytes().saturating_sub(ends_len_bytes));
-    reader.sound(proof)
+    reader.check(proof)
 }
 
 /// Encodes `proof` for a reader that knows `keys`: the requested paths, each with its value if present.
@@ -73,15 +73,15 @@ pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Ve
 }
 
 /// Reads one end and removes the keys under it from `rest`.
-fn get_end<'a>(rest: &mut &[Key<'a>], reader: &mut Reader<'_>) -> Result<End<'a>, DecodeError> {
+fn get_end<'a>(rest: &mut &[PathValue<'a>], reader: &mut Reader<'_>) -> Result<End<'a>, DecodeError> {
     let depth_bits = reader.number(1) as u8;
-    reader.sound(())?;
+    reader.check(())?;
     let (first, _) = *rest.first().ok_or(DecodeError::Bounds)?;
     let under = |path: &Path| first.shares_prefix(path, usize::from(depth_bits));
-    let (dealt, later) = rest.split_at(rest.partition_point(|(path, _)| under(path)));
+    let (assigned, later) = rest.split_at(rest.partition_point(|(path, _)| under(path)));
     *rest = later;
     let mut present = None;
-    for (path, value) in dealt {
+    for (path, value) in assigned {
         if let Some(value) = value {
             reader.require(present.is_none(), DecodeError::Value);
             present = Some((*path, Terminal::Leaf(value)));
@@ -94,21 +94,21 @@ fn get_end<'a>(rest: &mut &[Key<'a>], reader: &mut Reader<'_>) -> Result<End<'a>
             kind => {
                 reader.require(kind == 2, DecodeError::Value);
                 let path = Path::read(reader);
-                let is_other = under(&path) && !dealt.iter().any(|(asked, _)| *asked == path);
+                let is_other = under(&path) && !assigned.iter().any(|(requested, _)| *requested == path);
                 reader.require(is_other, DecodeError::Value);
                 (path, Terminal::Other(ValueHash::from_bytes(bytes32(reader))))
             }
         },
     };
-    reader.sound(End { path, depth_bits, terminal })
+    reader.check(End { path, depth_bits, terminal })
 }
 
-fn sorted<'a>(keys: &[Key<'a>]) -> Vec<Key<'a>> {
-    let mut sorted: Vec<Key<'a>> = Vec::with_capacity(keys.len());
+fn sorted<'a>(keys: &[PathValue<'a>]) -> Vec<PathValue<'a>> {
+    let mut sorted: Vec<PathValue<'a>> = Vec::with_capacity(keys.len());
     for key in keys {
-        let place = sorted.partition_point(|(path, _)| *path < key.0);
-        if sorted.get(place).is_none_or(|(path, _)| *path != key.0) {
-            sorted.insert(place, *key);
+        let index = sorted.partition_point(|(path, _)| *path < key.0);
+        if sorted.get(index).is_none_or(|(path, _)| *path != key.0) {
+            sorted.insert(index, *key);
         }
     }
     sorted

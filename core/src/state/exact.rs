@@ -12,9 +12,9 @@ impl StateProof {
     /// Checks that every requested path is covered and that every end is needed.
     ///
     /// A leaf end is needed if its own path was requested. An empty end or an unrequested leaf is needed if a requested
-    /// path is under it. `asked` may be unsorted and may contain duplicates.
-    pub fn check_exact(&self, asked: &[Path]) -> Result<(), StateError> {
-        check(self, None, asked)
+    /// path is under it. `requested` may be unsorted and may contain duplicates.
+    pub fn check_exact(&self, requested: &[Path]) -> Result<(), StateError> {
+        check(self, None, requested)
     }
 }
 
@@ -23,14 +23,14 @@ impl BucketProof {
     ///
     /// Two or more leaves under `bucket` must form a subtree with exactly that prefix. One leaf or none is an ordinary
     /// end, which may be above the prefix.
-    pub fn check_exact(&self, bucket: &Prefix, asked: &[Path]) -> Result<(), StateError> {
-        check(&self.0, Some(bucket), asked)
+    pub fn check_exact(&self, bucket: &Prefix, requested: &[Path]) -> Result<(), StateError> {
+        check(&self.0, Some(bucket), requested)
     }
 }
 
-fn check(proof: &StateProof, bucket: Option<&Prefix>, asked: &[Path]) -> Result<(), StateError> {
+fn check(proof: &StateProof, bucket: Option<&Prefix>, requested: &[Path]) -> Result<(), StateError> {
     let mut used = vec![false; proof.end_count()];
-    for path in bucket.map(Prefix::first).into_iter().chain(asked) {
+    for path in bucket.map(Prefix::first).into_iter().chain(requested) {
         let (index, end) = proof.covering(path).ok_or(StateError::Incomplete)?;
         if matches!(end.terminal, Terminal::Other(_)) && end.path == *path {
             return Err(StateError::Withheld);
@@ -76,7 +76,7 @@ mod tests {
     use alloc::vec::Vec;
 
     const LEFT: Path = Path::new([0x44; 32]);
-    const BESIDE: Path = Path::new([0x88; 32]);
+    const ABSENT: Path = Path::new([0x88; 32]);
     const RIGHT: Path = Path::new([0x99; 32]);
 
     /// Builds a proof with the leaf `c` at `LEFT` and a hash-only leaf at `RIGHT`, both at depth 1.
@@ -101,7 +101,7 @@ mod tests {
     fn a_path_is_present_absent_or_missing() {
         let proof = proof();
         assert_eq!(proof.lookup(&LEFT), Lookup::Present(b"c"));
-        assert_eq!(proof.lookup(&BESIDE), Lookup::Absent);
+        assert_eq!(proof.lookup(&ABSENT), Lookup::Absent);
         assert_eq!(proof.lookup(&Path::new([0; 32])), Lookup::Absent);
         assert_eq!(proof.lookup(&RIGHT), Lookup::Missing);
     }
@@ -109,10 +109,10 @@ mod tests {
     #[test]
     fn each_end_is_needed_and_each_path_answered() {
         let proof = proof();
-        assert_eq!(proof.check_exact(&[LEFT, BESIDE]), Ok(()));
-        assert_eq!(proof.check_exact(&[BESIDE, LEFT, Path::new([0; 32])]), Ok(()));
+        assert_eq!(proof.check_exact(&[LEFT, ABSENT]), Ok(()));
+        assert_eq!(proof.check_exact(&[ABSENT, LEFT, Path::new([0; 32])]), Ok(()));
         assert_eq!(proof.check_exact(&[LEFT]), Err(StateError::Superfluous));
-        assert_eq!(proof.check_exact(&[BESIDE]), Err(StateError::Superfluous));
+        assert_eq!(proof.check_exact(&[ABSENT]), Err(StateError::Superfluous));
         assert_eq!(proof.check_exact(&[LEFT, RIGHT]), Err(StateError::Withheld));
     }
 

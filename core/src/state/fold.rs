@@ -74,7 +74,7 @@ impl<'a> Fold<'a> {
     }
 
     /// Pushes a finished right subtree whose root is at `depth`.
-    pub(super) fn keep(&mut self, depth: usize, node: NodeHash) {
+    pub(super) fn push(&mut self, depth: usize, node: NodeHash) {
         self.pending.push((depth, node));
     }
 }
@@ -94,7 +94,7 @@ pub(super) fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHa
         let to = shared_before.map_or(depth, |shared| shared + 1);
         // A leaf sits one level below where it diverges from its nearest neighbour, so this cannot fail.
         root = fold.climb(path, *leaf, from, to).unwrap_or(NodeHash::EMPTY);
-        fold.keep(to, root);
+        fold.push(to, root);
         shared_after = shared_before;
         rest = before;
     }

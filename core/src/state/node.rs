@@ -43,8 +43,8 @@ impl NodeHash {
     ///
     /// Fails if one child is empty and the other is empty or a leaf.
     pub fn folded(left: &Self, right: &Self) -> Result<Self, StateError> {
-        let lonely = |one: &Self, other: &Self| one.is_empty() && (other.is_empty() || other.is_leaf());
-        if lonely(left, right) || lonely(right, left) {
+        let is_collapsible = |one: &Self, other: &Self| one.is_empty() && (other.is_empty() || other.is_leaf());
+        if is_collapsible(left, right) || is_collapsible(right, left) {
             return Err(StateError::Forged);
         }
         Ok(Self::internal(left, right))
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn hashes_are_those_computed_by_hand() {
+    fn hashes_match_known_values() {
         assert_eq!(
             hex(ValueHash::of(b"v").as_bytes()),
             "4c94485e0c21ae6c41ce1dfe7b6bfaceea5ab68e40a2476f50208e526f506080"
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_bit_tells_a_leaf() {
+    fn first_bit_marks_a_leaf() {
         let internal = NodeHash::internal(&leaf(), &leaf());
         assert!(leaf().is_leaf() && !leaf().is_empty());
         assert!(!internal.is_leaf() && !internal.is_empty());
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lonely_child_is_not_folded() {
+    fn fold_rejects_collapsible_nodes() {
         let (empty, leaf) = (NodeHash::EMPTY, leaf());
         let internal = NodeHash::internal(&leaf, &leaf);
         for (left, right) in [(&empty, &empty), (&empty, &leaf), (&leaf, &empty)] {

@@ -48,8 +48,8 @@ impl Path {
     pub fn truncated(&self, depth_bits: usize) -> Self {
         let mut bytes = self.0;
         for (index, byte) in bytes.iter_mut().enumerate() {
-            let kept_bits = depth_bits.saturating_sub(8 * index).min(8);
-            let [_, mask] = (0xff00_u16 >> kept_bits).to_be_bytes();
+            let prefix_bits = depth_bits.saturating_sub(8 * index).min(8);
+            let [_, mask] = (0xff00_u16 >> prefix_bits).to_be_bytes();
             *byte &= mask;
         }
         Self(bytes)
@@ -62,7 +62,7 @@ impl Wire for Path {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -110,7 +110,7 @@ impl Wire for Prefix {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 

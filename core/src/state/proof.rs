@@ -58,7 +58,7 @@ impl StateProof {
             let end = self.end_at(*at);
             let to = before.last().map_or(0, |at| self.end_at(*at).path.shared_bits(&end.path) + 1);
             root = fold.climb(&end.path, end.hash(), end.depth(), to)?;
-            fold.keep(to, root);
+            fold.push(to, root);
             rest = before;
         }
         Ok(root)
@@ -144,15 +144,15 @@ impl Wire for StateProof {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
 impl Field for StateProof {
     fn read(reader: &mut Reader<'_>) -> Self {
         let proof = read_with_subtrees(reader, 0);
-        let most = MAX_LEVELS_AN_END * proof.ends.len() + MAX_LEVELS_BESIDES;
-        reader.require(proof.levels <= most, DecodeError::Bounds);
+        let max_levels = MAX_LEVELS_PER_END * proof.ends.len() + MAX_EXTRA_LEVELS;
+        reader.require(proof.levels <= max_levels, DecodeError::Bounds);
         proof
     }
 }
@@ -174,7 +174,7 @@ impl Wire for BucketProof {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.whole()
+        reader.read_checked()
     }
 }
 
@@ -188,7 +188,7 @@ impl Field for BucketProof {
 
 /// Reads a proof with at most `max_subtrees` complete subtrees.
 fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProof {
-    let mut scan = Scan::new(reader.rest());
+    let mut scan = ProofIndexer::new(reader.rest());
     let count = reader.count(2, 1, MAX_ENDS, MIN_END_BYTES);
     scan.ends.reserve_exact(count);
     for _ in 0..count {
@@ -206,7 +206,7 @@ fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProo
 }
 
 /// Collects the offsets of ends and leaves and counts the levels while a proof is decoded.
-struct Scan<'a> {
+struct ProofIndexer<'a> {
     start: &'a [u8],
     ends: Vec<u32>,
     leaves: Vec<u32>,
@@ -215,7 +215,7 @@ struct Scan<'a> {
     nodes: usize,
 }
 
-impl<'a> Scan<'a> {
+impl<'a> ProofIndexer<'a> {
     const fn new(start: &'a [u8]) -> Self {
         Self { start, ends: Vec::new(), leaves: Vec::new(), last: None, subtrees: 0, nodes: 0 }
     }
@@ -233,7 +233,7 @@ impl<'a> Scan<'a> {
     fn end(&mut self, reader: &mut Reader<'a>) {
         let at = self.offset(reader);
         let end = End::read(reader);
-        if reader.sound(()).is_err() {
+        if reader.check(()).is_err() {
             return;
         }
         self.ends.push(at);
@@ -264,7 +264,7 @@ impl<'a> Scan<'a> {
             let (path, _) = get_leaf(reader);
             reader.require(end.covers(&path), DecodeError::Value);
             reader.require(last < Some(path), DecodeError::Order);
-            if reader.sound(()).is_err() {
+            if reader.check(()).is_err() {
                 return;
             }
             self.leaves.push(at);
@@ -275,8 +275,8 @@ impl<'a> Scan<'a> {
 
 /// Maximum number of one-sided levels per end, to which a fixed allowance is added. Honest ends are about forty levels
 /// deep even at the largest realistic number of packs.
-const MAX_LEVELS_AN_END: usize = 64;
-const MAX_LEVELS_BESIDES: usize = 256;
+const MAX_LEVELS_PER_END: usize = 64;
+const MAX_EXTRA_LEVELS: usize = 256;
 
 /// Offset of a leaf's path within its end, after the kind and depth bytes.
 const PATH_OFFSET_BYTES: u32 = 2;

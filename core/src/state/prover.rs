@@ -37,24 +37,24 @@ pub trait Subtree: Sized {
 /// The left and right halves of a subtree. An empty half is `None`.
 pub type Fork<S> = (Option<S>, Option<S>);
 
-/// Builds the unique minimal proof for the paths `asked`, given in any order, from the tree rooted at `tree`.
+/// Builds the unique minimal proof for the paths `requested`, given in any order, from the tree rooted at `tree`.
 ///
 /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
 /// (FORMAT.md, section 6).
-pub fn prove<S: Subtree>(tree: Option<S>, asked: &[Path]) -> Result<Option<StateProof>, S::Error> {
-    let bytes = Prover::run(tree, asked.to_vec(), None)?;
+pub fn prove<S: Subtree>(tree: Option<S>, requested: &[Path]) -> Result<Option<StateProof>, S::Error> {
+    let bytes = Prover::run(tree, requested.to_vec(), None)?;
     Ok(bytes.and_then(|bytes| StateProof::from_wire(&bytes).ok()))
 }
 
-/// Builds the unique minimal proof for all leaves under `bucket` and the paths `asked`.
+/// Builds the unique minimal proof for all leaves under `bucket` and the paths `requested`.
 ///
 /// Returns `None` in the same cases as [`prove`], or if there are more than 1,024 leaves under `bucket`.
 pub fn prove_bucket<S: Subtree>(
     tree: Option<S>,
     bucket: &Prefix,
-    asked: &[Path],
+    requested: &[Path],
 ) -> Result<Option<BucketProof>, S::Error> {
-    let mut paths: Vec<Path> = asked.iter().copied().filter(|path| !bucket.contains(path)).collect();
+    let mut paths: Vec<Path> = requested.iter().copied().filter(|path| !bucket.contains(path)).collect();
     paths.push(*bucket.first());
     let bytes = Prover::run(tree, paths, Some(bucket))?;
     Ok(bytes.and_then(|bytes| BucketProof::from_wire(&bytes).ok()))
@@ -69,21 +69,21 @@ pub fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHash {
 }
 
 impl MemoryTree {
-    /// Builds the unique minimal proof for the paths `asked`, given in any order.
+    /// Builds the unique minimal proof for the paths `requested`, given in any order.
     ///
     /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
     /// (FORMAT.md, section 6).
-    pub fn prove(&self, asked: &[Path]) -> Option<StateProof> {
-        let Ok(proof) = prove(self.top(), asked);
+    pub fn prove(&self, requested: &[Path]) -> Option<StateProof> {
+        let Ok(proof) = prove(self.top(), requested);
         proof
     }
 
-    /// Builds the unique minimal proof for all leaves under `bucket` and the paths `asked`.
+    /// Builds the unique minimal proof for all leaves under `bucket` and the paths `requested`.
     ///
     /// Returns `None` in the same cases as [`prove`](Self::prove), or if there are more than 1,024 leaves under
     /// `bucket`.
-    pub fn prove_bucket(&self, bucket: &Prefix, asked: &[Path]) -> Option<BucketProof> {
-        let Ok(proof) = prove_bucket(self.top(), bucket, asked);
+    pub fn prove_bucket(&self, bucket: &Prefix, requested: &[Path]) -> Option<BucketProof> {
+        let Ok(proof) = prove_bucket(self.top(), bucket, requested);
         proof
     }
 }
@@ -121,12 +121,12 @@ impl Subtree for &Node {
 type Visit<'a, S> = (Option<S>, usize, &'a [Path]);
 
 /// The reason a walk ended early: a proof limit or a storage error.
-enum Stop<E> {
+enum WalkError<E> {
     Limit,
     Tree(E),
 }
 
-impl<E> From<E> for Stop<E> {
+impl<E> From<E> for WalkError<E> {
     fn from(error: E) -> Self {
         Self::Tree(error)
     }
@@ -144,21 +144,21 @@ struct Prover<'a> {
 impl<'a> Prover<'a> {
     fn run<S: Subtree>(
         tree: Option<S>,
-        mut asked: Vec<Path>,
+        mut requested: Vec<Path>,
         bucket: Option<&'a Prefix>,
     ) -> Result<Option<Vec<u8>>, S::Error> {
-        if asked.is_empty() {
+        if requested.is_empty() {
             return Ok(None);
         }
-        asked.sort_unstable();
-        asked.dedup();
+        requested.sort_unstable();
+        requested.dedup();
         let mut prover = Prover { bucket, ..Prover::default() };
-        let mut open: Vec<Visit<'_, S>> = alloc::vec![(tree, 0, &asked)];
-        while let Some((node, depth, asked)) = open.pop() {
-            match prover.walk(node, depth, asked, &mut open) {
+        let mut open: Vec<Visit<'_, S>> = alloc::vec![(tree, 0, &requested)];
+        while let Some((node, depth, requested)) = open.pop() {
+            match prover.walk(node, depth, requested, &mut open) {
                 Ok(()) => {}
-                Err(Stop::Limit) => return Ok(None),
-                Err(Stop::Tree(error)) => return Err(error),
+                Err(WalkError::Limit) => return Ok(None),
+                Err(WalkError::Tree(error)) => return Err(error),
             }
         }
         Ok((prover.count <= MAX_ENDS).then(|| prover.finish()))
@@ -169,36 +169,37 @@ impl<'a> Prover<'a> {
         &mut self,
         mut node: Option<S>,
         mut depth: usize,
-        mut asked: &'b [Path],
+        mut requested: &'b [Path],
         open: &mut Vec<Visit<'b, S>>,
-    ) -> Result<(), Stop<S::Error>> {
+    ) -> Result<(), WalkError<S::Error>> {
         while let Some(subtree) = &node
-            && !self.is_bucket(depth, asked)
+            && !self.is_bucket(depth, requested)
             && let Some((left, right)) = subtree.fork(depth)?
         {
-            let (asked_left, asked_right) = asked.split_at(asked.partition_point(|path| !path.bit(depth)));
+            let (requested_left, requested_right) =
+                requested.split_at(requested.partition_point(|path| !path.bit(depth)));
             depth += 1;
-            (node, asked) = match (asked_left, asked_right) {
+            (node, requested) = match (requested_left, requested_right) {
                 ([], _) => {
                     self.sibling(left, depth)?;
-                    (right, asked_right)
+                    (right, requested_right)
                 }
                 (_, []) => {
                     self.sibling(right, depth)?;
-                    (left, asked_left)
+                    (left, requested_left)
                 }
                 _ => {
-                    open.push((right, depth, asked_right));
-                    (left, asked_left)
+                    open.push((right, depth, requested_right));
+                    (left, requested_left)
                 }
             };
         }
-        self.end(node, depth, asked)
+        self.end(node, depth, requested)
     }
 
-    fn is_bucket(&self, depth: usize, asked: &[Path]) -> bool {
+    fn is_bucket(&self, depth: usize, requested: &[Path]) -> bool {
         self.bucket.is_some_and(|bucket| {
-            depth == usize::from(bucket.len_bits()) && asked.first().is_some_and(|path| bucket.contains(path))
+            depth == usize::from(bucket.len_bits()) && requested.first().is_some_and(|path| bucket.contains(path))
         })
     }
 
@@ -210,21 +211,26 @@ impl<'a> Prover<'a> {
         Ok(())
     }
 
-    fn end<S: Subtree>(&mut self, node: Option<S>, depth: usize, asked: &[Path]) -> Result<(), Stop<S::Error>> {
+    fn end<S: Subtree>(
+        &mut self,
+        node: Option<S>,
+        depth: usize,
+        requested: &[Path],
+    ) -> Result<(), WalkError<S::Error>> {
         self.count += 1;
-        let depth_bits = u8::try_from(depth).map_err(|_| Stop::Limit)?;
+        let depth_bits = u8::try_from(depth).map_err(|_| WalkError::Limit)?;
         let leaves = match node {
             Some(node) => node.leaves(MAX_SUBTREE_LEAVES + 1)?,
             None => Vec::new(),
         };
         if leaves.len() > MAX_SUBTREE_LEAVES {
-            return Err(Stop::Limit);
+            return Err(WalkError::Limit);
         }
-        let first = *asked.first().ok_or(Stop::Limit)?;
+        let first = *requested.first().ok_or(WalkError::Limit)?;
         let mut subtree = Vec::new();
         let (path, terminal) = match leaves.as_slice() {
             [] => (first, Terminal::Nothing),
-            [(path, value)] => (*path, self.leaf(path, value, asked)),
+            [(path, value)] => (*path, self.leaf(path, value, requested)),
             many => {
                 many.iter().for_each(|(path, value)| put_leaf(&mut subtree, path, value));
                 (first, Terminal::Subtree(Leaves::encoded(&subtree, many.len())))
@@ -234,9 +240,13 @@ impl<'a> Prover<'a> {
         Ok(())
     }
 
-    fn leaf<'b>(&self, path: &Path, value: &'b [u8], asked: &[Path]) -> Terminal<'b> {
+    fn leaf<'b>(&self, path: &Path, value: &'b [u8], requested: &[Path]) -> Terminal<'b> {
         let in_bucket = self.bucket.is_some_and(|bucket| bucket.contains(path));
-        if in_bucket || asked.contains(path) { Terminal::Leaf(value) } else { Terminal::Other(ValueHash::of(value)) }
+        if in_bucket || requested.contains(path) {
+            Terminal::Leaf(value)
+        } else {
+            Terminal::Other(ValueHash::of(value))
+        }
     }
 
     fn finish(self) -> Vec<u8> {

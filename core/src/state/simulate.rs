@@ -19,32 +19,32 @@ pub fn simulate(
     population: impl Fn(&Path, usize) -> f64,
     mut rng: impl FnMut() -> u64,
 ) -> Option<StateProof> {
-    let mut asked: Vec<Path> = keys.iter().map(|(path, _)| *path).collect();
-    asked.sort_unstable();
-    asked.dedup();
+    let mut requested: Vec<Path> = keys.iter().map(|(path, _)| *path).collect();
+    requested.sort_unstable();
+    requested.dedup();
     let mut leaves: Vec<(Path, Option<Vec<u8>>)> = keys.to_vec();
     let mut first_depth = 0;
-    for (index, path) in asked.iter().enumerate() {
+    for (index, path) in requested.iter().enumerate() {
         for depth in first_depth..Path::LEN_BITS {
-            let beside = flipped(path, depth);
-            if is_asked(&asked, &beside, depth + 1) {
+            let sibling = flipped(path, depth);
+            if is_requested(&requested, &sibling, depth + 1) {
                 continue;
             }
-            for _ in 0..draw(population(&beside, depth + 1), &mut rng) {
-                leaves.push((random_under(&beside, depth + 1, &mut rng), Some(alloc::vec![0])));
+            for _ in 0..draw(population(&sibling, depth + 1), &mut rng) {
+                leaves.push((random_under(&sibling, depth + 1, &mut rng), Some(alloc::vec![0])));
             }
         }
-        first_depth = asked.get(index + 1).map_or(0, |next| path.shared_bits(next) + 1);
+        first_depth = requested.get(index + 1).map_or(0, |next| path.shared_bits(next) + 1);
     }
     let mut tree = MemoryTree::new();
     tree.update(leaves).ok()?;
-    tree.prove(&asked)
+    tree.prove(&requested)
 }
 
 /// Returns true if a requested path shares the first `depth_bits` bits of `prefix`.
-fn is_asked(asked: &[Path], prefix: &Path, depth_bits: usize) -> bool {
-    let first = asked.partition_point(|path| path < prefix);
-    asked.get(first).is_some_and(|path| path.shares_prefix(prefix, depth_bits))
+fn is_requested(requested: &[Path], prefix: &Path, depth_bits: usize) -> bool {
+    let first = requested.partition_point(|path| path < prefix);
+    requested.get(first).is_some_and(|path| path.shares_prefix(prefix, depth_bits))
 }
 
 /// Returns the first `depth` bits of `path`, then the next bit inverted, then zeros.
@@ -63,9 +63,9 @@ fn random_under(prefix: &Path, depth_bits: usize, rng: &mut impl FnMut() -> u64)
         *chunk = rng().to_be_bytes();
     }
     let mut random = bytes;
-    let kept = Path::new([0xff; 32]).truncated(depth_bits);
-    for ((byte, kept), prefix) in random.iter_mut().zip(kept.as_bytes()).zip(prefix.as_bytes()) {
-        *byte = *byte & !kept | prefix & kept;
+    let mask = Path::new([0xff; 32]).truncated(depth_bits);
+    for ((byte, mask), prefix) in random.iter_mut().zip(mask.as_bytes()).zip(prefix.as_bytes()) {
+        *byte = *byte & !mask | prefix & mask;
     }
     Path::new(random)
 }

@@ -297,7 +297,7 @@ mod tests {
     use crate::{encoding::DecodeError, facts::ProofGap};
 
     #[test]
-    fn failures_are_named_by_what_can_be_done_about_them() {
+    fn failures_map_to_trust_names() {
         let height = Height(0);
         for (error, name) in [
             (TrustError::NeedsNewAnchor { until: UnixMillis(0) }, "needs-new-anchor"),
@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_those_of_the_format() {
+    fn names_match_the_specification() {
         let levels = [Level::Pack, Level::Lot, Level::Product, Level::Unit];
         assert_eq!(levels.map(Level::name), ["pack", "lot", "product", "unit"]);
         let identifiers = [

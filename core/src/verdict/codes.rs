@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn emvs_alerts_are_those_of_its_list() {
+    fn maps_reasons_to_emvs_alerts() {
         for (code, alert) in [
             (UNKNOWN_PRODUCT, Some("A1")),
             (ABSENT_LOT, Some("A2")),
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn vrs_names_what_does_not_match() {
+    fn maps_mismatches_to_vrs_reasons() {
         let reason = |codes: &[&str]| vrs_failure_reason(codes);
         assert_eq!(reason(&[ACTIVE]), None);
         assert_eq!(reason(&[UNKNOWN_PRODUCT]), Some("No_match_GTIN_Serial"));
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn vrs_says_the_most_serious_thing() {
+    fn vrs_info_reports_the_most_serious_reason() {
         let info = |codes: &[&str]| vrs_additional_info(codes);
         assert_eq!(info(&[ACTIVE]), None);
         assert_eq!(info(&[EXPIRED]), Some("Expired"));

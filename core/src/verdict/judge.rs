@@ -23,7 +23,7 @@ use crate::{
 use alloc::vec::Vec;
 
 /// The verified facts about one scan and the header they come from.
-pub(crate) struct Checked {
+pub(crate) struct VerifiedFacts {
     pub(crate) facts: Facts,
     pub(crate) as_of: AsOf,
     /// The latest certified time. It is a lower bound on the current time, regardless of the device's clock.
@@ -62,7 +62,7 @@ pub(crate) fn judge_unchecked(trust: Trust, identifier: Identifier) -> Verdict {
 }
 
 /// Computes the verdict for a scan whose required leaves are all proved.
-pub(crate) fn judge(reading: &Reading, checked: &Checked, now: UnixMillis, policy: &Policy) -> Verdict {
+pub(crate) fn judge(reading: &Reading, checked: &VerifiedFacts, now: UnixMillis, policy: &Policy) -> Verdict {
     let facts = &checked.facts;
     let freshness = freshness(checked, now, policy);
     let identifier = identifier(&reading.target, facts);
@@ -72,15 +72,15 @@ pub(crate) fn judge(reading: &Reading, checked: &Checked, now: UnixMillis, polic
     let expiry = expiry(facts, checked.newest.max(now));
     let issuer = facts.issuers.first().map(|_| issuer(facts, checked.as_of.time));
     let is_newer = is_newer(facts, &levels) || holds(facts).any(Holds::is_newer);
-    let mut judged = Judged { overall: Overall::Ok, reasons: Vec::new() };
+    let mut judged = VerdictBuilder { overall: Overall::Ok, reasons: Vec::new() };
 
     judged.note_if(is_newer, codes::NEWER_LEAF);
     judged.note_if(checked.is_older, codes::OLDER_HEADER);
     judged.freshness(&freshness, checked.is_superseded);
     judged.identifier(identifier, policy.purpose);
     judged.agreement(agreement, reading, facts);
-    let is_whole = !is_newer && matches!(identifier, Identifier::Registered(Level::Pack));
-    judged.states(&levels, facts, policy, is_whole);
+    let is_complete_pack = !is_newer && matches!(identifier, Identifier::Registered(Level::Pack));
+    judged.states(&levels, facts, policy, is_complete_pack);
     judged.bad_if(expiry.is_some_and(|expiry| expiry.is_expired), codes::EXPIRED);
     if let Some(issuer) = issuer {
         judged.bad_if(issuer.key_then == KeyState::Compromised, codes::KEY_COMPROMISED);
@@ -108,12 +108,12 @@ pub(crate) fn judge(reading: &Reading, checked: &Checked, now: UnixMillis, polic
 }
 
 /// The overall result and the reasons collected so far.
-struct Judged {
+struct VerdictBuilder {
     overall: Overall,
     reasons: Vec<&'static str>,
 }
 
-impl Judged {
+impl VerdictBuilder {
     fn note_if(&mut self, applies: bool, code: &'static str) {
         if applies {
             self.reasons.push(code);
@@ -166,7 +166,7 @@ impl Judged {
         self.bad_if(agreement.expiry == Match::Mismatch, codes::EXPIRY_MISMATCH);
         // A leaf that this client cannot decode may be another alias of the same pack.
         let read = facts.packs.iter().filter(|pack| pack.leaf != PackLeaf::Unread).count();
-        let differ = if facts.names_several { !facts.packs.is_empty() } else { read > 1 };
+        let differ = if facts.has_conflicting_products { !facts.packs.is_empty() } else { read > 1 };
         self.bad_if(differ, codes::CODES_DIFFER);
         // The pack was found by a secondary code, but its main code is not registered.
         if let (Target::Pack(packs), false) = (&reading.target, facts.packs.is_empty())
@@ -176,9 +176,9 @@ impl Judged {
         }
     }
 
-    /// Applies the state table. `is_whole` means that a pack is registered and all its leaves were decoded, so it may
+    /// Applies the state table. `is_complete_pack` means that a pack is registered and all its leaves were decoded, so it may
     /// be reported as active.
-    fn states(&mut self, levels: &Levels, facts: &Facts, policy: &Policy, is_whole: bool) {
+    fn states(&mut self, levels: &LevelStates, facts: &Facts, policy: &Policy, is_complete_pack: bool) {
         for (level, worst) in levels {
             if let Some(code) = worst.known.and_then(|state| codes::state(state, *level)) {
                 self.reasons.push(code);
@@ -194,8 +194,8 @@ impl Judged {
         }
         let Some(effective) = effective(levels) else { return };
         let cell = table::cell(effective, policy.purpose);
-        self.note_if(is_whole && effective == State::Active, codes::ACTIVE);
-        self.note_if(is_whole && effective == State::Active && cell == Overall::Warn, codes::NOT_DISPENSED);
+        self.note_if(is_complete_pack && effective == State::Active, codes::ACTIVE);
+        self.note_if(is_complete_pack && effective == State::Active && cell == Overall::Warn, codes::NOT_DISPENSED);
         match cell {
             Overall::Warn if self.overall == Overall::Ok => self.overall = Overall::Warn,
             Overall::DoNotUse if self.overall != Overall::Unknown => self.overall = Overall::DoNotUse,
@@ -205,17 +205,17 @@ impl Judged {
 }
 
 /// The states of all leaves found, by level.
-type Levels = [(Level, Worst); 4];
+type LevelStates = [(Level, WorstState); 4];
 
 /// The worst state of one level.
 #[derive(Clone, Copy, Default)]
-struct Worst {
+struct WorstState {
     code: Option<StateCode>,
     known: Option<State>,
     is_newer: bool,
 }
 
-impl Worst {
+impl WorstState {
     fn note(&mut self, code: StateCode) {
         let known = code.known();
         self.code = self.code.max(Some(code));
@@ -236,7 +236,7 @@ fn holds(facts: &Facts) -> impl Iterator<Item = Holds> {
     })
 }
 
-pub(crate) fn freshness(checked: &Checked, now: UnixMillis, policy: &Policy) -> Freshness {
+pub(crate) fn freshness(checked: &VerifiedFacts, now: UnixMillis, policy: &Policy) -> Freshness {
     let (UnixMillis(now), UnixMillis(time)) = (now, checked.as_of.time);
     let age_ms = now.max(checked.newest.0).saturating_sub(time);
     if time > now.saturating_add(policy.clock_tolerance_ms) {
@@ -279,8 +279,8 @@ fn agreement(reading: &Reading, facts: &Facts) -> Agreement {
     }
 }
 
-fn levels(facts: &Facts) -> Levels {
-    let [mut pack, mut unit, mut lot, mut product] = [Worst::default(); 4];
+fn levels(facts: &Facts) -> LevelStates {
+    let [mut pack, mut unit, mut lot, mut product] = [WorstState::default(); 4];
     for fact in &facts.packs {
         match &fact.leaf {
             PackLeaf::Live(leaf) => pack.note(leaf.state),
@@ -294,17 +294,17 @@ fn levels(facts: &Facts) -> Levels {
     [(Level::Pack, pack), (Level::Unit, unit), (Level::Lot, lot), (Level::Product, product)]
 }
 
-fn states(levels: &Levels) -> States {
+fn states(levels: &LevelStates) -> States {
     let [pack, unit, lot, product] = levels.map(|(_, worst)| worst.code);
     States { pack, unit, lot, product, effective: effective(levels) }
 }
 
-fn effective(levels: &Levels) -> Option<State> {
+fn effective(levels: &LevelStates) -> Option<State> {
     levels.iter().fold(None, |effective, (_, worst)| effective.max(worst.known))
 }
 
 /// Returns true if any leaf or state needs a newer client.
-fn is_newer(facts: &Facts, levels: &Levels) -> bool {
+fn is_newer(facts: &Facts, levels: &LevelStates) -> bool {
     facts.newer
         || levels.iter().any(|(_, worst)| worst.is_newer)
         || facts.issuers.iter().filter_map(|issuer| issuer.leaf.as_ref()).any(|leaf| leaf.known_state().is_none())

@@ -14,9 +14,9 @@ pub mod table;
 pub use axes::{
     Agreement, AsOf, Expiry, Freshness, Identifier, Issuer, KeyState, Level, Match, PackDetails, States, Trust,
 };
-pub(crate) use judge::{Checked, freshness, judge, judge_unchecked};
+pub(crate) use judge::{VerifiedFacts, freshness, judge, judge_unchecked};
 pub use policy::{Mode, Policy, Purpose};
-pub(crate) use settle::ask_first;
+pub(crate) use settle::flag_possible_typo;
 pub use settle::{Settled, fits, settle};
 
 use alloc::vec::Vec;

@@ -92,9 +92,9 @@ mod tests {
     #[test]
     fn the_mode_sets_the_limit() {
         for purpose in Purpose::ALL {
-            let hours = if matches!(purpose, Purpose::Holder | Purpose::Buyer) { 24 * 60 } else { 15 };
+            let minutes = if matches!(purpose, Purpose::Holder | Purpose::Buyer) { 24 * 60 } else { 15 };
             assert_eq!(Policy::new(purpose, Mode::Online).max_age_ms(), 5 * 60_000);
-            assert_eq!(Policy::new(purpose, Mode::Carried).max_age_ms(), hours * 60_000);
+            assert_eq!(Policy::new(purpose, Mode::Carried).max_age_ms(), minutes * 60_000);
             assert_eq!(Policy::new(purpose, Mode::Carried).clock_tolerance_ms, 30_000);
         }
     }

@@ -35,7 +35,7 @@ pub fn settle(readings: &[Reading], verdicts: &[Verdict]) -> Settled {
     let Some((reading, verdict)) = found.or(common) else {
         return Settled { verdict: judge_unchecked(Trust::NotChecked, Identifier::Ambiguous), reading: None };
     };
-    let mut verdict = ask_first(reading, verdict.clone());
+    let mut verdict = flag_possible_typo(reading, verdict.clone());
     if found.is_some() && readings.len() > 1 {
         verdict.reasons.push(codes::READ_AS);
     }
@@ -43,7 +43,7 @@ pub fn settle(readings: &[Reading], verdicts: &[Verdict]) -> Settled {
 }
 
 /// Replaces `do-not-use` with a prompt to check for typos if a typed code is not registered.
-pub(crate) fn ask_first(reading: &Reading, mut verdict: Verdict) -> Verdict {
+pub(crate) fn flag_possible_typo(reading: &Reading, mut verdict: Verdict) -> Verdict {
     if verdict.overall == Overall::DoNotUse && reading.is_typed() && !is_registered(&verdict) {
         verdict.overall = Overall::CannotTell;
         verdict.reasons = Vec::from([codes::TYPED]);

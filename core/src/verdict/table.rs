@@ -49,13 +49,13 @@ mod tests {
     }
 
     #[test]
-    fn what_is_worse_than_dispensed_is_for_nobody() {
+    fn states_worse_than_dispensed_are_always_do_not_use() {
         let worse = State::ALL.into_iter().filter(|state| *state > State::Dispensed);
         assert!(worse.into_iter().all(|state| Purpose::ALL.iter().all(|purpose| cell(state, *purpose) == DoNotUse)));
     }
 
     #[test]
-    fn good_news_ages_and_bad_news_does_not() {
+    fn only_ok_and_warn_need_a_current_proof() {
         let all = [Ok, Warn, DoNotUse, Overall::Unknown, Overall::CannotTell];
         for current in [Freshness::Fresh { age_ms: 0 }, Freshness::Carried { age_ms: 9 }] {
             assert_eq!(all.map(|overall| aged(overall, &current)), all);

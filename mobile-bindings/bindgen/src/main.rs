@@ -33,7 +33,7 @@ fn run(arguments: &[&str]) -> Result<(), Box<dyn Error>> {
         ["properties", catalogue, file] => properties::write(catalogue, file),
         [language, library, configuration, folder] => {
             let options = GenerateOptions {
-                languages: vec![named(language)?],
+                languages: vec![parse_language(language)?],
                 source: (*library).into(),
                 out_dir: (*folder).into(),
                 config_override: Some((*configuration).into()),
@@ -45,7 +45,7 @@ fn run(arguments: &[&str]) -> Result<(), Box<dyn Error>> {
     }
 }
 
-fn named(language: &str) -> Result<TargetLanguage, String> {
+fn parse_language(language: &str) -> Result<TargetLanguage, String> {
     match language {
         "kotlin" => Ok(TargetLanguage::Kotlin),
         "swift" => Ok(TargetLanguage::Swift),

@@ -30,40 +30,40 @@ uniffi::setup_scaffolding!();
 /// symbology identifier (`]d2…`). A retail barcode is returned only if there is no other code.
 #[uniffi::export]
 pub fn codes_in_picture(grey: Vec<u8>, width: u32, height: u32, longest_ms: u32) -> Vec<String> {
-    let (begin, longest) = (Instant::now(), Duration::from_millis(longest_ms.into()));
+    let (begin, timeout) = (Instant::now(), Duration::from_millis(longest_ms.into()));
     let Some(picture) = Picture::new(grey, width as usize, height as usize) else { return Vec::new() };
-    let mut shops = Vec::new();
-    for look in LOOKS {
-        let (picture, formats) = look(&picture);
+    let mut retail_codes = Vec::new();
+    for pass in PASSES {
+        let (picture, formats) = pass(&picture);
         if let Some(code) = read(&picture, formats) {
             return vec![code];
         }
-        if shops.is_empty() {
-            shops.extend(read(&picture, SHOPS));
+        if retail_codes.is_empty() {
+            retail_codes.extend(read(&picture, RETAIL_FORMATS));
         }
-        if begin.elapsed() > longest {
+        if begin.elapsed() > timeout {
             break;
         }
     }
-    shops
+    retail_codes
 }
 
-type Look = fn(&Picture) -> (Picture, &'static [BarcodeFormat]);
+type Pass = fn(&Picture) -> (Picture, &'static [BarcodeFormat]);
 
 /// The preprocessing passes, most cost-effective first.
-const LOOKS: [Look; 12] = [
-    |picture| (picture.within(LARGE), ALL),
-    |picture| (picture.within(LARGE).inverted(), SQUARES),
-    |picture| (picture.within(SMALL).contrasted(1, -1).contrasted(1, -1), ALL),
-    |picture| (picture.within(SMALL).contrasted(1, -1).stretched(), ALL),
-    |picture| (picture.within(SMALL).contrasted(6, 5), ALL),
-    |picture| (picture.within(SMALL / 2).doubled().contrasted(6, 5), ALL),
-    |picture| (picture.within(SMALL).turned(HALF), BARS),
-    |picture| (picture.within(SMALL).turned((1.0, 0.0)), BARS),
-    |picture| (picture.within(SMALL).turned((-HALF.0, HALF.1)), BARS),
-    |picture| (picture.within(SMALL).turned(QUARTER), BARS),
-    |picture| (picture.within(SMALL).turned((-QUARTER.0, QUARTER.1)), BARS),
-    |picture| (picture.within(SMALL).contrasted(6, 5).inverted(), SQUARES),
+const PASSES: [Pass; 12] = [
+    |picture| (picture.downscaled(LARGE), ALL),
+    |picture| (picture.downscaled(LARGE).inverted(), MATRIX_FORMATS),
+    |picture| (picture.downscaled(SMALL).contrasted(1, -1).contrasted(1, -1), ALL),
+    |picture| (picture.downscaled(SMALL).contrasted(1, -1).stretched(), ALL),
+    |picture| (picture.downscaled(SMALL).contrasted(6, 5), ALL),
+    |picture| (picture.downscaled(SMALL / 2).doubled().contrasted(6, 5), ALL),
+    |picture| (picture.downscaled(SMALL).rotated(DEG_45), LINEAR_FORMATS),
+    |picture| (picture.downscaled(SMALL).rotated((1.0, 0.0)), LINEAR_FORMATS),
+    |picture| (picture.downscaled(SMALL).rotated((-DEG_45.0, DEG_45.1)), LINEAR_FORMATS),
+    |picture| (picture.downscaled(SMALL).rotated(DEG_22_5), LINEAR_FORMATS),
+    |picture| (picture.downscaled(SMALL).rotated((-DEG_22_5.0, DEG_22_5.1)), LINEAR_FORMATS),
+    |picture| (picture.downscaled(SMALL).contrasted(6, 5).inverted(), MATRIX_FORMATS),
 ];
 
 /// Decodes a barcode in one of these formats. A panic in the decoder is treated as no result, so it cannot crash the
@@ -95,14 +95,14 @@ fn decoded(picture: &Picture, formats: &[BarcodeFormat]) -> Option<String> {
 }
 
 /// The sine and cosine of 45°, and below of 22.5°.
-const HALF: (f64, f64) = (std::f64::consts::FRAC_1_SQRT_2, std::f64::consts::FRAC_1_SQRT_2);
-const QUARTER: (f64, f64) = (0.382_683, 0.923_880);
+const DEG_45: (f64, f64) = (std::f64::consts::FRAC_1_SQRT_2, std::f64::consts::FRAC_1_SQRT_2);
+const DEG_22_5: (f64, f64) = (0.382_683, 0.923_880);
 
-const SQUARES: &[BarcodeFormat] = &[BarcodeFormat::DATA_MATRIX, BarcodeFormat::QR_CODE];
-const BARS: &[BarcodeFormat] = &[BarcodeFormat::CODE_128];
+const MATRIX_FORMATS: &[BarcodeFormat] = &[BarcodeFormat::DATA_MATRIX, BarcodeFormat::QR_CODE];
+const LINEAR_FORMATS: &[BarcodeFormat] = &[BarcodeFormat::CODE_128];
 const ALL: &[BarcodeFormat] = &[BarcodeFormat::DATA_MATRIX, BarcodeFormat::QR_CODE, BarcodeFormat::CODE_128];
 /// Retail barcodes, which are the same on all packs of a product.
-const SHOPS: &[BarcodeFormat] = &[BarcodeFormat::EAN_13, BarcodeFormat::EAN_8, BarcodeFormat::UPC_A];
+const RETAIL_FORMATS: &[BarcodeFormat] = &[BarcodeFormat::EAN_13, BarcodeFormat::EAN_8, BarcodeFormat::UPC_A];
 
 /// Maximum side length in pixels for fast passes. A lower limit would lose a small code in a 16-megapixel photo.
 const LARGE: usize = 5_400;

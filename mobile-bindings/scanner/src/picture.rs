@@ -15,23 +15,23 @@ impl Picture {
         is_whole.then_some(Self { pixels, width, height })
     }
 
-    /// Downscales by an integer factor, averaging pixels, so that no side exceeds `longest`.
-    pub(crate) fn within(&self, longest: usize) -> Self {
-        let times = self.width.max(self.height).div_ceil(longest).max(1);
-        if times == 1 {
+    /// Downscales by an integer factor, averaging pixels, so that no side exceeds `max_side`.
+    pub(crate) fn downscaled(&self, max_side: usize) -> Self {
+        let factor = self.width.max(self.height).div_ceil(max_side).max(1);
+        if factor == 1 {
             return self.clone();
         }
-        self.made((self.width / times).max(1), (self.height / times).max(1), |x, y| {
-            let rows = self.pixels.chunks_exact(self.width).skip(y * times).take(times);
+        self.generate((self.width / factor).max(1), (self.height / factor).max(1), |x, y| {
+            let rows = self.pixels.chunks_exact(self.width).skip(y * factor).take(factor);
             let sum: usize =
-                rows.flat_map(|row| row.iter().skip(x * times).take(times)).map(|grey| usize::from(*grey)).sum();
-            (sum / (times * times)) as u8
+                rows.flat_map(|row| row.iter().skip(x * factor).take(factor)).map(|grey| usize::from(*grey)).sum();
+            (sum / (factor * factor)) as u8
         })
     }
 
     /// Upscales by a factor of two with bilinear interpolation.
     pub(crate) fn doubled(&self) -> Self {
-        self.made(2 * self.width, 2 * self.height, |x, y| {
+        self.generate(2 * self.width, 2 * self.height, |x, y| {
             let near = |at: usize| {
                 (at.div_ceil(2).saturating_sub(1), at / 2 + at % 2, if at.is_multiple_of(2) { 3 } else { 1 })
             };
@@ -46,12 +46,12 @@ impl Picture {
         Self { pixels: self.pixels.iter().map(|grey| u8::MAX - grey).collect(), ..*self }
     }
 
-    /// Sharpens by adding `times` the difference from the local mean within `reach`. A value of -1 blurs instead.
-    pub(crate) fn contrasted(&self, reach: usize, times: i32) -> Self {
-        let around = means(&means(&self.pixels, self.width, reach), self.height, reach);
+    /// Sharpens by adding `factor` the difference from the local mean within `radius`. A value of -1 blurs instead.
+    pub(crate) fn contrasted(&self, radius: usize, factor: i32) -> Self {
+        let around = means(&means(&self.pixels, self.width, radius), self.height, radius);
         let pixels = self.pixels.iter().zip(around).map(|(grey, around)| {
             let grey = i32::from(*grey);
-            (grey + times * (grey - i32::from(around))).clamp(0, 255) as u8
+            (grey + factor * (grey - i32::from(around))).clamp(0, 255) as u8
         });
         Self { pixels: pixels.collect(), ..*self }
     }
@@ -65,16 +65,16 @@ impl Picture {
             }
         }
         // Ignore the darkest and lightest 0.5 % of pixels.
-        let few = self.pixels.len() / 200;
+        let outliers = self.pixels.len() / 200;
         let mut sum = 0;
         let dark = counts.iter().position(|count| {
             sum += count;
-            sum > few
+            sum > outliers
         });
         let mut sum = 0;
         let light = counts.iter().rposition(|count| {
             sum += count;
-            sum > few
+            sum > outliers
         });
         let (dark, light) = (dark.unwrap_or(0) as i32, light.unwrap_or(255) as i32);
         let range = (light - dark).max(1);
@@ -83,9 +83,9 @@ impl Picture {
     }
 
     /// Rotates around the centre by the angle with this sine and cosine, keeping the image size.
-    pub(crate) fn turned(&self, (sin, cos): (f64, f64)) -> Self {
+    pub(crate) fn rotated(&self, (sin, cos): (f64, f64)) -> Self {
         let middle = (self.width as f64 / 2.0, self.height as f64 / 2.0);
-        self.made(self.width, self.height, |x, y| {
+        self.generate(self.width, self.height, |x, y| {
             let (x, y) = (x as f64 - middle.0, y as f64 - middle.1);
             let (x, y) = (x * cos - y * sin + middle.0, x * sin + y * cos + middle.1);
             let is_inside = x >= 0.0 && y >= 0.0 && (x as usize) < self.width && (y as usize) < self.height;
@@ -98,7 +98,7 @@ impl Picture {
         })
     }
 
-    fn made(&self, width: usize, height: usize, grey: impl Fn(usize, usize) -> u8) -> Self {
+    fn generate(&self, width: usize, height: usize, grey: impl Fn(usize, usize) -> u8) -> Self {
         let places = (0..height).flat_map(|y| (0..width).map(move |x| (x, y)));
         Self { pixels: places.map(|(x, y)| grey(x, y)).collect(), width, height }
     }
@@ -110,12 +110,12 @@ impl Picture {
     }
 }
 
-/// Box-blurs each row with radius `reach` and transposes the result, so applying it twice blurs both axes.
-fn means(pixels: &[u8], width: usize, reach: usize) -> Vec<u8> {
-    let (height, count) = (pixels.len() / width, 2 * reach + 1);
+/// Box-blurs each row with radius `radius` and transposes the result, so applying it twice blurs both axes.
+fn means(pixels: &[u8], width: usize, radius: usize) -> Vec<u8> {
+    let (height, count) = (pixels.len() / width, 2 * radius + 1);
     let mut result = vec![0; pixels.len()];
     for (y, row) in pixels.chunks_exact(width).enumerate() {
-        let at = |x: usize| row.get(x.saturating_sub(reach).min(width - 1)).copied().map_or(0, usize::from);
+        let at = |x: usize| row.get(x.saturating_sub(radius).min(width - 1)).copied().map_or(0, usize::from);
         let mut sum: usize = (0..count).map(at).sum();
         for x in 0..width {
             if let Some(mean) = result.get_mut(x * height + y) {
@@ -136,22 +136,22 @@ mod tests {
     }
 
     #[test]
-    fn a_picture_has_all_its_pixels() {
+    fn pixel_count_must_match_dimensions() {
         assert!(Picture::new(vec![0; 5], 2, 3).is_none() && Picture::new(Vec::new(), 0, 0).is_none());
         assert!(Picture::new(vec![0; 6], usize::MAX, 3).is_none());
     }
 
     #[test]
-    fn sizes_change_and_greys_stay() {
+    fn resizing_preserves_brightness() {
         let (small, large) = (picture(2, &[0, 100, 200, 40]), picture(2, &[0, 100, 200, 40]).doubled());
         assert_eq!((large.width, large.height, large.at(0, 0), large.at(3, 3)), (4, 4, 0, 40));
-        assert_eq!(small.within(1).pixels, [85]);
-        assert_eq!(small.within(2).pixels, small.pixels);
-        assert_eq!(small.turned((0.0, 1.0)).pixels, small.pixels);
+        assert_eq!(small.downscaled(1).pixels, [85]);
+        assert_eq!(small.downscaled(2).pixels, small.pixels);
+        assert_eq!(small.rotated((0.0, 1.0)).pixels, small.pixels);
     }
 
     #[test]
-    fn contrast_is_to_the_surroundings_and_light_to_the_whole() {
+    fn filters_adjust_contrast() {
         let line = picture(3, &[90, 120, 90]);
         assert_eq!(line.contrasted(1, -1).pixels, [100, 100, 100]);
         assert_eq!(line.contrasted(1, 2).pixels, [70, 160, 70]);

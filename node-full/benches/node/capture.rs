@@ -1,9 +1,9 @@
 //! Measures the capture of a large EPCIS document, from the request to the end of its job.
 
 use crate::{
-    call::{Caller, escaped, header},
-    figure::{Bound, Figures},
-    running::Running,
+    client::{HttpClient, escaped, header},
+    results::{Results, Target},
+    running::NodeProcess,
     scale::Scale,
     world::World,
 };
@@ -12,28 +12,28 @@ use serde_json::{Value, json};
 use std::{thread, time::Duration};
 
 /// Commissions new packs of the first product, 1,000 per event.
-pub(crate) fn measure(node: &Running, world: &World, scale: &Scale, figures: &mut Figures) {
+pub(crate) fn measure(node: &NodeProcess, world: &World, scale: &Scale, results: &mut Results) {
     let document = document(world, scale.captured);
-    let mut caller = node.caller();
+    let mut client = node.client();
     let meter = node.meter();
-    let answer = caller.post("/epcis/capture", node.token(0), document.as_bytes());
-    answer.expect(202);
-    let place = header(answer.head, "location").unwrap().to_owned();
-    let job = ended(&mut caller, node, &place);
-    let took = meter.took();
+    let response = client.post("/epcis/capture", node.token(0), document.as_bytes());
+    response.expect(202);
+    let location = header(response.head, "location").unwrap().to_owned();
+    let job = wait_for_job(&mut client, node, &location);
+    let timing = meter.elapsed();
     assert_eq!(job["success"], true, "{job}");
     let events = job["events"].as_array().unwrap();
     assert!(events.iter().all(|event| event["reason"].is_null() && event["anchored"].is_u64()), "{job}");
     let last = scan(world, scale.captured - 1);
-    let proof = caller.get(&format!("/v1/proofs?code={}", escaped(&last)), "").expect(200).to_vec();
+    let proof = client.get(&format!("/v1/proofs?code={}", escaped(&last)), "").expect(200).to_vec();
     node.check(&last, &proof);
-    let rate = (scale.captured as f64 / took.wall_s, "packs/s");
-    figures.add("EPCIS capture, end to end", rate, Bound::AtLeast(10_000.0), Some(took));
+    let rate = (scale.captured as f64 / timing.wall_s, "packs/s");
+    results.add("EPCIS capture, end to end", rate, Target::AtLeast(10_000.0), Some(timing));
 }
 
-fn ended(caller: &mut Caller, node: &Running, place: &str) -> Value {
+fn wait_for_job(client: &mut HttpClient, node: &NodeProcess, location: &str) -> Value {
     loop {
-        let job = caller.get(place, node.token(0)).json(200);
+        let job = client.get(location, node.token(0)).json(200);
         if job["running"] == false {
             return job;
         }
@@ -43,10 +43,10 @@ fn ended(caller: &mut Caller, node: &Running, place: &str) -> Value {
 
 fn document(world: &World, packs: u64) -> String {
     let gtin = world.gtin(0);
-    let events = (0..packs.div_ceil(AN_EVENT)).map(|number| {
-        let serials = number * AN_EVENT..packs.min((number + 1) * AN_EVENT);
+    let events = (0..packs.div_ceil(PACKS_PER_EVENT)).map(|number| {
+        let serials = number * PACKS_PER_EVENT..packs.min((number + 1) * PACKS_PER_EVENT);
         let epcs: Vec<String> =
-            serials.map(|serial| format!("https://id.gs1.org/01/{gtin}/21/{}", text(serial))).collect();
+            serials.map(|serial| format!("https://id.gs1.org/01/{gtin}/21/{}", serial_text(serial))).collect();
         json!({
             "type": "ObjectEvent", "eventTime": TIME, "eventTimeZoneOffset": "+00:00", "action": "ADD",
             "bizStep": "commissioning", "disposition": "active", "epcList": epcs,
@@ -62,14 +62,14 @@ fn document(world: &World, packs: u64) -> String {
 }
 
 fn scan(world: &World, serial: u64) -> String {
-    format!("]d201{}21{}", world.gtin(0), text(serial))
+    format!("]d201{}21{}", world.gtin(0), serial_text(serial))
 }
 
 /// Returns a serial that is unique to this run, because the data folder may be reused.
-fn text(serial: u64) -> String {
+fn serial_text(serial: u64) -> String {
     format!("E{:X}X{serial:08}", std::process::id())
 }
 
 const TIME: &str = "2026-01-05T10:00:00.000Z";
 
-const AN_EVENT: u64 = 1_000;
+const PACKS_PER_EVENT: u64 = 1_000;

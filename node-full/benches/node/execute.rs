@@ -2,8 +2,8 @@
 //! node's two cores: one executes a block while the other writes the previous one.
 
 use crate::{
-    figure::{Bound, Figures},
     meter::Meter,
+    results::{Results, Target},
     scale::Scale,
     world::{Rng, SITE, World},
 };
@@ -20,9 +20,9 @@ use medproof_core::{
 use medproof_node::ledger::{genesis_file::Role, keyring, node::store_key};
 use medproof_rules::{
     Executor, ReadError, State,
-    body::{Act, AtSite, Body, Capacity, EventSalt, Items, Receive, Ship},
+    body::{Act, Body, Capacity, EventSalt, Items, ItemsAtSite, Receive, Ship},
 };
-use medproof_store::{LogTail, LoggedEvent, NewBlock, Options, Staged, Store, View};
+use medproof_store::{LogTail, LoggedEvent, NewBlock, Options, StagedChanges, Store, View};
 use std::{
     sync::mpsc,
     thread,
@@ -31,24 +31,24 @@ use std::{
 
 /// A block that has been executed but not written.
 struct Executed {
-    staged: Staged,
+    staged: StagedChanges,
     events: Vec<LoggedEvent>,
     time: UnixMillis,
 }
 
 /// The time spent in each phase.
 #[derive(Default)]
-struct Spent {
+struct PhaseTimes {
     rules: Duration,
     staging: Duration,
     committing: Duration,
 }
 
-pub(crate) fn measure(scale: &Scale, figures: &mut Figures) {
+pub(crate) fn measure(scale: &Scale, results: &mut Results) {
     // Use few members, so that each one's packs are spread over all products.
     let world = World::new(scale, 2);
-    let place = tempfile::tempdir().unwrap();
-    let folder = world.found(&place.path().join("data"));
+    let dir = tempfile::tempdir().unwrap();
+    let folder = world.create_folder(&dir.path().join("data"));
     let options = Options { cache_bytes: 512 << 20, ..Options::default() };
     let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &options).unwrap();
     let secret = keyring::read_secret(&folder.keys().join("validator.key")).unwrap();
@@ -63,31 +63,31 @@ pub(crate) fn measure(scale: &Scale, figures: &mut Figures) {
     }
     let registrations = world.registrations().map(|(sender, act)| vec![traffic.sign(sender, act)]).collect();
     let meter = Meter::own();
-    let spent = chain.run(registrations);
-    let took = meter.took();
-    println!("registering {} packs: {}", world.packs, spent.told());
-    let rate = world.packs as f64 / took.wall_s;
-    figures.add("packs registered: rules, state root, store", (rate, "packs/s"), Bound::None, Some(took));
+    let times = chain.run(registrations);
+    let timing = meter.elapsed();
+    println!("registering {} packs: {}", world.packs, times.summary());
+    let rate = world.packs as f64 / timing.wall_s;
+    results.add("packs registered: rules, state root, store", (rate, "packs/s"), Target::None, Some(timing));
 
     for (number, (events, blocks)) in scale.blocks.iter().enumerate() {
-        let blocks: Vec<Vec<Event>> = (0..*blocks).map(|_| traffic.block(*events, scale.packs_an_event)).collect();
-        let updates = blocks.len() as u64 * events * scale.packs_an_event;
+        let blocks: Vec<Vec<Event>> = (0..*blocks).map(|_| traffic.block(*events, scale.packs_per_event)).collect();
+        let updates = blocks.len() as u64 * events * scale.packs_per_event;
         let meter = Meter::own();
-        let spent = chain.run(blocks);
-        let took = meter.took();
-        let packs = events * scale.packs_an_event;
-        println!("{updates} updates, {packs} a block: {}", spent.told());
+        let times = chain.run(blocks);
+        let timing = meter.elapsed();
+        let packs = events * scale.packs_per_event;
+        println!("{updates} updates, {packs} a block: {}", times.summary());
         // A loaded node fills its blocks, so only the last and largest size has a target.
-        let bound = if number + 1 == scale.blocks.len() { Bound::AtLeast(50_000.0) } else { Bound::None };
+        let target = if number + 1 == scale.blocks.len() { Target::AtLeast(50_000.0) } else { Target::None };
         let name = format!("pack updates: rules, state root, store; {packs} a block");
-        figures.add(&name, (updates as f64 / took.wall_s, "packs/s"), bound, Some(took));
+        results.add(&name, (updates as f64 / timing.wall_s, "packs/s"), target, Some(timing));
         let name = format!("the same, CPU a pack; {packs} a block");
-        figures.add(&name, (took.cpu_s * 1e6 / updates as f64, "µs"), Bound::None, None);
+        results.add(&name, (timing.cpu_s * 1e6 / updates as f64, "µs"), Target::None, None);
     }
 }
 
-impl Spent {
-    fn told(&self) -> String {
+impl PhaseTimes {
+    fn summary(&self) -> String {
         let seconds = |time: Duration| format!("{:.2} s", time.as_secs_f64());
         format!("rules {}, tree {}, commit {}", seconds(self.rules), seconds(self.staging), seconds(self.committing))
     }
@@ -100,42 +100,48 @@ struct Chain {
 
 impl Chain {
     /// Executes and writes blocks. The writing thread runs one block behind.
-    fn run(&self, blocks: Vec<Vec<Event>>) -> Spent {
+    fn run(&self, blocks: Vec<Vec<Event>>) -> PhaseTimes {
         let (send, receive) = mpsc::sync_channel::<Executed>(0);
         let (send_view, views) = mpsc::channel::<View>();
-        let mut spent = Spent::default();
+        let mut times = PhaseTimes::default();
         let first = self.store.view();
         let mut tail = first.log_tail().unwrap();
         thread::scope(|scope| {
             let executing = scope.spawn(move || {
-                let (mut view, mut below, mut spent) = (first, None::<Staged>, Spent::default());
+                let (mut view, mut below, mut times) = (first, None::<StagedChanges>, PhaseTimes::default());
                 for (number, events) in blocks.into_iter().enumerate() {
                     // The second-to-last block has been written, but the last one may not have been.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }
-                    let done = self.execute(&view, below.as_ref(), &events, &mut spent);
+                    let done = self.execute(&view, below.as_ref(), &events, &mut times);
                     below = Some(done.staged.clone());
                     send.send(done).unwrap();
                 }
-                spent
+                times
             });
             for executed in receive {
                 let start = Instant::now();
                 let view = self.commit(executed, &mut tail);
-                spent.committing += start.elapsed();
+                times.committing += start.elapsed();
                 let _ = send_view.send(view);
             }
             let executing = executing.join().unwrap();
-            (spent.rules, spent.staging) = (executing.rules, executing.staging);
+            (times.rules, times.staging) = (executing.rules, executing.staging);
         });
-        spent
+        times
     }
 
-    fn execute(&self, view: &View, below: Option<&Staged>, events: &[Event], spent: &mut Spent) -> Executed {
+    fn execute(
+        &self,
+        view: &View,
+        below: Option<&StagedChanges>,
+        events: &[Event],
+        times: &mut PhaseTimes,
+    ) -> Executed {
         let start = Instant::now();
         let time = now();
-        let below: Vec<&Staged> = below.into_iter().collect();
+        let below: Vec<&StagedChanges> = below.into_iter().collect();
         let state = Pending { view, below: &below };
         let mut executor = Executor::new(*view.tip().unwrap().chain_id(), &state, time);
         let apply = |event: &Event| {
@@ -144,10 +150,10 @@ impl Chain {
         };
         let events = events.iter().map(apply).collect();
         let changes = executor.finish();
-        spent.rules += start.elapsed();
+        times.rules += start.elapsed();
         let start = Instant::now();
         let staged = self.store.stage_on(view, &below, &changes.leaves).unwrap();
-        spent.staging += start.elapsed();
+        times.staging += start.elapsed();
         Executed { staged, events, time }
     }
 
@@ -193,7 +199,7 @@ fn now() -> UnixMillis {
 /// The state including blocks that have not been written yet.
 struct Pending<'a> {
     view: &'a View,
-    below: &'a [&'a Staged],
+    below: &'a [&'a StagedChanges],
 }
 
 impl State for Pending<'_> {
@@ -218,7 +224,7 @@ struct Traffic<'w> {
     /// The packs that each member holds.
     holds: Vec<Vec<u32>>,
     /// The consignee and packs of the shipment in transit.
-    on_the_way: Option<(usize, Vec<u32>)>,
+    in_transit: Option<(usize, Vec<u32>)>,
 }
 
 impl<'w> Traffic<'w> {
@@ -227,7 +233,7 @@ impl<'w> Traffic<'w> {
         let chain_id = *view.tip().unwrap().chain_id();
         let (counters, holds) = (vec![0; members], vec![Vec::new(); members]);
         let (held, rng) = (Vec::with_capacity(world.packs as usize), Rng(1));
-        Self { world, chain_id, counters, signed: 0, rng, held, holds, on_the_way: None }
+        Self { world, chain_id, counters, signed: 0, rng, held, holds, in_transit: None }
     }
 
     /// Signs an action for the member at index `sender`.
@@ -269,15 +275,15 @@ impl<'w> Traffic<'w> {
     }
 
     fn next(&mut self, packs: usize) -> Event {
-        if let Some((to, packs)) = self.on_the_way.take() {
+        if let Some((to, packs)) = self.in_transit.take() {
             let receive = Act::Receive(Receive { site: SITE, trade: None, items: self.items(&packs) });
             let event = self.sign(to, receive);
-            return self.held_anew(to, packs, event);
+            return self.record_receipt(to, packs, event);
         }
         let sender = (0..self.holds.len()).max_by_key(|member| self.holds[*member].len()).unwrap_or(0);
         let chosen = self.choose(sender, packs);
         if self.signed.is_multiple_of(2) {
-            let put_away = Act::PutAway(AtSite { site: SITE, items: self.items(&chosen) });
+            let put_away = Act::PutAway(ItemsAtSite { site: SITE, items: self.items(&chosen) });
             self.holds[sender].extend(chosen);
             return self.sign(sender, put_away);
         }
@@ -286,13 +292,13 @@ impl<'w> Traffic<'w> {
         let ship = Act::Ship(Ship { consignee, site: SITE, trade: None, items: self.items(&chosen) });
         let event = self.sign(sender, ship);
         chosen.iter().for_each(|pack| self.held[*pack as usize] = (to as u16, EventSalt(event.head().salt)));
-        self.on_the_way = Some((to, chosen));
+        self.in_transit = Some((to, chosen));
         event
     }
 
-    fn held_anew(&mut self, by: usize, packs: Vec<u32>, event: Event) -> Event {
-        packs.iter().for_each(|pack| self.held[*pack as usize] = (by as u16, EventSalt(event.head().salt)));
-        self.holds[by].extend(packs);
+    fn record_receipt(&mut self, holder: usize, packs: Vec<u32>, event: Event) -> Event {
+        packs.iter().for_each(|pack| self.held[*pack as usize] = (holder as u16, EventSalt(event.head().salt)));
+        self.holds[holder].extend(packs);
         event
     }
 
@@ -300,8 +306,8 @@ impl<'w> Traffic<'w> {
     fn choose(&mut self, sender: usize, packs: usize) -> Vec<u32> {
         let mut chosen = Vec::with_capacity(packs);
         while chosen.len() < packs {
-            let place = self.rng.below(self.holds[sender].len() as u64) as usize;
-            chosen.push(self.holds[sender].swap_remove(place));
+            let dir = self.rng.below(self.holds[sender].len() as u64) as usize;
+            chosen.push(self.holds[sender].swap_remove(dir));
         }
         chosen
     }

@@ -1,8 +1,8 @@
 //! Fills a data folder through consensus with products, lots, packs and single-pack events.
 
 use crate::{
-    figure::{Bound, Figures},
     meter::Meter,
+    results::{Results, Target},
     scale::Scale,
     world::{SITE, World},
 };
@@ -18,7 +18,7 @@ use medproof_node::{
         node::Node,
     },
 };
-use medproof_rules::body::{Act, AtSite, Body, Capacity, Items, Receive, Ship};
+use medproof_rules::body::{Act, Body, Capacity, Items, ItemsAtSite, Receive, Ship};
 use std::{fs, path::Path, sync::Arc};
 use tokio::task::JoinSet;
 
@@ -30,63 +30,63 @@ pub(crate) fn is_filled(folder: &Path, scale: &Scale) -> bool {
 }
 
 /// Creates and fills the folder.
-pub(crate) fn fill(folder: &Path, world: &Arc<World>, scale: &Scale, figures: &mut Figures) {
-    let folder = world.found(folder);
+pub(crate) fn fill(folder: &Path, world: &Arc<World>, scale: &Scale, results: &mut Results) {
+    let folder = world.create_folder(folder);
     let mut config = Config::default();
     config.api.listen.set_port(0);
     config.consensus.listen.set_port(0);
     // Disable the rate limits, since one client sends a whole region's traffic.
-    let most = u32::MAX;
-    config.api.limits = Quotas { light: most, query: most, change: most, report: most, exact: most };
+    let max = u32::MAX;
+    config.api.limits = Quotas { light: max, query: max, change: max, report: max, exact: max };
     config.save(&folder).unwrap();
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(async {
         let node = Arc::new(Node::open(folder.clone(), config, Clock::wall()).unwrap());
         let consensus = node.start().await.unwrap();
-        let filling = Filling { node, world: Arc::clone(world), events_a_pack: scale.events_a_pack };
-        filling.packs(&folder, figures).await;
-        filling.events(&folder, scale.moved_a_product(), figures).await;
-        drop(filling);
+        let filler = Filler { node, world: Arc::clone(world), events_per_pack: scale.events_per_pack };
+        filler.packs(&folder, results).await;
+        filler.events(&folder, scale.moved_per_product(), results).await;
+        drop(filler);
         consensus.stop().await.unwrap();
     });
     fs::write(folder.path().join(FILLED), contents(scale)).unwrap();
 }
 
 #[derive(Clone)]
-struct Filling {
+struct Filler {
     node: Arc<Node>,
     world: Arc<World>,
-    events_a_pack: u64,
+    events_per_pack: u64,
 }
 
-impl Filling {
-    async fn packs(&self, folder: &Folder, figures: &mut Figures) {
+impl Filler {
+    async fn packs(&self, folder: &Folder, results: &mut Results) {
         for acts in self.world.catalogue() {
-            self.deeds(acts).await;
+            self.submit_all(acts).await;
         }
         let meter = Meter::own();
         let mut registrations = self.world.registrations().peekable();
         while registrations.peek().is_some() {
-            self.deeds(registrations.by_ref().take(AT_ONCE).collect()).await;
+            self.submit_all(registrations.by_ref().take(CONCURRENT_LOTS).collect()).await;
         }
-        let (took, packs) = (meter.took(), self.world.packs as f64);
-        let rate = (packs / took.wall_s, "packs/s");
-        figures.add("packs registered through the whole node", rate, Bound::None, Some(took));
-        figures.add("file, a pack", (file_bytes(folder) / packs, "bytes"), Bound::None, None);
+        let (timing, packs) = (meter.elapsed(), self.world.packs as f64);
+        let rate = (packs / timing.wall_s, "packs/s");
+        results.add("packs registered through the whole node", rate, Target::None, Some(timing));
+        results.add("file, a pack", (file_bytes(folder) / packs, "bytes"), Target::None, None);
     }
 
     /// Each member puts its first packs away repeatedly, then ships each to the next member, which receives it.
-    async fn events(&self, folder: &Folder, packs: u64, figures: &mut Figures) {
+    async fn events(&self, folder: &Folder, packs: u64, results: &mut Results) {
         let before = file_bytes(folder);
         let (meter, mut running) = (Meter::own(), JoinSet::new());
         for product in 0..self.world.products.len() as u64 {
-            for part in 0..PARTS {
+            for part in 0..CONCURRENT_PACKS {
                 let me = self.clone();
                 let range = self.world.packs_of(product);
-                let mine = (range.start..range.end.min(range.start + packs)).skip(part).step_by(PARTS);
+                let mine = (range.start..range.end.min(range.start + packs)).skip(part).step_by(CONCURRENT_PACKS);
                 running.spawn(async move {
                     for pack in mine {
-                        me.move_about(pack).await;
+                        me.move_pack(pack).await;
                     }
                 });
             }
@@ -94,49 +94,50 @@ impl Filling {
         while let Some(done) = running.join_next().await {
             done.unwrap();
         }
-        let (took, count) = (meter.took(), (packs * self.events_a_pack * self.world.products.len() as u64) as f64);
-        figures.add(
+        let (timing, count) =
+            (meter.elapsed(), (packs * self.events_per_pack * self.world.products.len() as u64) as f64);
+        results.add(
             "events of one pack through the whole node",
-            (count / took.wall_s, "events/s"),
-            Bound::None,
-            Some(took),
+            (count / timing.wall_s, "events/s"),
+            Target::None,
+            Some(timing),
         );
-        figures.add("the same, CPU an event", (took.cpu_s * 1e6 / count, "µs"), Bound::None, None);
-        figures.add("file, an event of one pack", ((file_bytes(folder) - before) / count, "bytes"), Bound::None, None);
+        results.add("the same, CPU an event", (timing.cpu_s * 1e6 / count, "µs"), Target::None, None);
+        results.add("file, an event of one pack", ((file_bytes(folder) - before) / count, "bytes"), Target::None, None);
     }
 
-    async fn move_about(&self, pack: u64) {
+    async fn move_pack(&self, pack: u64) {
         let maker = self.world.maker(self.world.product_of(pack));
         let to = (maker + 1) % self.world.keys.len();
-        for _ in 0..self.events_a_pack - 2 {
-            let put_away = AtSite { site: SITE, items: self.items(pack) };
-            self.deed(maker, Role::Hospital, Act::PutAway(put_away)).await;
+        for _ in 0..self.events_per_pack - 2 {
+            let put_away = ItemsAtSite { site: SITE, items: self.items(pack) };
+            self.submit(maker, Role::Hospital, Act::PutAway(put_away)).await;
         }
         let consignee = self.world.keys[to].member;
         let ship = Ship { consignee, site: SITE, trade: None, items: self.items(pack) };
-        self.deed(maker, Role::Manufacturer, Act::Ship(ship)).await;
+        self.submit(maker, Role::Manufacturer, Act::Ship(ship)).await;
         let receive = Receive { site: SITE, trade: None, items: self.items(pack) };
-        self.deed(to, Role::Hospital, Act::Receive(receive)).await;
+        self.submit(to, Role::Hospital, Act::Receive(receive)).await;
     }
 
     fn items(&self, pack: u64) -> Items {
         let view = self.node.view();
         let subject = Subject::Pack(self.world.pack(pack));
-        items::name(&Index::new(&view), Capacity::Holder, &[subject]).unwrap().items
+        items::resolve(&Index::new(&view), Capacity::Holder, &[subject]).unwrap().items
     }
 
-    async fn deeds(&self, acts: Vec<(usize, Act)>) {
+    async fn submit_all(&self, acts: Vec<(usize, Act)>) {
         let mut running = JoinSet::new();
         for (sender, act) in acts {
             let me = self.clone();
-            running.spawn(async move { me.deed(sender, Role::Manufacturer, act).await });
+            running.spawn(async move { me.submit(sender, Role::Manufacturer, act).await });
         }
         while let Some(done) = running.join_next().await {
             done.unwrap();
         }
     }
 
-    async fn deed(&self, sender: usize, role: Role, act: Act) {
+    async fn submit(&self, sender: usize, role: Role, act: Act) {
         let body = Body::new(medproof_core::hash::Digest::ZERO, act);
         self.node.act(self.world.keys[sender].member, role, &body).await.expect("accepted");
     }
@@ -151,10 +152,10 @@ fn file_bytes(folder: &Folder) -> f64 {
 }
 
 /// Number of lots registered concurrently.
-const AT_ONCE: usize = 20;
+const CONCURRENT_LOTS: usize = 20;
 
 /// Number of packs moved concurrently per product. With two products per member, plus incoming shipments, this stays
 /// within a lane's window of open event numbers.
-const PARTS: usize = 50;
+const CONCURRENT_PACKS: usize = 50;
 
 const FILLED: &str = "filled";

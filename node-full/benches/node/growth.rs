@@ -1,9 +1,9 @@
 //! Adds more and more packs to a writer, a reader, PostgreSQL and S3, measuring updates and queries as they grow.
 
 use crate::{
-    call::{Caller, escaped},
-    figure::{Bound, Figures, share},
-    maker::Maker,
+    client::{HttpClient, escaped},
+    producer::BlockProducer,
+    results::{Results, Target, quantile},
     running::tokens,
     scale::Scale,
     servers::{PASSWORD, postgres::Postgres, s3::S3},
@@ -22,23 +22,23 @@ use medproof_rules::body::Act;
 use std::{net::SocketAddr, os::unix::fs::MetadataExt, sync::Arc, time::Instant};
 use tokio_postgres::{Client, NoTls};
 
-struct Growing {
+struct GrowthBench {
     world: World,
-    maker: Maker,
+    producer: BlockProducer,
     reader: Arc<Node>,
-    copying: Writer,
+    database_writer: Writer,
     reports: Client,
     /// Number of registered packs.
     packs: u64,
 }
 
 #[tokio::main]
-pub(crate) async fn measure(scale: &Scale, figures: &mut Figures) {
+pub(crate) async fn measure(scale: &Scale, results: &mut Results) {
     let (Some(postgres), Some(s3)) = (Postgres::start(&["--shared_buffers=2GB", "--max_wal_size=8GB"]), S3::start())
     else {
         return;
     };
-    let (lot, place) = (scale.packs_an_event, tempfile::tempdir().unwrap());
+    let (lot, dir) = (scale.packs_per_event, tempfile::tempdir().unwrap());
     // Two lots of each product.
     let world = || World::new(&Scale { products: scale.packs.div_ceil(2 * lot), ..scale.clone() }, 1);
     let config = |role| {
@@ -48,117 +48,124 @@ pub(crate) async fn measure(scale: &Scale, figures: &mut Figures) {
         (config.store.cache_mib, config.api.limits) = (512, Quotas { query: u32::MAX, ..Quotas::default() });
         config
     };
-    let (maker, reading) =
-        (Maker::new(&world(), &place.path().join("writer"), config(ServerRole::Write)), config(ServerRole::Read));
-    let reader =
-        Arc::new(Node::open(maker.twin(&place.path().join("reader"), &reading), reading, Clock::wall()).unwrap());
+    let (producer, reading) =
+        (BlockProducer::new(&world(), &dir.path().join("writer"), config(ServerRole::Write)), config(ServerRole::Read));
+    let reader = Arc::new(
+        Node::open(producer.copy_folder(&dir.path().join("reader"), &reading), reading, Clock::wall()).unwrap(),
+    );
     let serving = serve(AppState::new(Arc::clone(&reader)).unwrap().router(), &reader.config().api).await.unwrap();
     let (reports, connection) =
         postgres.url().parse::<tokio_postgres::Config>().unwrap().password(PASSWORD).connect(NoTls).await.unwrap();
     tokio::spawn(connection);
-    let copying = maker.node.database().unwrap().writer().await.unwrap();
-    let (mut growing, world) = (Growing { world: world(), maker, reader, copying, reports, packs: 0 }, world());
+    let database_writer = producer.node.database().unwrap().writer().await.unwrap();
+    let (mut bench, world) =
+        (GrowthBench { world: world(), producer, reader, database_writer, reports, packs: 0 }, world());
     let ([products, lots], mut registrations) = (world.catalogue(), world.registrations());
     let mut sizes = Vec::from([100, 10, 1].map(|part| products.len().div_ceil(part)));
     sizes.dedup();
     for (number, (product, lots)) in products.into_iter().zip(lots.chunks(2)).enumerate() {
         let acts = [product].into_iter().chain(lots.iter().cloned()).chain(registrations.by_ref().take(2));
-        growing.fill(acts.map(|(_, act)| act)).await;
-        growing.packs = world.packs_of(number as u64).end;
+        bench.fill(acts.map(|(_, act)| act)).await;
+        bench.packs = world.packs_of(number as u64).end;
         if sizes.contains(&(number + 1)) {
             for _ in 0..scale.events / lot / sizes.len() as u64 {
-                let act = growing.maker.update(&world, lot, growing.packs);
-                growing.fill([act]).await;
+                let act = bench.producer.update(&world, lot, bench.packs);
+                bench.fill([act]).await;
             }
-            growing.updates(lot, figures).await;
-            growing.questions(serving.address(), scale.submissions, figures).await;
-            growing.disks(figures).await;
+            bench.updates(lot, results).await;
+            bench.queries(serving.address(), scale.submissions, results).await;
+            bench.disks(results).await;
         }
     }
     serving.stop().await;
 }
 
-impl Growing {
+impl GrowthBench {
     /// Makes a block and applies it to the reader and the database concurrently.
     async fn fill(&mut self, acts: impl IntoIterator<Item = Act>) {
-        let ((block, certificate), reader) = (self.maker.block(acts).await, Arc::clone(&self.reader));
+        let ((block, certificate), reader) = (self.producer.block(acts).await, Arc::clone(&self.reader));
         let applying = tokio::task::spawn_blocking(move || reader.ledger().apply(&block, certificate).unwrap());
-        self.copying.catch_up(self.maker.node.ledger().store()).await.unwrap();
+        self.database_writer.catch_up(self.producer.node.ledger().store()).await.unwrap();
         applying.await.unwrap();
-        for node in [&self.maker.node, &self.reader] {
+        for node in [&self.producer.node, &self.reader] {
             node.archive().unwrap().catch_up(node.ledger().store()).unwrap();
         }
         self.reader.archive().unwrap().move_out(self.reader.ledger().store(), Clock::wall().now()).unwrap();
     }
 
     /// Measures the median time per update on the writer, the reader and the database in turn.
-    async fn updates(&mut self, lot: u64, figures: &mut Figures) {
+    async fn updates(&mut self, lot: u64, results: &mut Results) {
         // At a realistic pace, PostgreSQL would have done this automatically.
         self.reports.batch_execute("VACUUM ANALYZE").await.unwrap();
         for (count, blocks) in [(1, 51), (lot, 5)] {
             let mut times = [(); 3].map(|()| Vec::new());
             for _ in 0..blocks {
-                let (act, mut start) = (self.maker.update(&self.world, count, self.packs), Instant::now());
+                let (act, mut start) = (self.producer.update(&self.world, count, self.packs), Instant::now());
                 let mut lap = |who: usize| {
                     times[who].push(
                         std::mem::replace(&mut start, Instant::now()).elapsed().as_secs_f64() * 1e6 / count as f64,
                     )
                 };
-                let (block, certificate) = self.maker.block([act]).await;
+                let (block, certificate) = self.producer.block([act]).await;
                 lap(0);
                 self.reader.ledger().apply(&block, certificate).unwrap();
                 lap(1);
-                self.copying.catch_up(self.maker.node.ledger().store()).await.unwrap();
+                self.database_writer.catch_up(self.producer.node.ledger().store()).await.unwrap();
                 lap(2);
             }
             for (who, mut times) in ["writer", "reader", "PostgreSQL"].into_iter().zip(times) {
                 times.sort_by(f64::total_cmp);
-                self.add(figures, &format!("update, {count} a block, {who}"), (share(&times, 0.5), "µs"), Bound::None);
+                self.add(
+                    results,
+                    &format!("update, {count} a block, {who}"),
+                    (quantile(&times, 0.5), "µs"),
+                    Target::None,
+                );
             }
         }
     }
 
-    async fn questions(&self, address: SocketAddr, count: u64, figures: &mut Figures) {
+    async fn queries(&self, address: SocketAddr, count: u64, results: &mut Results) {
         let (world, token, mut rng) = (&self.world, tokens(self.reader.folder(), &self.world).remove(0), Rng(2));
-        for (name, bound_ms, question, expected) in QUESTIONS {
-            let (mut caller, mut times) = (Caller::new(address), Vec::new());
-            for _ in 0..if bound_ms < 1_000.0 { count } else { count.min(20) } {
+        for (name, target_ms, query, expected) in QUERIES {
+            let (mut client, mut times) = (HttpClient::new(address), Vec::new());
+            for _ in 0..if target_ms < 1_000.0 { count } else { count.min(20) } {
                 let pack = rng.below(self.packs);
-                let question = question
+                let query = query
                     .replace("SCAN", &escaped(&world.scan(pack)))
                     .replace("SERIAL", world.pack(pack).serial.as_str());
-                let (question, start) = (question.replace("GTIN", &world.gtin(world.product_of(pack))), Instant::now());
-                let answer: String = if question.starts_with('/') {
-                    String::from_utf8_lossy(caller.get(&question, &token).expect(200)).into()
+                let (query, start) = (query.replace("GTIN", &world.gtin(world.product_of(pack))), Instant::now());
+                let response: String = if query.starts_with('/') {
+                    String::from_utf8_lossy(client.get(&query, &token).expect(200)).into()
                 } else {
-                    self.reports.query_one(&question, &[]).await.unwrap().get("standing")
+                    self.reports.query_one(&query, &[]).await.unwrap().get("standing")
                 };
                 times.push(start.elapsed().as_secs_f64() * 1e3);
-                assert!(answer.contains(expected), "{question}: {answer}");
+                assert!(response.contains(expected), "{query}: {response}");
             }
             times.sort_by(f64::total_cmp);
-            self.add(figures, &format!("{name}, p95"), (share(&times, 0.95), "ms"), Bound::AtMost(bound_ms));
+            self.add(results, &format!("{name}, p95"), (quantile(&times, 0.95), "ms"), Target::AtMost(target_ms));
         }
     }
 
     /// Measures allocated disk blocks, because the ledger's file is sparse at its end.
-    async fn disks(&self, figures: &mut Figures) {
+    async fn disks(&self, results: &mut Results) {
         let [reader, writer] =
-            [&self.reader, &self.maker.node].map(|node| 512 * node.folder().store().metadata().unwrap().blocks());
+            [&self.reader, &self.producer.node].map(|node| 512 * node.folder().store().metadata().unwrap().blocks());
         let database: i64 = self.reports.query_one("SELECT pg_database_size('medproof')", &[]).await.unwrap().get(0);
         for (who, bytes) in [("reader", reader), ("writer", writer), ("PostgreSQL", database as u64)] {
-            let bound = if who == "reader" && self.packs >= 10_000_000 { Bound::AtMost(300.0) } else { Bound::None };
-            self.add(figures, &format!("disk a pack, {who}"), (bytes as f64 / self.packs as f64, "bytes"), bound);
+            let target = if who == "reader" && self.packs >= 10_000_000 { Target::AtMost(300.0) } else { Target::None };
+            self.add(results, &format!("disk a pack, {who}"), (bytes as f64 / self.packs as f64, "bytes"), target);
         }
     }
 
-    fn add(&self, figures: &mut Figures, name: &str, value: (f64, &'static str), bound: Bound) {
-        figures.add(&format!("{} packs: {name}", self.packs), value, bound, None);
+    fn add(&self, results: &mut Results, name: &str, value: (f64, &'static str), target: Target) {
+        results.add(&format!("{} packs: {name}", self.packs), value, target, None);
     }
 }
 
 /// The name, the target in ms, a URL path or SQL query, and text expected in the response.
-const QUESTIONS: [(&str, f64, &str, &str); 6] = [
+const QUERIES: [(&str, f64, &str, &str); 6] = [
     ("proof", 20.0, "/v1/proofs?code=SCAN", "L00"),
     ("a pack's timeline", 50.0, "/v1/timeline?code=SCAN", "pack-register"),
     ("search for a medicine", 50.0, "/v1/medicines?q=GTIN", "L001"),

@@ -22,17 +22,17 @@
     reason = "a benchmark"
 )]
 
-mod call;
 mod capture;
+mod client;
 mod execute;
-mod figure;
 mod fill;
 mod growth;
 mod join;
 mod lookups;
-mod maker;
 mod meter;
 mod patients;
+mod producer;
+mod results;
 mod running;
 mod scale;
 #[path = "../../tests/servers/mod.rs"]
@@ -41,48 +41,48 @@ mod submit;
 mod world;
 
 use clap::Parser;
-use figure::Figures;
+use results::Results;
 use scale::{Arguments, Part, Scale};
 use std::{process::ExitCode, sync::Arc};
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     let scale = Scale::of(&arguments);
-    let mut figures = Figures::new(!arguments.short);
-    if arguments.does(Part::Execute) {
-        execute::measure(&scale, &mut figures);
+    let mut results = Results::new(!arguments.short);
+    if arguments.includes(Part::Execute) {
+        execute::measure(&scale, &mut results);
     }
-    if arguments.does(Part::Serve) {
-        serve(&arguments, &scale, &mut figures);
+    if arguments.includes(Part::Serve) {
+        serve(&arguments, &scale, &mut results);
     }
-    if arguments.does(Part::Patients) {
-        patients::measure(&scale, &mut figures);
+    if arguments.includes(Part::Patients) {
+        patients::measure(&scale, &mut results);
     }
-    if arguments.does(Part::Growth) {
-        growth::measure(&scale, &mut figures);
+    if arguments.includes(Part::Growth) {
+        growth::measure(&scale, &mut results);
     }
-    if arguments.does(Part::Join) {
-        join::measure(&scale, &mut figures);
+    if arguments.includes(Part::Join) {
+        join::measure(&scale, &mut results);
     }
-    figures.print();
-    if figures.hold() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    results.print();
+    if results.all_acceptable() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn serve(arguments: &Arguments, scale: &Scale, figures: &mut Figures) {
-    let place = tempfile::tempdir().unwrap();
-    let folder = arguments.data.clone().unwrap_or_else(|| place.path().join("data"));
+fn serve(arguments: &Arguments, scale: &Scale, results: &mut Results) {
+    let dir = tempfile::tempdir().unwrap();
+    let folder = arguments.data.clone().unwrap_or_else(|| dir.path().join("data"));
     let world = Arc::new(world::World::new(scale, scale.members));
     if fill::is_filled(&folder, scale) {
         println!("{} is filled already", folder.display());
     } else {
-        fill::fill(&folder, &world, scale, figures);
+        fill::fill(&folder, &world, scale, results);
     }
-    let node = running::Running::start(&folder, &world, figures);
-    lookups::proofs(&node, &world, scale, figures);
-    lookups::timelines(&node, &world, scale, figures);
-    lookups::impact(&node, &world, figures);
-    submit::measure(&node, &world, scale, figures);
-    node.memory(figures);
-    capture::measure(&node, &world, scale, figures);
+    let node = running::NodeProcess::start(&folder, &world, results);
+    lookups::proofs(&node, &world, scale, results);
+    lookups::timelines(&node, &world, scale, results);
+    lookups::impact(&node, &world, results);
+    submit::measure(&node, &world, scale, results);
+    node.memory(results);
+    capture::measure(&node, &world, scale, results);
     node.stop();
 }

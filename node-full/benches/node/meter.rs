@@ -11,7 +11,7 @@ pub(crate) struct Meter {
 
 /// Elapsed wall and CPU time.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Took {
+pub(crate) struct Timing {
     pub(crate) wall_s: f64,
     pub(crate) cpu_s: f64,
 }
@@ -27,8 +27,8 @@ impl Meter {
         Self { pid, start: Instant::now(), cpu_s: cpu_seconds(pid) }
     }
 
-    pub(crate) fn took(&self) -> Took {
-        Took { wall_s: self.start.elapsed().as_secs_f64(), cpu_s: cpu_seconds(self.pid) - self.cpu_s }
+    pub(crate) fn elapsed(&self) -> Timing {
+        Timing { wall_s: self.start.elapsed().as_secs_f64(), cpu_s: cpu_seconds(self.pid) - self.cpu_s }
     }
 }
 

@@ -1,78 +1,78 @@
 //! Measures patient records: creation, search, startup, and one erasure, which re-encrypts all secrets.
 
 use crate::{
-    figure::{Bound, Figures, share},
-    meter::{Meter, Took},
+    meter::{Meter, Timing},
+    results::{Results, Target, quantile},
     scale::Scale,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 use medproof_node::{
     ledger::{
         clock::Clock,
-        config::{Config, Records as Kept},
+        config::{Config, Records as RecordsConfig},
         folder::Folder,
         node::{self, Node},
         rows::Rows,
     },
     service::{
         access::{Caller, Purpose, Staff},
-        records::{By, Kind, Records, Resource, Search},
+        records::{AccessContext, Kind, Records, Resource, Search},
     },
 };
 use std::{sync::Arc, time::Instant};
 
-pub(crate) fn measure(scale: &Scale, figures: &mut Figures) {
-    let place = tempfile::tempdir().unwrap();
-    let folder = Folder::new(place.path().join("data"));
+pub(crate) fn measure(scale: &Scale, results: &mut Results) {
+    let dir = tempfile::tempdir().unwrap();
+    let folder = Folder::new(dir.path().join("data"));
     node::init(&folder, "Hospital", jiff::Timestamp::now()).unwrap();
     let node = Node::open(folder.clone(), Config::default(), Clock::wall()).unwrap();
     let rows: Arc<dyn Rows> = Arc::<medproof_node::ledger::chain::Ledger>::clone(node.ledger());
-    let open = || Records::open(&folder, Arc::clone(&rows), Kept { window_minutes: 0, keep_days: 0 });
+    let open = || Records::open(&folder, Arc::clone(&rows), RecordsConfig { window_minutes: 0, keep_days: 0 });
     let caller = Caller {
         subject: "bench".into(),
         member: MemberId(1),
         staff: vec![Staff::Records],
         purpose: Some(Purpose::Treat),
     };
-    let by = By { caller: &caller, now: UnixMillis(1_800_000_000_000) };
+    let context = AccessContext { caller: &caller, now: UnixMillis(1_800_000_000_000) };
 
     let (records, meter) = (open(), Meter::own());
     let mut last = None;
     for number in 0..scale.patients {
         let resource = Resource::read(Kind::Patient, &patient(number)).unwrap();
-        last = Some(records.create(by, &Digest::ZERO, resource).unwrap().id);
+        last = Some(records.create(context, &Digest::ZERO, resource).unwrap().id);
     }
-    let took = meter.took();
+    let timing = meter.elapsed();
     let count = scale.patients as f64;
-    figures.add("patients entered, each on disk", (count / took.wall_s, "/s"), Bound::None, Some(took));
+    results.add("patients entered, each on disk", (count / timing.wall_s, "/s"), Target::None, Some(timing));
 
     let meter = Meter::own();
     let records = open();
-    let took = meter.took();
-    figures.add(&format!("start with {count} patients"), (took.wall_s * 1_000.0, "ms"), Bound::None, Some(took));
+    let timing = meter.elapsed();
+    results.add(&format!("start with {count} patients"), (timing.wall_s * 1_000.0, "ms"), Target::None, Some(timing));
 
     let mut find = |name: &str, parameter: &dyn Fn(u64) -> (&'static str, String)| {
         let mut times: Vec<f64> = (0..200)
-            .map(|turn| {
-                let (name, value) = parameter(turn * 7_919 % scale.patients);
+            .map(|round| {
+                let (name, value) = parameter(round * 7_919 % scale.patients);
                 let pairs = [(name.to_owned(), value), ("_count".to_owned(), "10".to_owned())];
                 let start = Instant::now();
                 let search = Search::read(Some(Kind::Patient), &pairs, true).unwrap();
-                let found = search.perform(&records, by, &[]).unwrap();
+                let found = search.perform(&records, context, &[]).unwrap();
                 assert!(found.total > Some(0));
                 start.elapsed().as_secs_f64() * 1_000.0
             })
             .collect();
         times.sort_by(f64::total_cmp);
-        figures.add(name, (share(&times, 0.95), "ms"), Bound::None, None::<Took>);
+        results.add(name, (quantile(&times, 0.95), "ms"), Target::None, None::<Timing>);
     };
     find("patient found by number, p95", &|number| ("identifier", format!("urn:bench|{number}")));
     find("patients found by family name, p95", &|number| ("name", FAMILIES[number as usize % 8].into()));
 
     let meter = Meter::own();
-    records.erase(by, last.unwrap()).unwrap();
-    let took = meter.took();
-    figures.add("one patient erased", (took.wall_s * 1_000.0, "ms"), Bound::None, Some(took));
+    records.erase(context, last.unwrap()).unwrap();
+    let timing = meter.elapsed();
+    results.add("one patient erased", (timing.wall_s * 1_000.0, "ms"), Target::None, Some(timing));
 }
 
 fn patient(number: u64) -> String {

@@ -1,9 +1,9 @@
 //! Runs the `medproof` binary on a filled folder as a child process.
 
 use crate::{
-    call::Caller,
-    figure::{Bound, Figures},
+    client::HttpClient,
     meter::{self, Meter},
+    results::{Results, Target},
     world::World,
 };
 use medproof_core::{
@@ -30,7 +30,7 @@ use std::{
 };
 
 /// A running node process.
-pub(crate) struct Running {
+pub(crate) struct NodeProcess {
     child: Child,
     address: SocketAddr,
     anchor: Vec<u8>,
@@ -38,9 +38,9 @@ pub(crate) struct Running {
     tokens: Vec<String>,
 }
 
-impl Running {
+impl NodeProcess {
     /// Starts the node and measures its idle memory.
-    pub(crate) fn start(folder: &Path, world: &World, figures: &mut Figures) -> Self {
+    pub(crate) fn start(folder: &Path, world: &World, results: &mut Results) -> Self {
         let folder = Folder::new(folder);
         let _ = fs::remove_file(folder.run_file());
         let meter = Instant::now();
@@ -56,34 +56,34 @@ impl Running {
             assert!(meter.elapsed() < Duration::from_secs(60), "the node does not start");
             std::thread::sleep(Duration::from_millis(5));
         }
-        figures.add("start, until it listens", (meter.elapsed().as_secs_f64(), "s"), Bound::None, None);
+        results.add("start, until it listens", (meter.elapsed().as_secs_f64(), "s"), Target::None, None);
         let address = address(&folder);
         let running =
             Self { child, address, anchor: folder::read(&folder.anchor()).unwrap(), tokens: tokens(&folder, world) };
-        running.caller().get("/health/live", "").expect(200);
+        running.client().get("/health/live", "").expect(200);
         std::thread::sleep(Duration::from_secs(1));
         let (now, _) = meter::memory_mib(running.child.id());
-        figures.add("memory, idle", (now, "MiB"), Bound::AtMost(100.0), None);
+        results.add("memory, idle", (now, "MiB"), Target::AtMost(100.0), None);
         running
     }
 
     /// Records the peak memory so far.
-    pub(crate) fn memory(&self, figures: &mut Figures) {
-        let (_, most) = meter::memory_mib(self.child.id());
-        figures.add("memory, the most under these loads", (most, "MiB"), Bound::AtMost(256.0), None);
+    pub(crate) fn memory(&self, results: &mut Results) {
+        let (_, peak) = meter::memory_mib(self.child.id());
+        results.add("memory, the most under these loads", (peak, "MiB"), Target::AtMost(256.0), None);
     }
 
-    pub(crate) fn caller(&self) -> Caller {
-        Caller::new(self.address)
+    pub(crate) fn client(&self) -> HttpClient {
+        HttpClient::new(self.address)
     }
 
     pub(crate) fn meter(&self) -> Meter {
         Meter::of(self.child.id())
     }
 
-    /// Returns the authorization header for the member at index `place`.
-    pub(crate) fn token(&self, place: usize) -> &str {
-        &self.tokens[place]
+    /// Returns the authorization header for the member at index `index`.
+    pub(crate) fn token(&self, index: usize) -> &str {
+        &self.tokens[index]
     }
 
     /// Asserts that a new client with only the anchor verifies the pack as OK.
@@ -106,7 +106,7 @@ impl Running {
     }
 }
 
-impl Drop for Running {
+impl Drop for NodeProcess {
     fn drop(&mut self) {
         // Clean up after a panic. A stopped node has already exited.
         let _ = self.child.kill();

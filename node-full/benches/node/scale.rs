@@ -54,7 +54,7 @@ pub(crate) enum Part {
 }
 
 impl Arguments {
-    pub(crate) fn does(&self, part: Part) -> bool {
+    pub(crate) fn includes(&self, part: Part) -> bool {
         self.part.map_or(self.short || !matches!(part, Part::Growth | Part::Join), |only| only == part)
     }
 }
@@ -71,9 +71,9 @@ pub(crate) struct Scale {
     /// Number of single-pack events in the filled folder.
     pub(crate) events: u64,
     /// Events per moved pack.
-    pub(crate) events_a_pack: u64,
+    pub(crate) events_per_pack: u64,
     /// Packs per event in the execution benchmark.
-    pub(crate) packs_an_event: u64,
+    pub(crate) packs_per_event: u64,
     /// The timed update runs, as (events per block, number of blocks).
     pub(crate) blocks: Vec<(u64, u64)>,
     /// Duration of each load run.
@@ -106,8 +106,8 @@ impl Scale {
     }
 
     /// Returns the number of packs per product that have events in the filled folder.
-    pub(crate) const fn moved_a_product(&self) -> u64 {
-        self.events / self.events_a_pack / self.products
+    pub(crate) const fn moved_per_product(&self) -> u64 {
+        self.events / self.events_per_pack / self.products
     }
 
     fn full() -> Self {
@@ -116,8 +116,8 @@ impl Scale {
             products: 50,
             members: 25,
             events: 1_000_000,
-            events_a_pack: 10,
-            packs_an_event: 10_000,
+            events_per_pack: 10,
+            packs_per_event: 10_000,
             blocks: vec![(1, 20), (5, 8)],
             load: Duration::from_secs(10),
             connections: 16,
@@ -133,8 +133,8 @@ impl Scale {
             products: 4,
             members: 2,
             events: 400,
-            events_a_pack: 4,
-            packs_an_event: 100,
+            events_per_pack: 4,
+            packs_per_event: 100,
             blocks: vec![(1, 3), (3, 3)],
             load: Duration::from_millis(300),
             connections: 2,

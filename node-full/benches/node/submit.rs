@@ -1,9 +1,9 @@
 //! Measures the time from submitting a change to getting a proof that includes it.
 
 use crate::{
-    call::escaped,
-    figure::{Bound, Figures, share},
-    running::Running,
+    client::escaped,
+    results::{Results, Target, quantile},
+    running::NodeProcess,
     scale::Scale,
     world::World,
 };
@@ -11,27 +11,27 @@ use medproof_core::{encoding::Message, proof::Proof};
 use std::time::Instant;
 
 /// Puts packs away one at a time, and fetches a proof at or above the height in each response.
-pub(crate) fn measure(node: &Running, world: &World, scale: &Scale, figures: &mut Figures) {
-    let (meter, mut caller) = (node.meter(), node.caller());
+pub(crate) fn measure(node: &NodeProcess, world: &World, scale: &Scale, results: &mut Results) {
+    let (meter, mut client) = (node.meter(), node.client());
     let mut times: Vec<f64> = (0..scale.submissions)
         .map(|number| {
             // A product's last packs are still with the manufacturer.
             let scan = world.scan(world.packs_of(0).end - 1 - number);
             let start = Instant::now();
             let body = serde_json::to_vec(&[&scan]).unwrap();
-            let answer = caller.post("/v1/packs/put-away", node.token(0), &body).json(200);
-            let height = answer["height"].as_u64().expect("a height");
-            let proof = caller.get(&format!("/v1/proofs?code={}", escaped(&scan)), "").expect(200).to_vec();
-            let took = start.elapsed().as_secs_f64() * 1000.0;
+            let response = client.post("/v1/packs/put-away", node.token(0), &body).json(200);
+            let height = response["height"].as_u64().expect("a height");
+            let proof = client.get(&format!("/v1/proofs?code={}", escaped(&scan)), "").expect(200).to_vec();
+            let elapsed = start.elapsed().as_secs_f64() * 1000.0;
             let proven = Proof::from_bytes(&proof).unwrap().header().height().0;
             assert!(proven >= height, "the proof is of height {proven}, the change of {height}");
             node.check(&scan, &proof);
-            took
+            elapsed
         })
         .collect();
     times.sort_by(f64::total_cmp);
-    let took = meter.took();
-    figures.add("submission to proof, one validator, p50", (share(&times, 0.5), "ms"), Bound::None, None);
-    let p95 = (share(&times, 0.95), "ms");
-    figures.add("submission to proof, one validator, p95", p95, Bound::AtMost(100.0), Some(took));
+    let elapsed = meter.elapsed();
+    results.add("submission to proof, one validator, p50", (quantile(&times, 0.5), "ms"), Target::None, None);
+    let p95 = (quantile(&times, 0.95), "ms");
+    results.add("submission to proof, one validator, p95", p95, Target::AtMost(100.0), Some(elapsed));
 }

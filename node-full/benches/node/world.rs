@@ -25,8 +25,8 @@ pub(crate) struct World {
     pub(crate) keys: Vec<MemberKey>,
     pub(crate) products: Vec<ProductCode>,
     pub(crate) packs: u64,
-    packs_a_product: u64,
-    packs_a_lot: u64,
+    packs_per_product: u64,
+    packs_per_lot: u64,
 }
 
 impl World {
@@ -36,18 +36,18 @@ impl World {
             MemberKey::new(MemberId(number as u32), KeyNumber(1), &secret)
         };
         let product = |number: u64| ProductCode::from_gtin14(&region::gtin(number as u32 + 1)).unwrap();
-        let packs_a_product = scale.packs / scale.products;
+        let packs_per_product = scale.packs / scale.products;
         Self {
             keys: (1..=members).map(key).collect(),
             products: (0..scale.products).map(product).collect(),
-            packs: packs_a_product * scale.products,
-            packs_a_product,
-            packs_a_lot: packs_a_product.min(scale.packs_an_event),
+            packs: packs_per_product * scale.products,
+            packs_per_product,
+            packs_per_lot: packs_per_product.min(scale.packs_per_event),
         }
     }
 
     /// Creates a data folder whose genesis contains the members.
-    pub(crate) fn found(&self, folder: &Path) -> Folder {
+    pub(crate) fn create_folder(&self, folder: &Path) -> Folder {
         let folder = Folder::new(folder);
         folder.create().unwrap();
         let mut file = GenesisFile::new("bench", jiff::Timestamp::now());
@@ -66,12 +66,12 @@ impl World {
     }
 
     pub(crate) fn product_of(&self, pack: u64) -> u64 {
-        pack / self.packs_a_product
+        pack / self.packs_per_product
     }
 
     /// Returns the pack numbers of a product.
     pub(crate) fn packs_of(&self, product: u64) -> std::ops::Range<u64> {
-        product * self.packs_a_product..(product + 1) * self.packs_a_product
+        product * self.packs_per_product..(product + 1) * self.packs_per_product
     }
 
     pub(crate) fn pack(&self, number: u64) -> PackId {
@@ -93,7 +93,7 @@ impl World {
         for (number, product) in (0..).zip(&self.products) {
             let register = ProductRegister { product: product.clone(), info: info(number), random_serials: true };
             products.push((self.maker(number), Act::ProductRegister(register)));
-            for lot in 0..self.lots_a_product() {
+            for lot in 0..self.lots_per_product() {
                 let (product, expiry) = (product.clone(), calendar::expiry_day());
                 let release = LotRelease { product, lot: lot_name(lot), expiry };
                 lots.push((self.maker(number), Act::LotRelease(release)));
@@ -104,20 +104,20 @@ impl World {
 
     /// Returns the actions that register the packs, one per lot, each with its sender's index.
     pub(crate) fn registrations(&self) -> impl Iterator<Item = (usize, Act)> {
-        let lots =
-            (0..self.products.len() as u64).flat_map(|number| (0..self.lots_a_product()).map(move |lot| (number, lot)));
+        let lots = (0..self.products.len() as u64)
+            .flat_map(|number| (0..self.lots_per_product()).map(move |lot| (number, lot)));
         lots.map(|(number, lot)| {
             let packs = self.packs_of(number);
-            let first = packs.start + lot * self.packs_a_lot;
-            let serials = (first..(first + self.packs_a_lot).min(packs.end)).map(serial).collect();
+            let first = packs.start + lot * self.packs_per_lot;
+            let serials = (first..(first + self.packs_per_lot).min(packs.end)).map(serial).collect();
             let product = self.products[number as usize].clone();
             let register = PackRegister { product, lot: lot_name(lot), quantity: NonZero::<u16>::MIN, serials };
             (self.maker(number), Act::PackRegister(register))
         })
     }
 
-    fn lots_a_product(&self) -> u64 {
-        self.packs_a_product.div_ceil(self.packs_a_lot)
+    fn lots_per_product(&self) -> u64 {
+        self.packs_per_product.div_ceil(self.packs_per_lot)
     }
 }
 

@@ -7,7 +7,7 @@
 #[path = "../tests/memory/mod.rs"]
 mod memory;
 
-use memory::{Memory, network, set};
+use memory::{MemoryChain, network, set};
 use std::{
     sync::atomic::Ordering,
     time::{Duration, Instant},
@@ -31,20 +31,20 @@ async fn latency(validators: u8, samples: usize) {
         node.chain.eager_to.store(0, Ordering::SeqCst);
         handles.push(node.start().await);
     }
-    let mut took = Vec::new();
+    let mut latencies = Vec::new();
     for height in 1..=samples as u64 + 5 {
         let start = Instant::now();
         while nodes.iter().any(|node| node.chain.height() < height) {
             nodes.iter().for_each(|node| node.chain.work.notify_waiters());
             tokio::time::sleep(Duration::from_micros(200)).await;
         }
-        took.push(start.elapsed());
+        latencies.push(start.elapsed());
         // Give slower validators time to become idle again.
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    took.drain(..5);
-    took.sort();
-    let (median, p95) = (took[took.len() / 2], took[took.len() * 95 / 100]);
+    latencies.drain(..5);
+    latencies.sort();
+    let (median, p95) = (latencies[latencies.len() / 2], latencies[latencies.len() * 95 / 100]);
     println!(
         "{validators} validators, from work to the last decision: median {median:?}, p95 {p95:?}; load {}",
         load()
@@ -58,7 +58,7 @@ async fn measure(validators: u8, body_bytes: usize, span: Duration) {
     let schedule = vec![(1, set(1..=validators))];
     let mut nodes = network(validators, 0, &schedule);
     for node in &mut nodes {
-        node.chain = Memory::with_bodies(schedule.clone(), body_bytes);
+        node.chain = MemoryChain::with_bodies(schedule.clone(), body_bytes);
     }
     let start = Instant::now();
     let mut handles = Vec::new();

@@ -1,6 +1,6 @@
 //! Shutdown of the engine's actors.
 
-use crate::{engine::context::Ledger, error::Error};
+use crate::{engine::context::LedgerContext, error::Error};
 use arc_malachitebft_app::engine::network::{NetworkMsg, NetworkRef};
 use arc_malachitebft_app_channel::EngineHandle;
 use std::time::Duration;
@@ -8,13 +8,14 @@ use std::time::Duration;
 /// The actors of one engine. They are killed on drop.
 pub(crate) struct Actors {
     supervisor: EngineHandle,
-    network: NetworkRef<Ledger>,
+    network: NetworkRef<LedgerContext>,
 }
 
 impl Actors {
     pub(crate) fn new(supervisor: EngineHandle) -> Result<Self, Error> {
         let mut children = supervisor.actor.get_children().into_iter();
-        let Some(network) = children.find(|child| child.is_message_type_of::<NetworkMsg<Ledger>>() == Some(true))
+        let Some(network) =
+            children.find(|child| child.is_message_type_of::<NetworkMsg<LedgerContext>>() == Some(true))
         else {
             supervisor.actor.kill();
             return Err(Error::Engine("its network has ended".to_owned()));
@@ -24,15 +25,15 @@ impl Actors {
 
     /// Kills all actors except the network, which gets `timeout` to shut down cleanly. If killed, it would hold its
     /// port and connections until the next peer activity.
-    pub(crate) async fn end(&self, patience: Duration) {
+    pub(crate) async fn shut_down(&self, timeout: Duration) {
         self.network.unlink(self.supervisor.actor.get_cell());
         let _ = self.supervisor.actor.kill_and_wait(None).await;
-        let _ = self.network.stop_and_wait(None, Some(patience)).await;
+        let _ = self.network.stop_and_wait(None, Some(timeout)).await;
     }
 
     /// Returns true if the supervisor exits within `timeout`.
-    pub(crate) async fn go_down(&mut self, patience: Duration) -> bool {
-        tokio::time::timeout(patience, &mut self.supervisor.handle).await.is_ok()
+    pub(crate) async fn wait_for_exit(&mut self, timeout: Duration) -> bool {
+        tokio::time::timeout(timeout, &mut self.supervisor.handle).await.is_ok()
     }
 }
 

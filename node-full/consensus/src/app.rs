@@ -1,23 +1,26 @@
 //! Handles the engine's requests, one at a time on a single task.
 
 use crate::{
+    absences::AbsenceTracker,
     candidates::Candidates,
-    chain::{Block, Chain, ChainError, Judgement, Next, Origin, Round},
+    chain::{Block, BlockValidity, Chain, ChainError, NextHeight, Origin, Round},
     config::{Config, NodeName},
     engine::{
         certificate::{core_certificate, engine_certificate},
         codec::{decode, encode},
-        context::{Address, BlockHeight, HeaderHash, Lead, Ledger, Part, Proposal, Validators, VoteSignature},
-        crypto::{Guarded, StrictVerifier},
+        context::{
+            Address, BlockHeight, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart, Validators,
+            VoteSignature,
+        },
+        crypto::{GuardedSigner, StrictVerifier},
         messages::MAX_BATCH,
     },
     error::Error,
-    gossip::Meter,
-    pace::{Pace, Tips},
+    gossip::GossipRateLimiter,
+    pace::{Pacer, PeerTips},
     signing::{Ballot, SignedVote, SigningError},
-    streams::{self, Streamed, Streams},
-    turns::Turns,
-    witness::Witness,
+    streams::{self, StreamedBlock, Streams},
+    witness::VerifiedVotes,
 };
 use arc_malachitebft_app::{
     engine::host::{HeightParams, Next as EngineNext, SyncedValueOutcome},
@@ -43,19 +46,19 @@ use tokio::{sync::mpsc, task::JoinSet};
 pub(crate) struct App<C> {
     pub(crate) chain: Arc<C>,
     pub(crate) verifier: StrictVerifier,
-    pub(crate) witness: Arc<Mutex<Witness>>,
+    pub(crate) witness: Arc<Mutex<VerifiedVotes>>,
     /// The validator key and its signing state; `None` on a follower.
-    pub(crate) signer: Option<Guarded>,
-    pub(crate) turns: Turns,
+    pub(crate) signer: Option<GuardedSigner>,
+    pub(crate) absences: AbsenceTracker,
     pub(crate) max_body_bytes: usize,
-    pub(crate) network: mpsc::Sender<NetworkMsg<Ledger>>,
-    pub(crate) events: TxEvent<Ledger>,
-    pub(crate) tips: Arc<Tips>,
+    pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
+    pub(crate) events: TxEvent<LedgerContext>,
+    pub(crate) tips: Arc<PeerTips>,
     pub(crate) height: BlockHeight,
     pub(crate) validators: Validators,
     pub(crate) candidates: Candidates,
     pub(crate) streams: Streams,
-    pub(crate) meter: Meter,
+    pub(crate) gossip_limiter: GossipRateLimiter,
     /// Whether the last decided block was obtained through sync.
     pub(crate) synced: bool,
     /// The task that waits until the next height is due. It is aborted on drop so that it cannot hold the chain open.
@@ -63,24 +66,24 @@ pub(crate) struct App<C> {
 }
 
 /// State shared between the application and the engine.
-pub(crate) struct Shared {
-    pub(crate) signer: Option<Guarded>,
+pub(crate) struct SharedState {
+    pub(crate) signer: Option<GuardedSigner>,
     pub(crate) verifier: StrictVerifier,
-    pub(crate) tips: Arc<Tips>,
-    pub(crate) network: mpsc::Sender<NetworkMsg<Ledger>>,
-    pub(crate) events: TxEvent<Ledger>,
+    pub(crate) tips: Arc<PeerTips>,
+    pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
+    pub(crate) events: TxEvent<LedgerContext>,
 }
 
 impl<C: Chain> App<C> {
     /// Creates the application at the chain's next height.
-    pub(crate) async fn new(chain: Arc<C>, config: &Config, shared: Shared) -> Result<Self, Error> {
-        let (Shared { signer, verifier, tips, network, events }, next) = (shared, chain.next().await?);
+    pub(crate) async fn new(chain: Arc<C>, config: &Config, shared: SharedState) -> Result<Self, Error> {
+        let (SharedState { signer, verifier, tips, network, events }, next) = (shared, chain.next().await?);
         let mut app = Self {
             chain,
             witness: Arc::clone(&verifier.witness),
             verifier,
             signer,
-            turns: Turns::new(config.timeouts()),
+            absences: AbsenceTracker::new(config.timeouts()),
             max_body_bytes: config.max_body_bytes,
             network,
             events,
@@ -89,7 +92,7 @@ impl<C: Chain> App<C> {
             validators: next.set.clone().into(),
             candidates: Candidates::default(),
             streams: Streams::new(config.max_body_bytes),
-            meter: Meter::new(),
+            gossip_limiter: GossipRateLimiter::new(),
             synced: false,
             pace: JoinSet::new(),
         };
@@ -98,7 +101,7 @@ impl<C: Chain> App<C> {
     }
 
     /// Moves on to the next height.
-    pub(crate) async fn begin(&mut self, next: Next) -> Result<(), Error> {
+    pub(crate) async fn begin(&mut self, next: NextHeight) -> Result<(), Error> {
         self.height = next.height.into();
         self.validators = next.set.into();
         self.witness().begin(self.height);
@@ -107,48 +110,51 @@ impl<C: Chain> App<C> {
     }
 
     /// Handles one request from the engine.
-    pub(crate) async fn answer(&mut self, question: AppMsg<Ledger>) -> Result<(), Error> {
-        match question {
-            AppMsg::ConsensusReady { reply } => give(reply, (self.height, self.params())),
+    pub(crate) async fn handle(&mut self, request: AppMsg<LedgerContext>) -> Result<(), Error> {
+        match request {
+            AppMsg::ConsensusReady { reply } => send_reply(reply, (self.height, self.params())),
             AppMsg::StartedRound { height, round, reply_value, .. } => {
-                give(reply_value, self.started(height, round).await?);
+                send_reply(reply_value, self.on_round_started(height, round).await?);
             }
             AppMsg::GetValue { height, round, timeout, reply } => {
                 if let Some(value) = self.propose(height, round, timeout).await? {
-                    give(reply, value);
+                    send_reply(reply, value);
                 }
             }
             AppMsg::ReceivedProposalPart { from, published_by, part, reply } => {
-                give(reply, self.received(from, published_by.unwrap_or(from), part).await?);
+                send_reply(reply, self.on_proposal_part(from, published_by.unwrap_or(from), part).await?);
             }
             AppMsg::RestreamProposal { height, round, valid_round, address, value_id } => {
-                self.stream_again(Proposal { height, round, value: value_id, lock_round: valid_round, address })
-                    .await?;
+                self.restream(Proposal { height, round, value: value_id, lock_round: valid_round, address }).await?;
             }
             AppMsg::Decided { certificate, reply, .. } => {
                 self.decided(&certificate).await?;
-                give(reply, ());
+                send_reply(reply, ());
             }
             AppMsg::Finalized { evidence, reply, .. } => {
                 self.report(&evidence).await;
                 self.start_next(reply);
             }
             AppMsg::ProcessSyncedValue { height, round, proposer, value_bytes, reply } => {
-                give(reply, self.synced(height, round, proposer, &value_bytes).await?);
+                send_reply(reply, self.on_synced_value(height, round, proposer, &value_bytes).await?);
             }
             AppMsg::GetDecidedValues { range, reply } => {
-                give(reply, self.decided_range(*range.start(), *range.end()).await?);
+                send_reply(reply, self.decided_range(*range.start(), *range.end()).await?);
             }
-            AppMsg::GetHistoryMinHeight { reply } => give(reply, self.chain.first_height().await?.into()),
-            AppMsg::ExtendVote { reply, .. } => give(reply, None),
-            AppMsg::VerifyVoteExtensions { reply, .. } => give(reply, Vec::new()),
+            AppMsg::GetHistoryMinHeight { reply } => send_reply(reply, self.chain.first_height().await?.into()),
+            AppMsg::ExtendVote { reply, .. } => send_reply(reply, None),
+            AppMsg::VerifyVoteExtensions { reply, .. } => send_reply(reply, Vec::new()),
         }
         Ok(())
     }
 
     /// Returns the blocks to vote on when a round starts: parked blocks that are now valid and, in round 0, blocks
     /// stored before a restart.
-    async fn started(&mut self, height: BlockHeight, round: EngineRound) -> Result<Vec<ProposedValue<Ledger>>, Error> {
+    async fn on_round_started(
+        &mut self,
+        height: BlockHeight,
+        round: EngineRound,
+    ) -> Result<Vec<ProposedValue<LedgerContext>>, Error> {
         if height != self.height {
             return Ok(Vec::new());
         }
@@ -160,7 +166,7 @@ impl<C: Chain> App<C> {
             );
         }
         for streamed in self.candidates.take_parked() {
-            values.extend(self.judge(streamed).await?);
+            values.extend(self.validate_proposal(streamed).await?);
         }
         Ok(values)
     }
@@ -170,7 +176,7 @@ impl<C: Chain> App<C> {
         height: BlockHeight,
         round: EngineRound,
         timeout: Duration,
-    ) -> Result<Option<LocallyProposedValue<Ledger>>, Error> {
+    ) -> Result<Option<LocallyProposedValue<LedgerContext>>, Error> {
         let Some(signer) = self.signer.clone().filter(|_| height == self.height) else { return Ok(None) };
         let Ok(block) = tokio::time::timeout(timeout, self.own_block(round)).await else {
             tracing::warn!(%height, %round, "no block to propose in time");
@@ -195,7 +201,7 @@ impl<C: Chain> App<C> {
             return Ok(block.clone());
         }
         let block = self.chain.propose(height, round).await?;
-        if !self.fits(&block.header) || block.body.len() > self.max_body_bytes {
+        if !self.matches_current_height(&block.header) || block.body.len() > self.max_body_bytes {
             return Err(ChainError::from("proposed a block of another chain, height or set, or one too large").into());
         }
         self.chain.keep(height, round, &block).await?;
@@ -203,7 +209,7 @@ impl<C: Chain> App<C> {
         Ok(block)
     }
 
-    async fn stream_again(&mut self, proposal: Proposal) -> Result<(), Error> {
+    async fn restream(&mut self, proposal: Proposal) -> Result<(), Error> {
         let Some(block) = self.candidates.get(proposal.value).cloned() else { return Ok(()) };
         let ours = self.signer.clone().filter(|signer| signer.public_key() == proposal.address.0);
         let seen = self.witness().signature(&proposal);
@@ -219,22 +225,22 @@ impl<C: Chain> App<C> {
     async fn publish(&self, proposal: &Proposal, block: &Block, signature: VoteSignature) {
         let Proposal { height, round, lock_round, .. } = *proposal;
         let header = Bytes::copy_from_slice(block.header.raw());
-        let lead = Lead { height, round, lock_round, header, signature };
-        for message in streams::cut(&streams::new_name(), lead, &block.body) {
+        let head = ProposalHead { height, round, lock_round, header, signature };
+        for message in streams::split_block(&streams::new_stream_id(), head, &block.body) {
             if self.network.send(NetworkMsg::PublishProposalPart(message)).await.is_err() {
                 return;
             }
         }
     }
 
-    async fn received(
+    async fn on_proposal_part(
         &mut self,
         from: PeerId,
         publisher: PeerId,
-        message: StreamMessage<Part>,
-    ) -> Result<Option<ProposedValue<Ledger>>, Error> {
-        if let StreamContent::Data(Part::Gossip(bytes)) = message.content {
-            if self.meter.admits(from, bytes.len())
+        message: StreamMessage<StreamPart>,
+    ) -> Result<Option<ProposedValue<LedgerContext>>, Error> {
+        if let StreamContent::Data(StreamPart::Gossip(bytes)) = message.content {
+            if self.gossip_limiter.admits(from, bytes.len())
                 && let Some(publisher) = NodeName::of_peer_id(&publisher.to_bytes())
             {
                 self.chain.gossiped(publisher, bytes).await;
@@ -242,35 +248,38 @@ impl<C: Chain> App<C> {
             return Ok(None);
         }
         let Some(streamed) = self.streams.add(from, publisher, message) else { return Ok(None) };
-        if streamed.lead.height != self.height {
+        if streamed.head.height != self.height {
             self.candidates.hold_ahead(self.height, streamed);
             return Ok(None);
         }
-        self.judge(streamed).await
+        self.validate_proposal(streamed).await
     }
 
     /// Returns the value to vote on if the block is signed by the proposer and valid.
     ///
     /// A bad block is never reported as invalid, because a relay may have attached a different body to a signed header,
     /// and that must not discredit the header. The engine votes nil on timeout instead.
-    async fn judge(&mut self, streamed: Streamed) -> Result<Option<ProposedValue<Ledger>>, Error> {
+    async fn validate_proposal(
+        &mut self,
+        streamed: StreamedBlock,
+    ) -> Result<Option<ProposedValue<LedgerContext>>, Error> {
         let Some((block, hash)) = self.signed_block(&streamed) else { return Ok(None) };
-        let Lead { round, lock_round, .. } = streamed.lead;
+        let ProposalHead { round, lock_round, .. } = streamed.head;
         if self.candidates.get(hash).is_some() {
             return Ok(Some(self.valid_value(round, lock_round, hash)));
         }
-        if !self.candidates.may_judge(chain_round(round)) {
+        if !self.candidates.may_validate(chain_round(round)) {
             return Ok(None);
         }
         let locked = lock_round.is_defined() && self.witness().is_locked(lock_round, hash, &self.validators);
         let origin = if locked { Origin::Locked } else { Origin::First };
         match (self.chain.check(&block, origin).await?, origin) {
-            (Judgement::Valid, _) => {
-                self.keep(chain_round(round), block).await?;
+            (BlockValidity::Valid, _) => {
+                self.store_candidate(chain_round(round), block).await?;
                 Ok(Some(self.valid_value(round, lock_round, hash)))
             }
-            (Judgement::Invalid, Origin::Locked | Origin::Synced) => Ok(None),
-            (Judgement::Invalid | Judgement::NotYet, _) => {
+            (BlockValidity::Invalid, Origin::Locked | Origin::Synced) => Ok(None),
+            (BlockValidity::Invalid | BlockValidity::NotYet, _) => {
                 self.candidates.park(streamed);
                 Ok(None)
             }
@@ -278,44 +287,44 @@ impl<C: Chain> App<C> {
     }
 
     /// Returns the streamed block if its header is for this height and signed by the round's proposer.
-    fn signed_block(&self, streamed: &Streamed) -> Option<(Block, HeaderHash)> {
-        let lead = &streamed.lead;
-        let header = Header::from_bytes(&lead.header).ok().filter(|header| self.fits(header))?;
+    fn signed_block(&self, streamed: &StreamedBlock) -> Option<(Block, HeaderHash)> {
+        let head = &streamed.head;
+        let header = Header::from_bytes(&head.header).ok().filter(|header| self.matches_current_height(header))?;
         let hash = header.hash();
-        let proposer = self.validators.proposer(lead.height, lead.round).key();
-        let signed = lead.height == self.height && self.verifier.verify_lead(lead, hash, proposer);
+        let proposer = self.validators.proposer(head.height, head.round).key();
+        let signed = head.height == self.height && self.verifier.verify_head(head, hash, proposer);
         signed.then(|| (Block { header, body: streamed.body.clone() }, HeaderHash(hash)))
     }
 
-    fn fits(&self, header: &Header) -> bool {
+    fn matches_current_height(&self, header: &Header) -> bool {
         header.height() == self.height.into()
             && *header.chain_id() == self.chain.chain_id()
             && header.set_hash() == self.validators.set().hash()
     }
 
-    async fn keep(&mut self, round: Round, block: Block) -> Result<(), Error> {
+    async fn store_candidate(&mut self, round: Round, block: Block) -> Result<(), Error> {
         // A follower does not vote, so it need not persist the block for crash recovery.
-        if self.votes() {
+        if self.is_voting() {
             self.chain.keep(self.height.into(), round, &block).await?;
         }
         self.candidates.add(round, block);
         Ok(())
     }
 
-    async fn decided(&mut self, certificate: &CommitCertificate<Ledger>) -> Result<(), Error> {
+    async fn decided(&mut self, certificate: &CommitCertificate<LedgerContext>) -> Result<(), Error> {
         let block = self.candidates.take(certificate.value_id).ok_or(Error::MissingBlock)?;
         let certified = core_certificate(certificate, &block.header, &self.validators).map_err(Error::Certificate)?;
-        self.witness_own(certificate)?;
-        self.note_turns(certificate);
+        self.check_own_precommit(certificate)?;
+        self.update_absences(certificate);
         let next = self.chain.decided(block, certified).await?;
         self.begin(next).await
     }
 
-    fn note_turns(&mut self, certificate: &CommitCertificate<Ledger>) {
+    fn update_absences(&mut self, certificate: &CommitCertificate<LedgerContext>) {
         let witness = self.witness.lock().unwrap_or_else(PoisonError::into_inner);
-        let own = self.signer.as_ref().map(Guarded::public_key);
+        let own = self.signer.as_ref().map(GuardedSigner::public_key);
         // A certificate stops at the quorum, so it rarely includes the slowest validator.
-        self.turns.decided(&self.validators, (certificate.height, certificate.round), |key| {
+        self.absences.decided(&self.validators, (certificate.height, certificate.round), |key| {
             own == Some(*key)
                 || witness.has_prevoted(certificate.round, certificate.value_id, key)
                 || certificate.commit_signatures.iter().any(|entry| entry.address.0 == *key)
@@ -323,7 +332,7 @@ impl<C: Chain> App<C> {
     }
 
     /// Checks our own precommit in a certificate, if there is one, against the signing state.
-    fn witness_own(&self, certificate: &CommitCertificate<Ledger>) -> Result<(), Error> {
+    fn check_own_precommit(&self, certificate: &CommitCertificate<LedgerContext>) -> Result<(), Error> {
         let Some(signer) = &self.signer else { return Ok(()) };
         let key = signer.public_key();
         if certificate.commit_signatures.iter().all(|entry| entry.address.0 != key) {
@@ -335,45 +344,45 @@ impl<C: Chain> App<C> {
     }
 
     /// Starts the next height when it is due. Followers and nodes that are catching up start it immediately.
-    fn start_next(&mut self, reply: Reply<EngineNext<Ledger>>) {
+    fn start_next(&mut self, reply: Reply<EngineNext<LedgerContext>>) {
         let next = EngineNext::Start(self.height, self.params());
-        if std::mem::take(&mut self.synced) || !self.votes() {
-            return give(reply, next);
+        if std::mem::take(&mut self.synced) || !self.is_voting() {
+            return send_reply(reply, next);
         }
         let (chain, tips, verifier) = (Arc::clone(&self.chain), Arc::clone(&self.tips), self.verifier.clone());
         let (height, validators, events) = (self.height, self.validators.clone(), self.events.subscribe());
         // The previous wait has finished.
         self.pace = JoinSet::new();
         self.pace.spawn(async move {
-            Pace { chain, tips, verifier }.wait(height, &validators, events).await;
-            give(reply, next);
+            Pacer { chain, tips, verifier }.wait(height, &validators, events).await;
+            send_reply(reply, next);
         });
     }
 
-    async fn synced(
+    async fn on_synced_value(
         &mut self,
         height: BlockHeight,
         round: EngineRound,
         proposer: Address,
         bytes: &[u8],
-    ) -> Result<SyncedValueOutcome<Ledger>, Error> {
+    ) -> Result<SyncedValueOutcome<LedgerContext>, Error> {
         if height != self.height {
             return Ok(SyncedValueOutcome::LocalTransientError);
         }
         let Ok(block) = decode::<Block>(bytes) else { return Ok(SyncedValueOutcome::PeerFault) };
         let hash = HeaderHash(block.header.hash());
-        let judgement = if !self.fits(&block.header) {
-            Judgement::Invalid
+        let judgement = if !self.matches_current_height(&block.header) {
+            BlockValidity::Invalid
         } else if self.candidates.get(hash).is_some() {
-            Judgement::Valid
+            BlockValidity::Valid
         } else {
             self.chain.check(&block, Origin::Synced).await?
         };
         match judgement {
-            Judgement::Invalid => Ok(SyncedValueOutcome::PeerFault),
-            Judgement::NotYet => Ok(SyncedValueOutcome::LocalTransientError),
-            Judgement::Valid => {
-                self.keep(chain_round(round), block).await?;
+            BlockValidity::Invalid => Ok(SyncedValueOutcome::PeerFault),
+            BlockValidity::NotYet => Ok(SyncedValueOutcome::LocalTransientError),
+            BlockValidity::Valid => {
+                self.store_candidate(chain_round(round), block).await?;
                 self.synced = true;
                 let value = ProposedValue { proposer, ..self.valid_value(round, EngineRound::Nil, hash) };
                 Ok(SyncedValueOutcome::Verdict(value))
@@ -381,7 +390,11 @@ impl<C: Chain> App<C> {
         }
     }
 
-    async fn decided_range(&self, from: BlockHeight, to: BlockHeight) -> Result<Vec<RawDecidedValue<Ledger>>, Error> {
+    async fn decided_range(
+        &self,
+        from: BlockHeight,
+        to: BlockHeight,
+    ) -> Result<Vec<RawDecidedValue<LedgerContext>>, Error> {
         let to = BlockHeight(to.0.min(from.0.saturating_add(MAX_BATCH as u64 - 1)));
         let blocks = self.chain.decided_range(from.into(), to.into()).await?;
         let mut room = self.max_body_bytes;
@@ -390,13 +403,13 @@ impl<C: Chain> App<C> {
             room = room.saturating_sub(decided.block.body.len());
             fits
         });
-        let raw = |(_, decided): (usize, &crate::chain::Decided)| {
+        let raw = |(_, decided): (usize, &crate::chain::DecidedBlock)| {
             RawDecidedValue::new(encode(&decided.block), engine_certificate(decided))
         };
         Ok(fitting.map(raw).collect())
     }
 
-    async fn report(&self, evidence: &MisbehaviorEvidence<Ledger>) {
+    async fn report(&self, evidence: &MisbehaviorEvidence<LedgerContext>) {
         let proposers = evidence.proposals.iter().map(|(address, _)| address.0);
         let voters = evidence.votes.iter().map(|(address, _)| address.0);
         for key in proposers.chain(voters).collect::<BTreeSet<_>>() {
@@ -405,26 +418,31 @@ impl<C: Chain> App<C> {
         }
     }
 
-    fn valid_value(&self, round: EngineRound, valid_round: EngineRound, value: HeaderHash) -> ProposedValue<Ledger> {
+    fn valid_value(
+        &self,
+        round: EngineRound,
+        valid_round: EngineRound,
+        value: HeaderHash,
+    ) -> ProposedValue<LedgerContext> {
         let proposer = Address(*self.validators.proposer(self.height, round).key());
         ProposedValue { height: self.height, round, valid_round, proposer, value, validity: Validity::Valid }
     }
 
-    fn votes(&self) -> bool {
+    fn is_voting(&self) -> bool {
         self.signer.as_ref().is_some_and(|signer| self.validators.contains(&signer.public_key()))
     }
 
-    fn params(&self) -> HeightParams<Ledger> {
-        HeightParams::new(self.validators.clone(), self.turns.timeouts(&self.validators, self.height), None)
+    fn params(&self) -> HeightParams<LedgerContext> {
+        HeightParams::new(self.validators.clone(), self.absences.timeouts(&self.validators, self.height), None)
     }
 
-    fn witness(&self) -> MutexGuard<'_, Witness> {
+    fn witness(&self) -> MutexGuard<'_, VerifiedVotes> {
         self.witness.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// Sends a reply, ignoring the error if the engine is no longer waiting for it.
-fn give<T>(reply: Reply<T>, answer: T) {
+fn send_reply<T>(reply: Reply<T>, answer: T) {
     let _ = reply.send(answer);
 }
 

@@ -1,9 +1,9 @@
 //! Candidate blocks for the next height, both validated and waiting for validation.
 
 use crate::{
-    chain::{Block, Kept, Round},
+    chain::{Block, Round, StoredProposal},
     engine::context::{BlockHeight, HeaderHash},
-    streams::Streamed,
+    streams::StreamedBlock,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,17 +13,17 @@ pub(crate) struct Candidates {
     valid: BTreeMap<HeaderHash, Block>,
     /// The rounds in which each block was proposed. A block may be proposed in several rounds.
     proposed: BTreeSet<(Round, HeaderHash)>,
-    parked: Vec<Streamed>,
-    ahead: Vec<Streamed>,
+    parked: Vec<StreamedBlock>,
+    ahead: Vec<StreamedBlock>,
     judged: BTreeMap<Round, usize>,
 }
 
 impl Candidates {
     /// Resets for a new height, loading the chain's stored proposals and queuing early streams for validation.
-    pub(crate) fn begin(&mut self, height: BlockHeight, kept: Vec<Kept>) {
-        let (ahead, parked) = self.ahead.drain(..).partition(|streamed| streamed.lead.height > height);
+    pub(crate) fn begin(&mut self, height: BlockHeight, stored: Vec<StoredProposal>) {
+        let (ahead, parked) = self.ahead.drain(..).partition(|streamed| streamed.head.height > height);
         *self = Self { parked, ahead, ..Self::default() };
-        for Kept { round, block } in kept {
+        for StoredProposal { round, block } in stored {
             self.add(round, block);
         }
     }
@@ -58,30 +58,30 @@ impl Candidates {
 
     /// Counts a validation attempt for `round` and returns true if it is within the limit. Executing a block is
     /// expensive, and a proposer can sign many.
-    pub(crate) fn may_judge(&mut self, round: Round) -> bool {
+    pub(crate) fn may_validate(&mut self, round: Round) -> bool {
         let judged = self.judged.entry(round).or_default();
         *judged += 1;
-        *judged <= MAX_JUDGED
+        *judged <= MAX_VALIDATIONS_PER_ROUND
     }
 
     /// Parks a block that was not valid on arrival, so that it is validated again in a later round.
-    pub(crate) fn park(&mut self, streamed: Streamed) {
+    pub(crate) fn park(&mut self, streamed: StreamedBlock) {
         if self.parked.len() < MAX_PARKED && !self.parked.contains(&streamed) {
             self.parked.push(streamed);
         }
     }
 
     /// Takes the parked blocks.
-    pub(crate) fn take_parked(&mut self) -> Vec<Streamed> {
+    pub(crate) fn take_parked(&mut self) -> Vec<StreamedBlock> {
         std::mem::take(&mut self.parked)
     }
 
     /// Buffers a block for a height shortly after `height`, which cannot be validated yet. Otherwise a node that falls
     /// behind under load would receive every block through sync, too late to vote.
-    pub(crate) fn hold_ahead(&mut self, height: BlockHeight, streamed: Streamed) {
+    pub(crate) fn hold_ahead(&mut self, height: BlockHeight, streamed: StreamedBlock) {
         let held: usize = self.ahead.iter().map(|held| held.body.len()).sum();
         let has_room = self.ahead.len() < 2 * HEIGHTS_AHEAD && held < MAX_AHEAD_BYTES;
-        if has_room && (1..=HEIGHTS_AHEAD as u64).contains(&streamed.lead.height.0.saturating_sub(height.0)) {
+        if has_room && (1..=HEIGHTS_AHEAD as u64).contains(&streamed.head.height.0.saturating_sub(height.0)) {
             self.ahead.push(streamed);
         }
     }
@@ -95,4 +95,4 @@ const MAX_AHEAD_BYTES: usize = 56 << 20;
 const MAX_PARKED: usize = 8;
 
 /// Maximum validations per round: enough for the proposer's block, a few altered copies from relays, and parked blocks.
-const MAX_JUDGED: usize = 8;
+const MAX_VALIDATIONS_PER_ROUND: usize = 8;

@@ -30,7 +30,7 @@ pub struct Block {
 
 /// The next height to decide and its validator set.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Next {
+pub struct NextHeight {
     /// The height of the newest block plus one.
     pub height: Height,
     /// The set in force at that height.
@@ -39,7 +39,7 @@ pub struct Next {
 
 /// A block that was stored before its height was decided.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Kept {
+pub struct StoredProposal {
     /// The round in which it was proposed.
     pub round: Round,
     /// The block.
@@ -48,7 +48,7 @@ pub struct Kept {
 
 /// A decided block with its certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Decided {
+pub struct DecidedBlock {
     /// The block.
     pub block: Block,
     /// The certificate over its header.
@@ -71,7 +71,7 @@ pub enum Origin {
 
 /// The result of validating a block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Judgement {
+pub enum BlockValidity {
     /// The block is valid on top of the parent state.
     Valid,
     /// The block is permanently invalid.
@@ -91,7 +91,7 @@ pub trait Chain: Send + Sync + 'static {
     fn chain_id(&self) -> Digest;
 
     /// Returns the next height to decide. Called at startup.
-    async fn next(&self) -> Result<Next, ChainError>;
+    async fn next(&self) -> Result<NextHeight, ChainError>;
 
     /// Returns the lowest height whose block this node can serve to peers.
     async fn first_height(&self) -> Result<Height, ChainError>;
@@ -106,22 +106,22 @@ pub trait Chain: Send + Sync + 'static {
     async fn propose(&self, height: Height, round: Round) -> Result<Block, ChainError>;
 
     /// Validates a block for the next height. The header's chain ID, height and signing set have already been checked.
-    async fn check(&self, block: &Block, origin: Origin) -> Result<Judgement, ChainError>;
+    async fn check(&self, block: &Block, origin: Origin) -> Result<BlockValidity, ChainError>;
 
     /// Durably stores an undecided block alongside any others for the same height and round. The node sends its vote
     /// for the block only after this returns.
     async fn keep(&self, height: Height, round: Round, block: &Block) -> Result<(), ChainError>;
 
     /// Returns the undecided blocks stored for `height`.
-    async fn kept(&self, height: Height) -> Result<Vec<Kept>, ChainError>;
+    async fn kept(&self, height: Height) -> Result<Vec<StoredProposal>, ChainError>;
 
     /// Commits a block and its already verified certificate in one durable step. Undecided blocks at this height may
     /// then be discarded.
-    async fn decided(&self, block: Block, certificate: Certificate) -> Result<Next, ChainError>;
+    async fn decided(&self, block: Block, certificate: Certificate) -> Result<NextHeight, ChainError>;
 
     /// Returns the decided blocks in `from..=to`, in ascending order without gaps. Returns fewer if the chain is
     /// shorter.
-    async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<Decided>, ChainError>;
+    async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<DecidedBlock>, ChainError>;
 
     /// Receives a message that `publisher` sent with [`Link::spread`](crate::Link::spread). Its size is bounded and the
     /// network has verified the publisher's signature. Consensus waits for this call, so it should only enqueue the

@@ -26,7 +26,7 @@ pub struct Config {
     /// The folder for the signing state and write-ahead log. It must be excluded from backups.
     pub folder: PathBuf,
     /// The consensus timeouts.
-    pub patience: Patience,
+    pub patience: TimeoutConfig,
     /// Maximum size of a block body accepted from peers, in bytes.
     pub max_body_bytes: usize,
 }
@@ -46,7 +46,7 @@ pub struct ValidatorKey {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
     name: Option<NodeName>,
-    place: String,
+    host_port: String,
     address: Multiaddr,
 }
 
@@ -56,7 +56,7 @@ pub struct NodeName(pub [u8; 32]);
 
 /// Timeouts after which a validator votes nil, and their increase per round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Patience {
+pub struct TimeoutConfig {
     /// Timeout for the proposer's block.
     pub propose: Duration,
     /// Timeout for prevotes or precommits to agree, once a quorum of them has arrived.
@@ -67,7 +67,7 @@ pub struct Patience {
     pub status: Duration,
 }
 
-impl Default for Patience {
+impl Default for TimeoutConfig {
     fn default() -> Self {
         Self {
             propose: Duration::from_secs(3),
@@ -88,7 +88,7 @@ impl Config {
             peers: Vec::new(),
             open: false,
             folder,
-            patience: Patience::default(),
+            patience: TimeoutConfig::default(),
             max_body_bytes: 8 * 1024 * 1024,
         }
     }
@@ -100,7 +100,7 @@ impl Config {
 
     /// Returns the engine's timeouts.
     pub(crate) fn timeouts(&self) -> LinearTimeouts {
-        let Patience { propose, vote, step, .. } = self.patience;
+        let TimeoutConfig { propose, vote, step, .. } = self.patience;
         LinearTimeouts {
             propose,
             prevote: vote,
@@ -163,8 +163,8 @@ impl Peer {
     }
 
     /// Returns the peer's `host:port`.
-    pub fn place(&self) -> &str {
-        &self.place
+    pub fn host_port(&self) -> &str {
+        &self.host_port
     }
 }
 
@@ -201,7 +201,7 @@ impl FromStr for Peer {
         let wrong = || Error::Config(format!("`{text}` is no peer: name@host:port"));
         let (host, port) = place.rsplit_once(':').ok_or_else(wrong)?;
         let port = port.parse().map_err(|_| wrong())?;
-        Ok(Self { name, place: place.to_owned(), address: multiaddr(host.trim_matches(['[', ']']), port, name)? })
+        Ok(Self { name, host_port: place.to_owned(), address: multiaddr(host.trim_matches(['[', ']']), port, name)? })
     }
 }
 
@@ -286,7 +286,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_peer_is_written_with_its_name() {
+    fn parses_peer_addresses() {
         let name = "ab".repeat(32);
         for (text, place) in [
             ("10.0.0.1:7411", "/ip4/10.0.0.1/tcp/7411"),

@@ -8,12 +8,12 @@ use std::{
 
 /// Per-peer message and byte counts for the current second.
 #[derive(Debug)]
-pub(crate) struct Meter {
+pub(crate) struct GossipRateLimiter {
     since: Instant,
     delivered: BTreeMap<PeerId, (usize, usize)>,
 }
 
-impl Meter {
+impl GossipRateLimiter {
     pub(crate) fn new() -> Self {
         Self { since: Instant::now(), delivered: BTreeMap::new() }
     }
@@ -41,10 +41,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_neighbour_has_a_rate() {
+    fn limits_the_rate_per_peer() {
         let peer = |number: u8| PeerId::from_bytes(&[&[0, 36, 8, 1, 18, 32], &[number; 32][..]].concat());
         let (one, other) = (peer(1).expect("an id"), peer(2).expect("an id"));
-        let mut meter = Meter::new();
+        let mut meter = GossipRateLimiter::new();
         assert!(!meter.admits(one, MAX_MESSAGE_BYTES + 1));
         let admitted = (0..2 * MAX_PER_SECOND).filter(|_| meter.admits(one, 1)).count();
         // The limiter may reset during the test.

@@ -26,35 +26,38 @@
 #[cfg(test)]
 extern crate self as medproof_consensus;
 
+mod absences;
 mod actors;
 mod app;
 mod candidates;
 mod chain;
+mod compat;
 mod config;
 mod engine;
 mod error;
+mod folder_identity;
 mod gossip;
 mod link;
 #[cfg(test)]
 #[path = "../tests/memory/mod.rs"]
 mod memory;
 mod pace;
-mod place;
 mod role;
 mod signing;
 #[cfg(test)]
 mod simulation;
 mod start;
 mod streams;
-mod turns;
 mod witness;
 
-pub use chain::{Block, Chain, ChainError, Decided, Judgement, Kept, Next, Origin, Round};
-pub use config::{Config, NodeName, Patience, Peer, ValidatorKey};
+pub use chain::{Block, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, Origin, Round, StoredProposal};
+#[doc(hidden)]
+pub use compat::*;
+pub use config::{Config, NodeName, Peer, TimeoutConfig, ValidatorKey};
 pub use error::Error;
 pub use gossip::MAX_MESSAGE_BYTES;
 pub use link::Link;
-pub use role::{Role, Standing, enrol, outlook};
+pub use role::{ChainStatus, Role, enrol, predict_role};
 pub use signing::{Ballot, SignedVote, SigningError, SigningState};
 pub use start::{Handle, start};
 
@@ -76,7 +79,7 @@ pub fn metrics() -> String {
 }
 
 /// Creates a folder that only the current user can access.
-fn private_folder(path: &std::path::Path) -> std::io::Result<()> {
+fn create_private_folder(path: &std::path::Path) -> std::io::Result<()> {
     let mut builder = std::fs::DirBuilder::new();
     builder.recursive(true);
     #[cfg(unix)]

@@ -2,10 +2,10 @@
 
 use crate::{
     config::NodeName,
-    engine::context::{Ledger, Part},
+    engine::context::{LedgerContext, StreamPart},
     gossip::MAX_MESSAGE_BYTES,
     role::Role,
-    streams::new_name,
+    streams::new_stream_id,
 };
 use arc_malachitebft_app::streaming::{StreamContent, StreamMessage};
 use arc_malachitebft_app_channel::{NetworkMsg, NetworkRequest};
@@ -15,13 +15,13 @@ use tokio::sync::{Notify, mpsc, watch};
 
 /// A handle for broadcasting messages and querying the connected peers and this node's role.
 #[derive(Clone, Debug)]
-pub struct Link(pub(crate) watch::Receiver<Running>);
+pub struct Link(pub(crate) watch::Receiver<RunningEngine>);
 
 /// The channels and role of the current engine instance.
 #[derive(Debug)]
-pub(crate) struct Running {
+pub(crate) struct RunningEngine {
     pub(crate) role: Role,
-    pub(crate) network: mpsc::Sender<NetworkMsg<Ledger>>,
+    pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
     pub(crate) requests: mpsc::Sender<NetworkRequest>,
     pub(crate) restart: Arc<Notify>,
 }
@@ -29,11 +29,11 @@ pub(crate) struct Running {
 impl Link {
     /// Sends `message` once to all currently connected nodes, without guaranteeing delivery. Returns false if it
     /// exceeds [`MAX_MESSAGE_BYTES`] or consensus has ended.
-    pub async fn spread(&self, message: Bytes) -> bool {
+    pub async fn broadcast(&self, message: Bytes) -> bool {
         if message.len() > MAX_MESSAGE_BYTES {
             return false;
         }
-        let message = StreamMessage::new(new_name(), 0, StreamContent::Data(Part::Gossip(message)));
+        let message = StreamMessage::new(new_stream_id(), 0, StreamContent::Data(StreamPart::Gossip(message)));
         let network = self.0.borrow().network.clone();
         network.send(NetworkMsg::PublishProposalPart(message)).await.is_ok()
     }

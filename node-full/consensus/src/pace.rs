@@ -6,7 +6,7 @@
 use crate::{
     chain::Chain,
     engine::{
-        context::{BlockHeight, Ledger, Validators},
+        context::{BlockHeight, LedgerContext, Validators},
         crypto::StrictVerifier,
     },
 };
@@ -30,15 +30,15 @@ use tokio::{
 /// The highest tip claimed by any peer. Claims are unsigned, so a claim only shortens the wait to `delay` instead of
 /// ending it. This limits how often a lying peer can trigger an empty block.
 #[derive(Debug)]
-pub(crate) struct Tips {
-    patience: Duration,
+pub(crate) struct PeerTips {
+    delay: Duration,
     claimed: AtomicU64,
     changed: Notify,
 }
 
-impl Tips {
-    pub(crate) fn new(patience: Duration) -> Self {
-        Self { patience, claimed: AtomicU64::new(0), changed: Notify::new() }
+impl PeerTips {
+    pub(crate) fn new(delay: Duration) -> Self {
+        Self { delay, claimed: AtomicU64::new(0), changed: Notify::new() }
     }
 
     /// Records a height claimed by a peer.
@@ -49,11 +49,11 @@ impl Tips {
     }
 
     /// Waits until a peer claims to have decided `height`, then for the configured delay.
-    async fn claimed(&self, height: BlockHeight) {
+    async fn wait_for_claim(&self, height: BlockHeight) {
         loop {
             let changed = self.changed.notified();
             if self.claimed.load(Ordering::Relaxed) >= height.as_u64() {
-                return sleep(self.patience).await;
+                return sleep(self.delay).await;
             }
             changed.await;
         }
@@ -61,24 +61,24 @@ impl Tips {
 }
 
 /// The state needed to wait for the start of a height.
-pub(crate) struct Pace<C> {
+pub(crate) struct Pacer<C> {
     pub(crate) chain: Arc<C>,
-    pub(crate) tips: Arc<Tips>,
+    pub(crate) tips: Arc<PeerTips>,
     pub(crate) verifier: StrictVerifier,
 }
 
-impl<C: Chain> Pace<C> {
+impl<C: Chain> Pacer<C> {
     /// Waits until `height` should start under `validators`.
-    pub(crate) async fn wait(&self, height: BlockHeight, validators: &Validators, events: RxEvent<Ledger>) {
+    pub(crate) async fn wait(&self, height: BlockHeight, validators: &Validators, events: RxEvent<LedgerContext>) {
         tokio::select! {
             () = self.chain.ready(height.into()) => {}
             () = self.begun_elsewhere(height, validators, events) => {}
-            () = self.tips.claimed(height) => {}
+            () = self.tips.wait_for_claim(height) => {}
         }
     }
 
     /// Waits for a correctly signed vote or proposal from a validator for `height` or later.
-    async fn begun_elsewhere(&self, height: BlockHeight, validators: &Validators, mut events: RxEvent<Ledger>) {
+    async fn begun_elsewhere(&self, height: BlockHeight, validators: &Validators, mut events: RxEvent<LedgerContext>) {
         use arc_malachitebft_app::engine::util::events::Event;
         loop {
             match events.recv().await {
@@ -95,7 +95,7 @@ impl<C: Chain> Pace<C> {
         }
     }
 
-    async fn is_signed(&self, message: &SignedConsensusMsg<Ledger>, validators: &Validators) -> bool {
+    async fn is_signed(&self, message: &SignedConsensusMsg<LedgerContext>, validators: &Validators) -> bool {
         let result = match message {
             SignedConsensusMsg::Vote(vote) if validators.contains(&vote.address.0) => {
                 self.verifier.verify_signed_vote(&vote.message, &vote.signature, &vote.address.0).await
@@ -118,12 +118,12 @@ mod tests {
     #[tokio::test]
     async fn a_claim_shortens_a_wait_and_does_not_end_it() {
         let ms = Duration::from_millis;
-        let tips = Arc::new(Tips::new(ms(100)));
-        assert!(timeout(ms(150), tips.claimed(BlockHeight(5))).await.is_err(), "nobody claims");
+        let tips = Arc::new(PeerTips::new(ms(100)));
+        assert!(timeout(ms(150), tips.wait_for_claim(BlockHeight(5))).await.is_err(), "nobody claims");
         tips.note_claim(BlockHeight(4));
-        assert!(timeout(ms(150), tips.claimed(BlockHeight(5))).await.is_err(), "nobody is further");
+        assert!(timeout(ms(150), tips.wait_for_claim(BlockHeight(5))).await.is_err(), "nobody is further");
         let (waiter, start) = (Arc::clone(&tips), std::time::Instant::now());
-        let waiting = tokio::spawn(async move { waiter.claimed(BlockHeight(5)).await });
+        let waiting = tokio::spawn(async move { waiter.wait_for_claim(BlockHeight(5)).await });
         tips.note_claim(BlockHeight(7));
         timeout(Duration::from_secs(10), waiting).await.expect("in time").expect("no panic");
         assert!(start.elapsed() >= ms(100));

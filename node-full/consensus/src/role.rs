@@ -1,11 +1,11 @@
 //! Determines at each engine start whether this node votes, based on the files in its folder.
 
 use crate::{
-    chain::Next,
+    chain::NextHeight,
     config::{Config, ValidatorKey},
-    engine::crypto::Guarded,
+    engine::crypto::GuardedSigner,
     error::Error,
-    place,
+    folder_identity,
     signing::{SignedVote, SigningState},
 };
 use medproof_core::{hash::Digest, header::Height, keys::PublicKey};
@@ -41,56 +41,56 @@ pub enum Role {
 /// The state of a node's chain at startup.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
-pub struct Standing {
+pub struct ChainStatus {
     /// The chain ID.
     pub chain_id: Digest,
     /// The height to decide next.
-    pub next: Next,
+    pub next: NextHeight,
     /// The header hashes of the undecided blocks stored at that height.
     pub kept: Vec<Digest>,
 }
 
 /// Determines the node's role and returns it with the signer, if the node votes.
-pub(crate) fn choose(config: &Config, standing: &Standing) -> Result<(Role, Option<Guarded>), Error> {
+pub(crate) fn choose_role(config: &Config, status: &ChainStatus) -> Result<(Role, Option<GuardedSigner>), Error> {
     let Some(ValidatorKey { key, used_marker }) = &config.validator else { return Ok((Role::Follower, None)) };
     let public = PublicKey(key.verifying_key().to_bytes());
     let path = state_path(config);
-    let chain_id = standing.chain_id;
+    let chain_id = status.chain_id;
     let state = match SigningState::open(&path, &chain_id, &public)? {
         Some(state) => {
-            if let Some(role) = silenced(&state, &config.folder, standing).map_err(Error::Disk)? {
+            if let Some(role) = non_voting_role(&state, &config.folder, status).map_err(Error::Disk)? {
                 return Ok((role, None));
             }
-            place::settle(&config.folder).map_err(Error::Disk)?;
+            folder_identity::ensure_marked(&config.folder).map_err(Error::Disk)?;
             state
         }
         // The chain already has blocks or the key was used before, so a signing state should exist.
-        None if standing.next.height > Height(1) || used_marker.exists() => return Ok((Role::LostSigningState, None)),
+        None if status.next.height > Height(1) || used_marker.exists() => return Ok((Role::LostSigningState, None)),
         None => create(&path, used_marker, &chain_id, &public)?,
     };
-    Ok((Role::Validator, Some(Guarded::new(chain_id, key.clone(), state, wal_path(config, true)))))
+    Ok((Role::Validator, Some(GuardedSigner::new(chain_id, key.clone(), state, wal_path(config, true)))))
 }
 
 /// Returns the role that a stopped node would have at its next start, without changing its state.
-pub fn outlook(folder: &Path, validator: &ValidatorKey, standing: &Standing) -> Result<Role, Error> {
+pub fn predict_role(folder: &Path, validator: &ValidatorKey, status: &ChainStatus) -> Result<Role, Error> {
     let public = PublicKey(validator.key.verifying_key().to_bytes());
-    let Some(state) = SigningState::open(&folder.join(STATE_FILE), &standing.chain_id, &public)? else {
-        let is_used = standing.next.height > Height(1) || validator.used_marker.exists();
+    let Some(state) = SigningState::open(&folder.join(STATE_FILE), &status.chain_id, &public)? else {
+        let is_used = status.next.height > Height(1) || validator.used_marker.exists();
         return Ok(if is_used { Role::LostSigningState } else { Role::Validator });
     };
-    Ok(silenced(&state, folder, standing).map_err(Error::Disk)?.unwrap_or(Role::Validator))
+    Ok(non_voting_role(&state, folder, status).map_err(Error::Disk)?.unwrap_or(Role::Validator))
 }
 
 /// Returns the role that prevents a key with this state from signing, if any.
-fn silenced(state: &SigningState, folder: &Path, standing: &Standing) -> io::Result<Option<Role>> {
-    let is_alone = standing.next.set.validators().len() == 1;
+fn non_voting_role(state: &SigningState, folder: &Path, status: &ChainStatus) -> io::Result<Option<Role>> {
+    let is_alone = status.next.set.validators().len() == 1;
     Ok(if state.is_spent() {
         Some(Role::SpentKey)
-    } else if place::is_copy(folder)? {
+    } else if folder_identity::is_copy(folder)? {
         Some(Role::CopiedSigningState)
-    } else if is_alone && has_lost_blocks(state, standing) {
+    } else if is_alone && has_lost_blocks(state, status) {
         Some(Role::LostBlocks(state.height()))
-    } else if !is_alone && (has_lost_blocks(state, standing) || has_lost_log(state, folder, standing)) {
+    } else if !is_alone && (has_lost_blocks(state, status) || has_lost_log(state, folder, status)) {
         Some(Role::LostLog(state.height()))
     } else {
         None
@@ -102,7 +102,7 @@ fn silenced(state: &SigningState, folder: &Path, standing: &Standing) -> io::Res
 /// Without this step, such a node is indistinguishable from one restored from a backup. Fails if the key is marked as
 /// used or has a signing state in `folder`.
 pub fn enrol(folder: &Path, validator: &ValidatorKey, chain_id: &Digest) -> Result<(), Error> {
-    crate::private_folder(folder).map_err(Error::Disk)?;
+    crate::create_private_folder(folder).map_err(Error::Disk)?;
     if validator.used_marker.exists() {
         return Err(crate::SigningError::Past.into());
     }
@@ -116,7 +116,7 @@ fn create(path: &Path, marker: &Path, chain_id: &Digest, key: &PublicKey) -> Res
     write_marker(marker).map_err(Error::Disk)?;
     let state = SigningState::create(path, chain_id, key)?;
     // Overwrite any folder marker that was copied along with an earlier key's state.
-    path.parent().map_or(Ok(()), place::mark).map_err(Error::Disk)?;
+    path.parent().map_or(Ok(()), folder_identity::mark).map_err(Error::Disk)?;
     Ok(state)
 }
 
@@ -130,20 +130,20 @@ fn write_marker(marker: &Path) -> io::Result<()> {
 
 /// Returns true if an older chain was restored: it ends below the votes or lacks a block that was voted on. Replaying
 /// the log would make the engine decide on a missing block.
-fn has_lost_blocks(state: &SigningState, Standing { next, kept, .. }: &Standing) -> bool {
-    let is_lost = |vote: &SignedVote| vote.header_hash != Digest::ZERO && !kept.contains(&vote.header_hash);
+fn has_lost_blocks(state: &SigningState, ChainStatus { next, kept: stored, .. }: &ChainStatus) -> bool {
+    let is_lost = |vote: &SignedVote| vote.header_hash != Digest::ZERO && !stored.contains(&vote.header_hash);
     state.height() > next.height || (state.height() == next.height && state.votes().iter().any(is_lost))
 }
 
 /// Returns true if there are votes at the next height but no write-ahead log, so the engine would forget its lock. A
 /// sole validator does not need this check, because the signing state already binds it to its votes.
-fn has_lost_log(state: &SigningState, folder: &Path, standing: &Standing) -> bool {
-    state.height() == standing.next.height && !folder.join(LOG_FILE).exists()
+fn has_lost_log(state: &SigningState, folder: &Path, status: &ChainStatus) -> bool {
+    state.height() == status.next.height && !folder.join(LOG_FILE).exists()
 }
 
 /// Deletes the write-ahead log because it refers to a missing block. After the next start, the node follows until it is
 /// past its old votes.
-pub(crate) fn forget_log(folder: &Path) -> io::Result<()> {
+pub(crate) fn remove_wal(folder: &Path) -> io::Result<()> {
     std::fs::remove_file(folder.join(LOG_FILE))
 }
 

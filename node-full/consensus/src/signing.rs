@@ -28,7 +28,7 @@ use std::{
 #[derive(Debug)]
 pub struct SigningState {
     path: PathBuf,
-    record: Record,
+    record: SigningRecord,
     /// An exclusive lock held for this value's lifetime, because two instances could sign conflicting votes.
     _lock: File,
 }
@@ -118,7 +118,7 @@ impl SigningState {
         }
         let lock = lock(path)?;
         let bytes = fs::read(path).map_err(SigningError::Disk)?;
-        let record = Record::from_bytes(&bytes).map_err(SigningError::Unreadable)?;
+        let record = SigningRecord::from_bytes(&bytes).map_err(SigningError::Unreadable)?;
         if record.chain_id != *chain_id || record.key != *key {
             return Err(SigningError::Foreign);
         }
@@ -131,7 +131,8 @@ impl SigningState {
         if path.exists() {
             return Err(SigningError::Past);
         }
-        let record = Record { spent: false, chain_id: *chain_id, key: *key, height: Height(0), votes: Vec::new() };
+        let record =
+            SigningRecord { spent: false, chain_id: *chain_id, key: *key, height: Height(0), votes: Vec::new() };
         record.write(path).map_err(SigningError::Disk)?;
         Ok(Self { path: path.to_owned(), record, _lock: lock })
     }
@@ -150,10 +151,10 @@ impl SigningState {
     /// Checks a precommit by this key that was found in a certificate. If this file cannot account for it, the key is
     /// in use elsewhere: it is permanently disabled here and `Err(Spent)` is returned.
     pub fn witness(&mut self, ballot: &Ballot) -> Result<(), SigningError> {
-        if self.record.explains(ballot) {
+        if self.record.could_have_signed(ballot) {
             return Ok(());
         }
-        let spent = Record { spent: true, ..self.record.clone() };
+        let spent = SigningRecord { spent: true, ..self.record.clone() };
         spent.write(&self.path).map_err(SigningError::Disk)?;
         self.record = spent;
         Err(SigningError::Spent)
@@ -176,7 +177,7 @@ impl SigningState {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Record {
+struct SigningRecord {
     spent: bool,
     chain_id: Digest,
     key: PublicKey,
@@ -184,7 +185,7 @@ struct Record {
     votes: Vec<SignedVote>,
 }
 
-impl Record {
+impl SigningRecord {
     /// Returns true for a new ballot, false for a repeated one, and an error if it must not be signed.
     fn allows(&self, ballot: &Ballot) -> Result<bool, SigningError> {
         if self.spent {
@@ -212,7 +213,7 @@ impl Record {
 
     /// Returns true if this node could have signed `ballot`. Earlier heights are not tracked, and later ones have not
     /// been signed.
-    fn explains(&self, ballot: &Ballot) -> bool {
+    fn could_have_signed(&self, ballot: &Ballot) -> bool {
         ballot.height < self.height || (ballot.height == self.height && self.knows(&ballot.vote))
     }
 
@@ -258,7 +259,7 @@ impl Record {
     /// Replaces the file atomically.
     fn write(&self, path: &Path) -> io::Result<()> {
         let next = path.with_extension("next");
-        let mut file = private(&next)?;
+        let mut file = create_private_file(&next)?;
         file.write_all(&self.to_bytes())?;
         file.sync_all()?;
         fs::rename(&next, path)?;
@@ -308,7 +309,7 @@ fn get_votes(reader: &mut Reader<'_>) -> Result<Vec<SignedVote>, DecodeError> {
 
 /// Locks a companion file for exclusive access. The operating system releases the lock however the process exits.
 fn lock(path: &Path) -> Result<File, SigningError> {
-    let file = private(&path.with_extension("lock")).map_err(SigningError::Disk)?;
+    let file = create_private_file(&path.with_extension("lock")).map_err(SigningError::Disk)?;
     match file.try_lock() {
         Ok(()) => Ok(file),
         Err(TryLockError::WouldBlock) => Err(SigningError::InUse),
@@ -317,7 +318,7 @@ fn lock(path: &Path) -> Result<File, SigningError> {
 }
 
 /// Creates or truncates a file that only the current user can read.
-fn private(path: &Path) -> io::Result<File> {
+fn create_private_file(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     options.write(true).create(true).truncate(true);
     #[cfg(unix)]

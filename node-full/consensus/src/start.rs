@@ -2,18 +2,18 @@
 
 use crate::{
     actors::Actors,
-    app::{App, Shared},
+    app::{App, SharedState},
     chain::Chain,
     config::{Config, EngineConfig, NodeName},
     engine::{
         codec::{WireCodec, encode},
-        context::{Address, Ledger},
-        crypto::{Guarded, StrictVerifier},
+        context::{Address, LedgerContext},
+        crypto::{GuardedSigner, StrictVerifier},
     },
     error::Error,
-    link::{Link, Running},
-    pace::Tips,
-    role::{Role, Standing, choose, forget_log, outlook, wal_path},
+    link::{Link, RunningEngine},
+    pace::PeerTips,
+    role::{ChainStatus, Role, choose_role, predict_role, remove_wal, wal_path},
 };
 use arc_malachitebft_app::types::Keypair;
 use arc_malachitebft_app_channel::{
@@ -45,15 +45,15 @@ pub struct Handle {
 
 /// Starts consensus over `chain`.
 pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Handle, Error> {
-    crate::private_folder(&config.folder).map_err(Error::Disk)?;
-    config.listen = free_place(config.listen).map_err(Error::Listen)?;
+    crate::create_private_folder(&config.folder).map_err(Error::Disk)?;
+    config.listen = probe_listen_address(config.listen).map_err(Error::Listen)?;
     let (engine, app) = launch(&config, chain).await?;
     let (running, link) = watch::channel(engine.running());
     let (stop, stopped) = oneshot::channel();
     let (name, listen) = (config.node_name(), config.listen);
     let task = tokio::spawn(async move {
         let end = supervise(&config, (engine, app), running, stopped).await;
-        closed(&config, CLOSE_PATIENCE).await;
+        wait_until_closed(&config, CLOSE_TIMEOUT).await;
         end
     });
     Ok(Handle { name, link: Link(link), listen, stop: Some(stop), task, has_ended: false })
@@ -61,13 +61,13 @@ pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Handle
 
 /// Starts the engine in the role determined by the state in its folder.
 async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App<C>), Error> {
-    let (role, signer) = choose(config, &standing(&*chain).await?)?;
+    let (role, signer) = choose_role(config, &chain_status(&*chain).await?)?;
     let verifier = StrictVerifier::new(chain.chain_id(), Arc::default());
-    let tips = Arc::new(Tips::new(CLAIM_PATIENCE));
+    let tips = Arc::new(PeerTips::new(CLAIM_DELAY));
     let settings = config.engine(&chain.chain_id())?;
     let codec = WireCodec::new(Arc::clone(&tips));
     let engine = Engine::start(config, settings, (role, signer.clone()), verifier.clone(), codec).await?;
-    let shared = Shared {
+    let shared = SharedState {
         signer,
         verifier,
         tips,
@@ -83,18 +83,18 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App
 async fn supervise<C: Chain>(
     config: &Config,
     (mut engine, mut app): (Engine, App<C>),
-    running: watch::Sender<Running>,
+    running: watch::Sender<RunningEngine>,
     mut stopped: oneshot::Receiver<()>,
 ) -> Result<(), Error> {
     let chain = Arc::clone(&app.chain);
     let mut log_forgotten_at = None;
     loop {
         match engine.run(app, config, &mut stopped).await {
-            Ok(End::Restart) if !stopped.is_terminated() => {}
+            Ok(ExitReason::Restart) if !stopped.is_terminated() => {}
             Ok(_) => return Ok(()),
             Err(Error::MissingBlock) => {
-                released(config).await?;
-                forget_log(&config.folder).map_err(Error::Disk)?;
+                wait_until_released(config).await?;
+                remove_wal(&config.folder).map_err(Error::Disk)?;
                 // If this happens twice at the same height, the log was not the cause.
                 let height = chain.next().await?.height;
                 if log_forgotten_at.replace(height) == Some(height) || stopped.is_terminated() {
@@ -104,16 +104,16 @@ async fn supervise<C: Chain>(
             }
             Err(error) => return Err(error),
         }
-        released(config).await?;
+        wait_until_released(config).await?;
         (engine, app) = launch(config, Arc::clone(&chain)).await?;
         running.send_replace(engine.running());
     }
 }
 
-pub(crate) async fn standing(chain: &impl Chain) -> Result<Standing, Error> {
+pub(crate) async fn chain_status(chain: &impl Chain) -> Result<ChainStatus, Error> {
     let next = chain.next().await?;
-    let kept = chain.kept(next.height).await?.iter().map(|kept| kept.block.header.hash()).collect();
-    Ok(Standing { chain_id: chain.chain_id(), next, kept })
+    let stored = chain.kept(next.height).await?.iter().map(|stored| stored.block.header.hash()).collect();
+    Ok(ChainStatus { chain_id: chain.chain_id(), next, kept: stored })
 }
 
 impl Handle {
@@ -167,15 +167,15 @@ impl Drop for Handle {
 
 /// The engine's actors and channels. The actors are killed on drop.
 struct Engine {
-    channels: Channels<Ledger>,
+    channels: Channels<LedgerContext>,
     actors: Actors,
     role: Role,
     restart: Arc<Notify>,
-    signer: Option<Guarded>,
+    signer: Option<GuardedSigner>,
 }
 
 /// The reason that an engine exited without an error.
-enum End {
+enum ExitReason {
     Stopped,
     Restart,
 }
@@ -184,7 +184,7 @@ impl Engine {
     async fn start(
         config: &Config,
         settings: EngineConfig,
-        (role, signer): (Role, Option<Guarded>),
+        (role, signer): (Role, Option<GuardedSigner>),
         verifier: StrictVerifier,
         codec: WireCodec,
     ) -> Result<Self, Error> {
@@ -204,7 +204,7 @@ impl Engine {
             }
         };
         let started = start_engine(
-            Ledger,
+            LedgerContext,
             settings,
             WalContext::new(wal_path(config, signer.is_some()), codec.clone()),
             NetworkContext::new(identity, codec.clone()),
@@ -216,8 +216,8 @@ impl Engine {
         Ok(Self { channels, actors: Actors::new(handle)?, role, restart: Arc::default(), signer })
     }
 
-    fn running(&self) -> Running {
-        Running {
+    fn running(&self) -> RunningEngine {
+        RunningEngine {
             role: self.role,
             restart: Arc::clone(&self.restart),
             network: self.channels.network.clone(),
@@ -231,44 +231,44 @@ impl Engine {
         mut app: App<C>,
         config: &Config,
         stopped: &mut oneshot::Receiver<()>,
-    ) -> Result<End, Error> {
+    ) -> Result<ExitReason, Error> {
         let restart = Arc::clone(&self.restart);
         let result = tokio::select! {
-            result = self.answer(&mut app, config, stopped) => result,
-            () = restart.notified() => Ok(End::Restart),
+            result = self.serve_requests(&mut app, config, stopped) => result,
+            () = restart.notified() => Ok(ExitReason::Restart),
         };
-        self.actors.end(CLOSE_PATIENCE).await;
+        self.actors.shut_down(CLOSE_TIMEOUT).await;
         drop(app);
         self.signing_state_closed().await;
         result
     }
 
-    async fn answer<C: Chain>(
+    async fn serve_requests<C: Chain>(
         &mut self,
         app: &mut App<C>,
         config: &Config,
         stopped: &mut oneshot::Receiver<()>,
-    ) -> Result<End, Error> {
-        let mut patience = START_PATIENCE;
+    ) -> Result<ExitReason, Error> {
+        let mut timeout = START_TIMEOUT;
         let end = loop {
-            let question = tokio::select! {
-                _ = &mut *stopped => break End::Stopped,
-                question = tokio::time::timeout(patience, self.channels.consensus.recv()) => question,
+            let request = tokio::select! {
+                _ = &mut *stopped => break ExitReason::Stopped,
+                request = tokio::time::timeout(timeout, self.channels.consensus.recv()) => request,
             };
             let before = app.height;
-            match question {
-                Ok(Some(question)) => app.answer(question).await?,
-                Ok(None) => return Err(self.why_ended().await),
+            match request {
+                Ok(Some(request)) => app.handle(request).await?,
+                Ok(None) => return Err(self.exit_error().await),
                 Err(_) => return Err(Error::Engine("it does not begin".to_owned())),
             }
             if app.height != before && may_vote_again(self.role, config, &*app.chain).await? {
                 tracing::info!("this validator is past its old votes, and votes again");
-                break End::Restart;
+                break ExitReason::Restart;
             }
-            patience = Duration::MAX;
+            timeout = Duration::MAX;
         };
         // Let the engine block on its next request. Stopping it mid-operation would log errors.
-        tokio::time::sleep(SETTLE).await;
+        tokio::time::sleep(SETTLE_DELAY).await;
         Ok(end)
     }
 
@@ -276,18 +276,18 @@ impl Engine {
     async fn signing_state_closed(&self) {
         let Some(signer) = &self.signer else { return };
         let start = Instant::now();
-        while signer.is_shared() && start.elapsed() < CLOSE_PATIENCE {
+        while signer.is_shared() && start.elapsed() < CLOSE_TIMEOUT {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     }
 
     /// Determines why the engine ended. Its supervisor deliberately stays up after a write-ahead log failure and exits
     /// after any other failure.
-    async fn why_ended(&mut self) -> Error {
-        if let Some(error) = self.signer.as_ref().and_then(Guarded::take_failure) {
+    async fn exit_error(&mut self) -> Error {
+        if let Some(error) = self.signer.as_ref().and_then(GuardedSigner::take_failure) {
             return Error::Signing(error);
         }
-        if self.actors.go_down(Duration::from_secs(1)).await {
+        if self.actors.wait_for_exit(Duration::from_secs(1)).await {
             Error::Engine("one of its actors failed".to_owned())
         } else {
             Error::WriteAheadLog
@@ -298,33 +298,35 @@ impl Engine {
 /// Returns true if a validator that is following past its old votes would vote if restarted now.
 async fn may_vote_again(role: Role, config: &Config, chain: &impl Chain) -> Result<bool, Error> {
     let (Role::LostLog(voted), Some(validator)) = (role, &config.validator) else { return Ok(false) };
-    let standing = standing(chain).await?;
-    Ok(standing.next.height >= voted && outlook(&config.folder, validator, &standing)? == Role::Validator)
+    let status = chain_status(chain).await?;
+    Ok(status.next.height >= voted && predict_role(&config.folder, validator, &status)? == Role::Validator)
 }
 
 /// Waits until the old engine's resources are free for a new one.
-async fn released(config: &Config) -> Result<(), Error> {
-    closed(config, START_PATIENCE).await;
-    free_place(config.listen).map(|_| ()).map_err(Error::Listen)
+async fn wait_until_released(config: &Config) -> Result<(), Error> {
+    wait_until_closed(config, START_TIMEOUT).await;
+    probe_listen_address(config.listen).map(|_| ()).map_err(Error::Listen)
 }
 
 /// Waits up to `timeout` for the engine to release its port and log. It closes the log after exiting, on a thread that
 /// cannot be joined.
-async fn closed(config: &Config, patience: Duration) {
+async fn wait_until_closed(config: &Config, timeout: Duration) {
     let start = Instant::now();
     let is_locked = |is_voting| File::open(wal_path(config, is_voting)).is_ok_and(|log| log.try_lock().is_err());
-    while (is_locked(true) || is_locked(false) || free_place(config.listen).is_err()) && start.elapsed() < patience {
-        tokio::time::sleep(SETTLE).await;
+    while (is_locked(true) || is_locked(false) || probe_listen_address(config.listen).is_err())
+        && start.elapsed() < timeout
+    {
+        tokio::time::sleep(SETTLE_DELAY).await;
     }
 }
 
 /// Checks that the address can be bound and replaces port 0 with a free port. The engine itself does not report a
 /// failure to listen.
-fn free_place(listen: SocketAddr) -> std::io::Result<SocketAddr> {
+fn probe_listen_address(listen: SocketAddr) -> std::io::Result<SocketAddr> {
     TcpListener::bind(listen)?.local_addr()
 }
 
-async fn validator_identity(signer: &Guarded, keys: Keypair) -> Result<NetworkIdentity, Error> {
+async fn validator_identity(signer: &GuardedSigner, keys: Keypair) -> Result<NetworkIdentity, Error> {
     let (key, peer_id) = (signer.public_key(), keys.public().to_peer_id());
     let proof = signer.sign_validator_proof(key.0.to_vec(), peer_id.to_bytes()).await;
     let proof = proof.map_err(|error| Error::Engine(error.to_string()))?;
@@ -333,13 +335,13 @@ async fn validator_identity(signer: &Guarded, keys: Keypair) -> Result<NetworkId
 }
 
 /// Timeout for the engine's first request.
-const START_PATIENCE: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Delay before an idle node starts a height after a peer claims to be ahead.
-const CLAIM_PATIENCE: Duration = Duration::from_secs(10);
+const CLAIM_DELAY: Duration = Duration::from_secs(10);
 
 /// Time allowed for the engine to become idle.
-const SETTLE: Duration = Duration::from_millis(50);
+const SETTLE_DELAY: Duration = Duration::from_millis(50);
 
 /// Timeout for the engine to release the key, or the log and the port.
-const CLOSE_PATIENCE: Duration = Duration::from_secs(2);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -8,7 +8,7 @@
 //! confirms that the body matches. Until then, pieces count towards the quota of the peer that delivered them, and a
 //! peer's oldest stream is evicted to make room for its newest.
 
-use crate::engine::context::{Lead, Part};
+use crate::engine::context::{ProposalHead, StreamPart};
 use arc_malachitebft_app::{
     streaming::{StreamContent, StreamId, StreamMessage},
     types::PeerId,
@@ -25,23 +25,23 @@ use std::{
 
 /// A reassembled block whose signature has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Streamed {
-    pub(crate) lead: Lead,
+pub(crate) struct StreamedBlock {
+    pub(crate) head: ProposalHead,
     pub(crate) body: Bytes,
 }
 
 /// Splits a block into stream messages.
-pub(crate) fn cut(stream_id: &StreamId, lead: Lead, body: &Bytes) -> Vec<StreamMessage<Part>> {
+pub(crate) fn split_block(stream_id: &StreamId, head: ProposalHead, body: &Bytes) -> Vec<StreamMessage<StreamPart>> {
     let pieces = (0..body.len()).step_by(PIECE_LEN_BYTES);
-    let piece = |at: usize| Part::Body(body.slice(at..body.len().min(at + PIECE_LEN_BYTES)));
-    let parts = std::iter::once(Part::Lead(lead)).chain(pieces.map(piece)).map(StreamContent::Data);
+    let piece = |at: usize| StreamPart::Body(body.slice(at..body.len().min(at + PIECE_LEN_BYTES)));
+    let parts = std::iter::once(StreamPart::Head(head)).chain(pieces.map(piece)).map(StreamContent::Data);
     let contents = parts.chain([StreamContent::Fin]);
     (0..).zip(contents).map(|(sequence, content)| StreamMessage::new(stream_id.clone(), sequence, content)).collect()
 }
 
 /// Returns a stream ID that this node has never used. A block may be sent again in a later round, and messages from
 /// before a restart must not be mixed into the new stream.
-pub(crate) fn new_name() -> StreamId {
+pub(crate) fn new_stream_id() -> StreamId {
     static START_NANOS: OnceLock<u128> = OnceLock::new();
     static COUNT: AtomicU64 = AtomicU64::new(0);
     let since = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_nanos();
@@ -54,19 +54,19 @@ pub(crate) fn new_name() -> StreamId {
 #[derive(Debug)]
 pub(crate) struct Streams {
     max_body_bytes: usize,
-    open: BTreeMap<Key, Open>,
+    open: BTreeMap<StreamKey, OpenStream>,
     arrivals: u64,
 }
 
 /// The publisher and its stream ID.
-type Key = (PeerId, Bytes);
+type StreamKey = (PeerId, Bytes);
 
 #[derive(Debug)]
-struct Open {
+struct OpenStream {
     from: PeerId,
     arrival: u64,
     len_bytes: usize,
-    parts: BTreeMap<u64, Part>,
+    parts: BTreeMap<u64, StreamPart>,
     end: Option<u64>,
 }
 
@@ -77,11 +77,16 @@ impl Streams {
     }
 
     /// Adds a message sent by `publisher` and delivered by `from`. Returns the block if it is now complete.
-    pub(crate) fn add(&mut self, from: PeerId, publisher: PeerId, message: StreamMessage<Part>) -> Option<Streamed> {
+    pub(crate) fn add(
+        &mut self,
+        from: PeerId,
+        publisher: PeerId,
+        message: StreamMessage<StreamPart>,
+    ) -> Option<StreamedBlock> {
         let key = (publisher, message.stream_id.to_bytes());
         self.arrivals += 1;
         let arrival = self.arrivals;
-        let new = || Open { from, arrival, len_bytes: 0, parts: BTreeMap::new(), end: None };
+        let new = || OpenStream { from, arrival, len_bytes: 0, parts: BTreeMap::new(), end: None };
         let open = self.open.entry(key.clone()).or_insert_with(new);
         open.add(message.sequence, message.content);
         if open.len_bytes > self.max_body_bytes || open.parts.len() > self.max_body_bytes / PIECE_LEN_BYTES + 2 {
@@ -96,7 +101,7 @@ impl Streams {
     }
 
     fn make_room(&mut self, from: PeerId) {
-        while self.is_over(from) {
+        while self.exceeds_quota(from) {
             let of_neighbour = self.open.iter().filter(|(_, open)| open.from == from);
             let Some(key) = of_neighbour.min_by_key(|(_, open)| open.arrival).map(|(key, _)| key.clone()) else {
                 return;
@@ -105,19 +110,19 @@ impl Streams {
         }
     }
 
-    fn is_over(&self, from: PeerId) -> bool {
+    fn exceeds_quota(&self, from: PeerId) -> bool {
         let of_neighbour = self.open.values().filter(|open| open.from == from);
         let (count, len_bytes) = of_neighbour.fold((0, 0), |(n, sum), open| (n + 1, sum + open.len_bytes));
         count > MAX_STREAMS || len_bytes > 2 * self.max_body_bytes
     }
 }
 
-impl Open {
-    fn add(&mut self, sequence: u64, content: StreamContent<Part>) {
+impl OpenStream {
+    fn add(&mut self, sequence: u64, content: StreamContent<StreamPart>) {
         match content {
             StreamContent::Fin => self.end = self.end.or(Some(sequence)),
             StreamContent::Data(part) => {
-                let len_bytes = if let Part::Body(bytes) = &part { bytes.len() } else { 0 };
+                let len_bytes = if let StreamPart::Body(bytes) = &part { bytes.len() } else { 0 };
                 if let std::collections::btree_map::Entry::Vacant(place) = self.parts.entry(sequence) {
                     place.insert(part);
                     self.len_bytes += len_bytes;
@@ -130,15 +135,15 @@ impl Open {
         self.end.is_some_and(|end| self.parts.len() as u64 == end && self.parts.keys().all(|sequence| *sequence < end))
     }
 
-    fn assemble(self) -> Option<Streamed> {
+    fn assemble(self) -> Option<StreamedBlock> {
         let mut parts = self.parts.into_values();
-        let Some(Part::Lead(lead)) = parts.next() else { return None };
+        let Some(StreamPart::Head(head)) = parts.next() else { return None };
         let mut body = BytesMut::with_capacity(self.len_bytes);
         for part in parts {
-            let Part::Body(piece) = part else { return None };
+            let StreamPart::Body(piece) = part else { return None };
             body.extend_from_slice(&piece);
         }
-        Some(Streamed { lead, body: body.freeze() })
+        Some(StreamedBlock { head, body: body.freeze() })
     }
 }
 
@@ -154,10 +159,10 @@ mod tests {
     use crate::engine::context::{BlockHeight, VoteSignature};
     use arc_malachitebft_app::types::core::Round;
 
-    fn lead() -> Lead {
+    fn head() -> ProposalHead {
         let (round, lock_round) = (Round::new(0), Round::Nil);
         let (header, signature) = (Bytes::from_static(b"header"), VoteSignature([0; 64]));
-        Lead { height: BlockHeight(1), round, lock_round, header, signature }
+        ProposalHead { height: BlockHeight(1), round, lock_round, header, signature }
     }
 
     fn peer(number: u8) -> PeerId {
@@ -169,37 +174,37 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_is_put_together_in_any_order() {
+    fn reassembles_messages_in_any_order() {
         for len in [0, 1, PIECE_LEN_BYTES - 1, PIECE_LEN_BYTES, PIECE_LEN_BYTES + 1, 3 * PIECE_LEN_BYTES] {
             let body: Bytes = (0..len).map(|at| at as u8).collect::<Vec<_>>().into();
-            let expected = Some(Streamed { lead: lead(), body: body.clone() });
-            let messages = cut(&name(1), lead(), &body);
-            for turn in 0..messages.len() {
+            let expected = Some(StreamedBlock { head: head(), body: body.clone() });
+            let messages = split_block(&name(1), head(), &body);
+            for rotation in 0..messages.len() {
                 let mut streams = Streams::new(len.max(1));
-                let mut turned = messages.clone();
-                turned.rotate_left(turn);
-                let last = turned.pop().expect("at least a lead and an end");
-                for message in turned {
+                let mut rotated = messages.clone();
+                rotated.rotate_left(rotation);
+                let last = rotated.pop().expect("at least a lead and an end");
+                for message in rotated {
                     assert_eq!(streams.add(peer(1), peer(2), message.clone()), None);
                     assert_eq!(streams.add(peer(1), peer(2), message), None, "twice the same counts once");
                 }
-                assert_eq!(streams.add(peer(1), peer(2), last), expected, "{len} turned by {turn}");
+                assert_eq!(streams.add(peer(1), peer(2), last), expected, "{len} turned by {rotation}");
                 assert!(streams.open.is_empty());
             }
         }
     }
 
     #[test]
-    fn a_neighbour_fills_no_more_than_its_share() {
+    fn peer_cannot_exceed_its_quota() {
         let body = Bytes::from(vec![7; 4 * PIECE_LEN_BYTES]);
         let mut streams = Streams::new(body.len());
-        let honest = cut(&name(0), lead(), &body);
+        let honest = split_block(&name(0), head(), &body);
         let (last, first) = honest.split_last().expect("some");
         for message in first {
             assert_eq!(streams.add(peer(1), peer(1), message.clone()), None);
         }
         for number in 0..200 {
-            for message in cut(&name(number), lead(), &body).into_iter().skip(1) {
+            for message in split_block(&name(number), head(), &body).into_iter().skip(1) {
                 streams.add(peer(2), peer(number), message);
             }
             let held: usize =
@@ -211,18 +216,18 @@ mod tests {
     }
 
     #[test]
-    fn a_body_above_the_bound_or_a_part_out_of_place_is_dropped() {
+    fn drops_oversized_or_malformed_streams() {
         let body = Bytes::from(vec![7; PIECE_LEN_BYTES + 1]);
         let mut streams = Streams::new(PIECE_LEN_BYTES);
-        for message in cut(&name(0), lead(), &body) {
+        for message in split_block(&name(0), head(), &body) {
             assert_eq!(streams.add(peer(1), peer(1), message), None);
         }
-        let mut without_lead = cut(&name(1), lead(), &Bytes::from_static(b"abc"));
-        without_lead[0].content = StreamContent::Data(Part::Body(Bytes::from_static(b"x")));
-        for message in without_lead {
+        let mut without_head = split_block(&name(1), head(), &Bytes::from_static(b"abc"));
+        without_head[0].content = StreamContent::Data(StreamPart::Body(Bytes::from_static(b"x")));
+        for message in without_head {
             assert_eq!(streams.add(peer(1), peer(1), message), None);
         }
-        let mut far = cut(&name(2), lead(), &Bytes::new());
+        let mut far = split_block(&name(2), head(), &Bytes::new());
         far[1].sequence = u64::MAX;
         for message in far {
             assert_eq!(streams.add(peer(1), peer(1), message), None);

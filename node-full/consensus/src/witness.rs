@@ -11,17 +11,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Verified votes and proposals of one height.
 #[derive(Debug, Default)]
-pub(crate) struct Witness {
+pub(crate) struct VerifiedVotes {
     height: BlockHeight,
     prevotes: BTreeMap<(Round, HeaderHash), BTreeSet<PublicKey>>,
     counts: BTreeMap<PublicKey, usize>,
-    proposals: BTreeMap<Proposed, VoteSignature>,
+    proposals: BTreeMap<ProposalKey, VoteSignature>,
 }
 
 /// The signed fields that identify a proposal.
-type Proposed = (Round, Round, HeaderHash, Address);
+type ProposalKey = (Round, Round, HeaderHash, Address);
 
-impl Witness {
+impl VerifiedVotes {
     /// Clears all records and starts `height`.
     pub(crate) fn begin(&mut self, height: BlockHeight) {
         *self = Self { height, ..Self::default() };
@@ -85,7 +85,7 @@ mod tests {
     fn a_lock_is_a_quorum_in_one_round_for_one_header() {
         let (validators, hash) = (validators(&[1; 4]), HeaderHash(Digest([9; 32])));
         let (height, round) = (BlockHeight(5), Round::new(2));
-        let mut witness = Witness::default();
+        let mut witness = VerifiedVotes::default();
         witness.begin(height);
         for (key, locked) in [(1, false), (2, false), (2, false), (3, true)] {
             witness.saw_prevote(height, round, hash, PublicKey([key; 32]));
@@ -99,9 +99,9 @@ mod tests {
     }
 
     #[test]
-    fn a_stranger_and_a_flooder_prove_nothing() {
+    fn ignores_non_validators_and_limits_flooding() {
         let (validators, height) = (validators(&[3, 1, 1]), BlockHeight(1));
-        let mut witness = Witness::default();
+        let mut witness = VerifiedVotes::default();
         witness.begin(height);
         let hash = |number: u16| HeaderHash(medproof_core::hash::sha256(&number.to_be_bytes()));
         witness.saw_prevote(height, Round::new(0), hash(0), PublicKey([9; 32]));

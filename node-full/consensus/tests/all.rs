@@ -9,8 +9,8 @@
     reason = "a test fails by panicking"
 )]
 
-mod alone;
 mod faults;
-mod many;
 mod memory;
+mod multi_node;
 mod signing;
+mod single_validator;

@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use crate::memory::{Memory, Node, network, set};
+use crate::memory::{MemoryChain, Node, network, set};
 use medproof_consensus::{Ballot, Chain, Error, Handle, Role, SignedVote, SigningError, SigningState, enrol, start};
 use medproof_core::{certificate::VoteKind, hash::Digest, header::Height, keys::PublicKey};
 use std::{
@@ -11,16 +11,16 @@ use std::{
     time::Duration,
 };
 
-const LIMIT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 fn alone() -> Node {
-    Node::new(1, Memory::new(vec![(1, set([1]))]))
+    Node::new(1, MemoryChain::new(vec![(1, set([1]))]))
 }
 
 async fn run_to(node: &Node, height: u64) {
     let handle = node.start().await;
     assert_eq!(handle.role(), Role::Validator);
-    node.chain.reach(height, LIMIT).await;
+    node.chain.reach(height, TIMEOUT).await;
     handle.stop().await.expect("stops");
 }
 
@@ -36,7 +36,7 @@ async fn stays_silent(node: &Node) -> Role {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn put_back_without_its_signing_state_a_node_follows() {
+async fn node_restored_without_signing_state_only_follows() {
     let node = alone();
     run_to(&node, 3).await;
     fs::remove_dir_all(&node.config.folder).unwrap();
@@ -50,7 +50,7 @@ async fn a_used_key_on_an_empty_disk_follows() {
     run_to(&node, 2).await;
     fs::remove_dir_all(&node.config.folder).unwrap();
     // The key and its marker came from a backup, the chain did not.
-    node.chain = Memory::new(vec![(1, set([1]))]);
+    node.chain = MemoryChain::new(vec![(1, set([1]))]);
     assert_eq!(stays_silent(&node).await, Role::LostSigningState);
 }
 
@@ -75,9 +75,9 @@ async fn a_new_key_is_enrolled_on_a_node_that_has_a_chain() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn votes_whose_log_is_lost_bind_a_validator_to_silence_at_their_height() {
+async fn validator_without_its_log_does_not_vote_at_that_height() {
     // With only one of four validators running, it votes nil and nothing is decided.
-    let node = Node::new(1, Memory::new(vec![(1, set([1, 2, 3, 4]))]));
+    let node = Node::new(1, MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]));
     let handle = node.start().await;
     assert_eq!(handle.role(), Role::Validator);
     let state = node.config.folder.join("signing.state");
@@ -97,19 +97,19 @@ async fn votes_whose_log_is_lost_bind_a_validator_to_silence_at_their_height() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_validator_with_an_older_chain_follows_past_its_votes() {
     for lost in [1, 4] {
-        let (mut nodes, first) = two_of_which_the_second_stopped().await;
+        let (mut nodes, first) = run_two_and_stop_second().await;
         let newest = nodes[1].chain.height();
         nodes[1].chain = nodes[1].chain.older_by(lost);
         let second = nodes[1].start().await;
         assert_eq!(second.role(), Role::LostLog(Height(newest)), "older by {lost}, and the log was kept");
-        nodes[1].chain.reach(newest, LIMIT).await;
-        votes_again(&nodes, first, second).await;
+        nodes[1].chain.reach(newest, TIMEOUT).await;
+        assert_votes_again(&nodes, first, second).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_log_that_names_a_lost_block_is_given_up() {
-    let (mut nodes, first) = two_of_which_the_second_stopped().await;
+async fn discards_a_log_that_refers_to_a_lost_block() {
+    let (mut nodes, first) = run_two_and_stop_second().await;
     let newest = nodes[1].chain.height();
     // Simulate a nil vote at a height that the others decided, so that only the log refers to the block.
     let state = nodes[1].config.folder.join("signing.state");
@@ -124,31 +124,31 @@ async fn a_log_that_names_a_lost_block_is_given_up() {
     assert_eq!(second.role(), Role::Validator);
     tokio::select! {
         ended = second.ended() => panic!("it has to go on by itself: {ended:?}"),
-        () = nodes[1].chain.reach(newest, LIMIT) => {}
+        () = nodes[1].chain.reach(newest, TIMEOUT) => {}
     }
-    votes_again(&nodes, first, second).await;
+    assert_votes_again(&nodes, first, second).await;
 }
 
 /// Runs two validators to the same height, with no vote on the next, and stops the second.
-async fn two_of_which_the_second_stopped() -> (Vec<Node>, Handle) {
+async fn run_two_and_stop_second() -> (Vec<Node>, Handle) {
     let nodes = network(2, 0, &vec![(1, set([1, 2]))]);
     nodes.iter().for_each(|node| node.chain.eager_to.store(4, Ordering::SeqCst));
     let (first, second) = (nodes[0].start().await, nodes[1].start().await);
     for node in &nodes {
-        node.chain.reach(4, LIMIT).await;
+        node.chain.reach(4, TIMEOUT).await;
     }
     second.stop().await.expect("stops");
     (nodes, first)
 }
 
 /// Asserts that the second validator, now caught up, votes again. New blocks need its vote.
-async fn votes_again(nodes: &[Node], first: Handle, second: Handle) {
+async fn assert_votes_again(nodes: &[Node], first: Handle, second: Handle) {
     let newest = nodes[0].chain.height();
     for node in nodes {
         node.chain.eager_to.store(u64::MAX, Ordering::SeqCst);
         node.chain.work.notify_waiters();
     }
-    nodes[0].chain.reach(newest + 3, LIMIT).await;
+    nodes[0].chain.reach(newest + 3, TIMEOUT).await;
     assert_eq!(second.role(), Role::Validator, "without a restart");
     second.stop().await.expect("stops");
     first.stop().await.expect("stops");
@@ -159,27 +159,27 @@ async fn a_key_seen_to_sign_elsewhere_is_spent() {
     let schedule = vec![(1, set([1, 2]))];
     let mut nodes = network(2, 0, &schedule);
     let (first, second) = (nodes[0].start().await, nodes[1].start().await);
-    nodes[1].chain.reach(4, LIMIT).await;
+    nodes[1].chain.reach(4, TIMEOUT).await;
     second.stop().await.expect("stops");
     // The second node loses everything but its key, including the used marker.
     fs::remove_dir_all(&nodes[1].config.folder).unwrap();
     fs::remove_file(&nodes[1].config.validator.as_ref().unwrap().used_marker).unwrap();
-    nodes[1].chain = Memory::new(schedule);
+    nodes[1].chain = MemoryChain::new(schedule);
     let mut second = nodes[1].start().await;
-    let ended = tokio::time::timeout(LIMIT, second.ended()).await.expect("ends");
+    let ended = tokio::time::timeout(TIMEOUT, second.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Spent))), "{ended:?}");
     assert_eq!(nodes[1].start().await.role(), Role::SpentKey);
     first.stop().await.expect("stops");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn killed_at_any_moment_a_validator_contradicts_itself_never() {
+async fn killed_validator_never_double_signs() {
     let nodes = network(4, 0, &vec![(1, set([1, 2, 3, 4]))]);
     let mut handles = Vec::new();
     for node in &nodes {
         handles.push(Some(node.start().await));
     }
-    nodes[0].chain.reach(2, LIMIT).await;
+    nodes[0].chain.reach(2, TIMEOUT).await;
     for kill in 0..8_u64 {
         let victim = (kill % 2) as usize + 2;
         // Drop the handle instead of stopping it, to abort whatever the node was doing.
@@ -190,7 +190,7 @@ async fn killed_at_any_moment_a_validator_contradicts_itself_never() {
     }
     let target = nodes[0].chain.height() + 3;
     for node in &nodes {
-        node.chain.reach(target, LIMIT).await;
+        node.chain.reach(target, TIMEOUT).await;
     }
     for handle in handles.into_iter().flatten() {
         handle.stop().await.expect("stops");
@@ -203,7 +203,7 @@ async fn killed_at_any_moment_a_validator_contradicts_itself_never() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn killed_again_and_again_alone_it_proposes_the_same_block_and_goes_on() {
+async fn repeatedly_killed_sole_validator_reproposes_the_same_block() {
     let node = alone();
     for kill in 0..20_u64 {
         let handle = node.start().await;
@@ -222,9 +222,9 @@ async fn killed_again_and_again_alone_it_proposes_the_same_block_and_goes_on() {
 async fn a_chain_that_fails_ends_consensus() {
     let node = alone();
     let mut handle = node.start().await;
-    node.chain.reach(2, LIMIT).await;
+    node.chain.reach(2, TIMEOUT).await;
     node.chain.broken.store(true, Ordering::SeqCst);
-    let ended = tokio::time::timeout(LIMIT, handle.ended()).await.expect("ends");
+    let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Chain(_))), "{ended:?}");
     assert!(handle.ended().await.is_ok(), "it is told once");
 }
@@ -238,7 +238,7 @@ async fn a_full_disk_under_the_write_ahead_log_ends_consensus() {
     fs::remove_file(&log).unwrap();
     std::os::unix::fs::symlink("/dev/full", &log).unwrap();
     let ended = match start(node.config.clone(), Arc::clone(&node.chain)).await {
-        Ok(mut handle) => tokio::time::timeout(LIMIT, handle.ended()).await.expect("ends"),
+        Ok(mut handle) => tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends"),
         Err(error) => Err(error),
     };
     assert_eq!(ended.expect_err("no log, no votes").code(), "consensus.engine");
@@ -260,13 +260,13 @@ async fn a_write_ahead_log_that_cannot_grow_ends_consensus() {
     }
     let node = alone();
     let mut handle = node.start().await;
-    let ended = tokio::time::timeout(LIMIT, handle.ended()).await.expect("ends");
+    let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::WriteAheadLog)), "{ended:?}");
     println!("it ended");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stopped_node_has_let_go_of_its_log_and_its_port() {
+async fn stopped_node_releases_its_log_and_port() {
     let (validator, mut follower) = (alone(), alone());
     follower.config.validator = None;
     for (node, log) in [(validator, "consensus.wal"), (follower, "follower.wal")] {
@@ -283,21 +283,21 @@ async fn a_stopped_node_has_let_go_of_its_log_and_its_port() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_engine_starts_again_while_no_peer_does_anything() {
+async fn engine_restarts_without_peer_activity() {
     let node = alone();
     let handle = node.start().await;
     for _ in 0..3 {
-        node.chain.reach(node.chain.height() + 2, LIMIT).await;
+        node.chain.reach(node.chain.height() + 2, TIMEOUT).await;
         handle.link().restart();
         // The old engine may still finish a block.
-        node.chain.reach(node.chain.height() + 20, LIMIT).await;
+        node.chain.reach(node.chain.height() + 20, TIMEOUT).await;
     }
     handle.stop().await.expect("stops");
     node.chain.verify();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_address_that_is_taken_is_said_so() {
+async fn reports_listen_address_in_use() {
     let mut node = alone();
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     node.config.listen = taken.local_addr().unwrap();
@@ -309,9 +309,9 @@ async fn an_address_that_is_taken_is_said_so() {
 async fn a_signing_state_that_cannot_be_written_ends_consensus() {
     let node = alone();
     let mut handle = node.start().await;
-    node.chain.reach(2, LIMIT).await;
+    node.chain.reach(2, TIMEOUT).await;
     // Create a folder at the temporary file's path as soon as it is free, so that even root cannot write it.
     while fs::create_dir(node.config.folder.join("signing.next")).is_err() {}
-    let ended = tokio::time::timeout(LIMIT, handle.ended()).await.expect("ends");
+    let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Disk(_)))), "{ended:?}");
 }

@@ -4,7 +4,7 @@
 
 mod memory;
 
-use memory::{Memory, Node, set};
+use memory::{MemoryChain, Node, set};
 use std::{
     io::{self, Write},
     sync::{Arc, Mutex},
@@ -27,12 +27,12 @@ impl Write for Log {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_by_itself_has_nothing_to_report() {
+async fn healthy_single_node_logs_nothing() {
     let log = Log::default();
     let (filter, writer) = (EnvFilter::new(format!("info,{}", medproof_consensus::QUIET_ALONE)), log.clone());
     let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(move || writer.clone()).finish();
     tracing::subscriber::set_global_default(subscriber).unwrap();
-    let node = Node::new(1, Memory::new(vec![(1, set([1]))]));
+    let node = Node::new(1, MemoryChain::new(vec![(1, set([1]))]));
     let handle = node.start().await;
     node.chain.reach(20, Duration::from_secs(120)).await;
     // Read the log before stopping, because the engine's actors may log messages during shutdown.

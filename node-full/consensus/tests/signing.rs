@@ -86,7 +86,7 @@ proptest! {
     }
 
     #[test]
-    fn a_file_that_is_not_whole_is_refused(at in 0..200_usize, bit in 0..8_u32) {
+    fn rejects_a_corrupted_or_truncated_file(at in 0..200_usize, bit in 0..8_u32) {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("signing.state");
         let mut state = SigningState::create(&path, &CHAIN, &KEY).unwrap();
@@ -141,7 +141,7 @@ fn permute(order: &mut Vec<usize>, from: usize, visit: &mut impl FnMut(&[usize])
 }
 
 #[test]
-fn the_same_bytes_may_be_signed_again_and_a_proof_of_lock_is_part_of_them() {
+fn allows_identical_ballot_but_not_a_different_lock_round() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("signing.state");
     let mut state = SigningState::create(&path, &CHAIN, &KEY).unwrap();
@@ -173,7 +173,7 @@ fn a_signature_that_was_not_made_here_spends_the_key() {
 }
 
 #[test]
-fn only_one_has_the_file() {
+fn file_is_locked_exclusively() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("signing.state");
     let state = SigningState::create(&path, &CHAIN, &KEY).unwrap();
@@ -182,7 +182,7 @@ fn only_one_has_the_file() {
 }
 
 #[test]
-fn many_rounds_are_forgotten_from_the_front_and_never_signed_again() {
+fn evicted_rounds_are_never_signed_again() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("signing.state");
     let mut state = SigningState::create(&path, &CHAIN, &KEY).unwrap();
@@ -196,7 +196,7 @@ fn many_rounds_are_forgotten_from_the_front_and_never_signed_again() {
 }
 
 #[test]
-fn a_file_is_of_one_chain_and_key_and_only_its_owner_reads_it() {
+fn file_is_private_and_bound_to_chain_and_key() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("signing.state");
     assert!(SigningState::open(&path, &CHAIN, &KEY).unwrap().is_none());

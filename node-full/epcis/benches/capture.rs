@@ -9,7 +9,7 @@ use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc};
 use medproof_epcis::{
     document::{Document, Limits},
     event_hash::event_hash,
-    mapping::{LotStanding, PackStanding, Place, ProductStanding, Registry, UnitStanding, map},
+    mapping::{LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, Place, Registry, map},
     query::index_keys,
 };
 use std::{convert::Infallible, fmt::Write, hint::black_box, time::Instant};
@@ -19,9 +19,9 @@ const PACKS: usize = 10;
 const ROUNDS: usize = 20;
 
 /// A registry in which every pack is registered and held by another member.
-struct Everything;
+struct StubRegistry;
 
-impl Registry for Everything {
+impl Registry for StubRegistry {
     type Error = Infallible;
 
     fn sender(&self) -> MemberId {
@@ -32,8 +32,8 @@ impl Registry for Everything {
         true
     }
 
-    fn pack(&self, pack: &PackId) -> Result<Option<PackStanding>, Infallible> {
-        Ok(Some(PackStanding {
+    fn pack(&self, pack: &PackId) -> Result<Option<LedgerPack>, Infallible> {
+        Ok(Some(LedgerPack {
             pack: pack.clone(),
             lot: Lot::new("L1").unwrap(),
             expiry: Day(21_000),
@@ -43,15 +43,15 @@ impl Registry for Everything {
         }))
     }
 
-    fn unit(&self, _: Sscc) -> Result<Option<UnitStanding>, Infallible> {
+    fn unit(&self, _: Sscc) -> Result<Option<LedgerUnit>, Infallible> {
         Ok(None)
     }
 
-    fn lot(&self, _: &ProductCode, _: &Lot) -> Result<Option<LotStanding>, Infallible> {
+    fn lot(&self, _: &ProductCode, _: &Lot) -> Result<Option<LedgerLot>, Infallible> {
         Ok(None)
     }
 
-    fn product(&self, _: &ProductCode) -> Result<Option<ProductStanding>, Infallible> {
+    fn product(&self, _: &ProductCode) -> Result<Option<LedgerProduct>, Infallible> {
         Ok(None)
     }
 
@@ -111,7 +111,7 @@ fn capture(bytes: &str, depth: usize) {
         let event = received.event.as_ref().unwrap();
         let id = if depth > 0 { event_hash(event) } else { String::new() };
         if depth > 1 {
-            assert_eq!(map(event, &Everything).unwrap().wishes.len(), 1);
+            assert_eq!(map(event, &StubRegistry).unwrap().wishes.len(), 1);
         }
         if depth > 2 {
             black_box(index_keys(event, &id));

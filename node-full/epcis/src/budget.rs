@@ -6,9 +6,9 @@
 
 use crate::{
     context::Context,
-    fault::{Fault, Rule},
+    error::{DocumentError, Rule},
     json::Json,
-    pointer::Trail,
+    pointer::JsonPath,
     pre_hash,
 };
 
@@ -19,7 +19,7 @@ pub(crate) struct Budget {
 
 impl Budget {
     /// Returns the budget for `text`, or an error if its JSON tree alone would use too much memory.
-    pub(crate) fn new(text: &str) -> Result<Self, Fault> {
+    pub(crate) fn new(text: &str) -> Result<Self, DocumentError> {
         let (mut values, mut containers) = (0_usize, 0_usize);
         let (mut in_string, mut escaped) = (false, false);
         for byte in text.bytes() {
@@ -32,29 +32,34 @@ impl Budget {
                 _ => {}
             }
         }
-        let root = Trail::Root("");
+        let root = JsonPath::Root("");
         require(containers, MAX_CONTAINERS, "objects and lists", &root)?;
         require(values + containers, MAX_VALUES, "values", &root)?;
         Ok(Self { left_bytes: MAX_EXPANDED_BYTES })
     }
 
     /// Charges for copying `context`, which an event with its own `@context` does.
-    pub(crate) fn charge_copy(&mut self, context: &Context, trail: &Trail<'_>) -> Result<(), Fault> {
-        self.charge(context.len_bytes() + context.entries() * ENTRY_BYTES, trail)
+    pub(crate) fn charge_copy(&mut self, context: &Context, path: &JsonPath<'_>) -> Result<(), DocumentError> {
+        self.charge(context.len_bytes() + context.entries() * ENTRY_BYTES, path)
     }
 
     /// Charges for hashing and storing `event`.
-    pub(crate) fn charge_event(&mut self, event: &Json<'_>, context: &Context, trail: &Trail<'_>) -> Result<(), Fault> {
+    pub(crate) fn charge_event(
+        &mut self,
+        event: &Json<'_>,
+        context: &Context,
+        path: &JsonPath<'_>,
+    ) -> Result<(), DocumentError> {
         let len_bytes = expanded_len(event, 0, context);
         // The hash of earlier versions makes one pass over the event for each long number.
         let passes = pre_hash::long_numbers(event).len().saturating_mul(len_bytes) / PASSES_PER_COPY;
-        self.charge(len_bytes.saturating_add(passes).saturating_add(context.len_bytes()), trail)
+        self.charge(len_bytes.saturating_add(passes).saturating_add(context.len_bytes()), path)
     }
 
-    fn charge(&mut self, len_bytes: usize, trail: &Trail<'_>) -> Result<(), Fault> {
+    fn charge(&mut self, len_bytes: usize, path: &JsonPath<'_>) -> Result<(), DocumentError> {
         let exceeded = || {
             let expected = format!("at most {MAX_EXPANDED_BYTES} bytes with all prefixes and contexts written out");
-            Fault::new(trail, Rule::Expansion, expected, "more")
+            DocumentError::new(path, Rule::Expansion, expected, "more")
         };
         self.left_bytes = self.left_bytes.checked_sub(len_bytes).ok_or_else(exceeded)?;
         Ok(())
@@ -62,20 +67,20 @@ impl Budget {
 }
 
 /// Rejects a `@context` or list of ignored fields whose entries are too many or too long.
-pub(crate) fn check_declarations(declarations: &Json<'_>, trail: &Trail<'_>) -> Result<(), Fault> {
+pub(crate) fn check_declarations(declarations: &Json<'_>, path: &JsonPath<'_>) -> Result<(), DocumentError> {
     let parts = if let Json::List(parts) = declarations { parts } else { std::slice::from_ref(declarations) };
     let entries = parts.iter().map(|part| part.members().len().max(1)).sum();
-    require(entries, MAX_CONTEXT_ENTRIES, "entries", trail)?;
+    require(entries, MAX_CONTEXT_ENTRIES, "entries", path)?;
     let terms = parts.iter().flat_map(Json::members);
     let terms = terms.flat_map(|(term, meaning)| [Some(term), meaning.as_text(), meaning.text("@id")]);
     let longest = parts.iter().map(Json::as_text).chain(terms).flatten().map(|text| text.len()).max();
-    require(longest.unwrap_or(0), MAX_NAMESPACE_BYTES, "bytes in a term or namespace", trail)
+    require(longest.unwrap_or(0), MAX_NAMESPACE_BYTES, "bytes in a term or namespace", path)
 }
 
-/// Returns an error if `count` exceeds `max`. `what` names the things counted.
-pub(crate) fn require(count: usize, max: usize, what: &str, trail: &Trail<'_>) -> Result<(), Fault> {
+/// Returns an error if `count` exceeds `max`. `subject` names the things counted.
+pub(crate) fn require(count: usize, max: usize, subject: &str, path: &JsonPath<'_>) -> Result<(), DocumentError> {
     if count > max {
-        return Err(Fault::new(trail, Rule::Expansion, format!("at most {max} {what}"), &count.to_string()));
+        return Err(DocumentError::new(path, Rule::Expansion, format!("at most {max} {subject}"), &count.to_string()));
     }
     Ok(())
 }

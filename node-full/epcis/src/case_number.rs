@@ -27,7 +27,7 @@ mod tests {
     use medproof_core::identity::{ProductCode, Serial};
 
     #[test]
-    fn a_case_has_one_number_that_no_company_gives() {
+    fn case_number_is_stable_and_in_a_reserved_range() {
         let number = |serial: &str| {
             let product = ProductCode::from_gtin14("10614141073464").ok()?;
             case_number(&PackId { product, serial: Serial::new(serial).ok()? }).map(Sscc::digits)

@@ -10,9 +10,9 @@
 //! The contents of other remote contexts are unknown, so an extension's prefix must be declared inline.
 
 use crate::{
-    fault::{Fault, Rule},
+    error::{DocumentError, Rule},
     json::Json,
-    pointer::Trail,
+    pointer::JsonPath,
     uri::is_uri,
 };
 use serde_json::{Map, Value};
@@ -63,15 +63,15 @@ pub struct Context {
 
 impl Context {
     /// Parses a `@context` and applies it on top of this one.
-    pub(crate) fn with(&self, value: &Json<'_>, trail: &Trail<'_>) -> Result<Self, Fault> {
+    pub(crate) fn with(&self, value: &Json<'_>, path: &JsonPath<'_>) -> Result<Self, DocumentError> {
         let mut context = self.clone();
         match value {
             Json::List(parts) => {
                 for (index, part) in parts.iter().enumerate() {
-                    context.add(part, &trail.index(index))?;
+                    context.add(part, &path.index(index))?;
                 }
             }
-            part => context.add(part, trail)?,
+            part => context.add(part, path)?,
         }
         Ok(context)
     }
@@ -184,15 +184,15 @@ impl Context {
     }
 
     /// Parses the output of [`to_json`](Self::to_json).
-    pub fn from_json(text: &str) -> Result<Self, Fault> {
-        let root = Trail::Root("");
+    pub fn from_json(text: &str) -> Result<Self, DocumentError> {
+        let root = JsonPath::Root("");
         Self::default().with(&Json::read(text, &root, MAX_DEPTH)?, &root)
     }
 
-    fn add(&mut self, part: &Json<'_>, trail: &Trail<'_>) -> Result<(), Fault> {
+    fn add(&mut self, part: &Json<'_>, path: &JsonPath<'_>) -> Result<(), DocumentError> {
         match part {
             Json::Text(url) if is_uri(url) => self.declare(url),
-            Json::Text(url) => return Err(Fault::new(trail, Rule::Uri, "the URL of a context", url)),
+            Json::Text(url) => return Err(DocumentError::new(path, Rule::Uri, "the URL of a context", url)),
             Json::Object(terms) => {
                 for (term, meaning) in terms {
                     self.define(term, meaning);
@@ -200,7 +200,7 @@ impl Context {
             }
             // In JSON-LD, `null` resets the preceding context.
             Json::Null => {}
-            other => return Err(Fault::new(trail, Rule::Type, "a URL or an object", &other.type_name())),
+            other => return Err(DocumentError::new(path, Rule::Type, "a URL or an object", &other.type_name())),
         }
         Ok(())
     }
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn a_context_comes_back_from_its_json() {
+    fn context_round_trips_through_json() {
         let first = context(
             r#"["https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld","https://example.com/c",{"ext":"https://one/"}]"#,
         );

@@ -3,15 +3,17 @@
 //! Each event's bytes are preserved exactly as received, so that commitments to them remain valid. An error at document
 //! level rejects the whole document. An error in an event is reported for that event, and the others are still parsed.
 
+#[doc(hidden)]
+pub use crate::compat::in_document::*;
 use crate::{
     budget::{Budget, check_declarations},
     context::Context,
+    error::{DocumentError, Rule},
     event::{Event, EventType},
-    fault::{Fault, Rule},
-    intake::{Intake, check_characters},
+    intake::{EventIntake, check_characters},
     json::{Json, RawMembers, raw_elements, raw_members},
-    pointer::Trail,
-    shape::{Checker, HEADER, Shape, is_version},
+    pointer::JsonPath,
+    shape::{HEADER, SchemaChecker, Shape, is_version},
     time::Moment,
 };
 use std::{borrow::Cow, sync::Arc};
@@ -41,7 +43,7 @@ pub struct Document<'a> {
     /// All members except the type, context and body: version, date, senders, header and master data.
     pub header: Json<'a>,
     /// The events, in document order.
-    pub events: Vec<Received<'a>>,
+    pub events: Vec<ReceivedEvent<'a>>,
 }
 
 /// The forms of a document.
@@ -61,13 +63,13 @@ pub enum DocumentForm {
 /// One event of a document, with its raw bytes and parse result.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Received<'a> {
+pub struct ReceivedEvent<'a> {
     /// The event's location in the document, as a JSON pointer.
     pub pointer: String,
     /// The event's bytes, as received.
     pub bytes: &'a str,
     /// The parsed event, or all of its errors.
-    pub event: Result<Event<'a>, Vec<Fault>>,
+    pub event: Result<Event<'a>, Vec<DocumentError>>,
 }
 
 impl Default for Limits {
@@ -79,45 +81,49 @@ impl Default for Limits {
 
 impl<'a> Document<'a> {
     /// Reads a document of any form.
-    pub fn read(bytes: &'a [u8], limits: &Limits) -> Result<Self, Vec<Fault>> {
-        let root = Trail::Root("");
-        let refuse = |rule, expected: String, found: String| vec![Fault::new(&root, rule, expected, &found)];
+    pub fn read(bytes: &'a [u8], limits: &Limits) -> Result<Self, Vec<DocumentError>> {
+        let root = JsonPath::Root("");
+        let reject = |rule, expected: String, found: String| vec![DocumentError::new(&root, rule, expected, &found)];
         if bytes.len() > limits.bytes {
-            return Err(refuse(
+            return Err(reject(
                 Rule::Size,
                 format!("at most {} bytes", limits.bytes),
                 format!("{} bytes", bytes.len()),
             ));
         }
         let text = std::str::from_utf8(bytes).map_err(|error| {
-            refuse(Rule::Syntax, "UTF-8".into(), format!("a fault at byte {}", error.valid_up_to()))
+            reject(Rule::Syntax, "UTF-8".into(), format!("a fault at byte {}", error.valid_up_to()))
         })?;
-        let intake = Intake::new(Budget::new(text).map_err(|fault| vec![fault])?, limits.elements);
+        let intake = EventIntake::new(Budget::new(text).map_err(|error| vec![error])?, limits.elements);
         if text.trim_start().starts_with('[') {
             return Self::read_list(text, limits, intake);
         }
-        let members = raw_members(text, &root).map_err(|fault| vec![fault])?;
-        match frame_type(&members)? {
-            Frame::Event => Self::of_event(text, intake),
-            Frame::Document => Self::read_document(&members, DocumentForm::Document, limits, intake),
-            Frame::QueryDocument => Self::read_document(&members, DocumentForm::QueryDocument, limits, intake),
+        let members = raw_members(text, &root).map_err(|error| vec![error])?;
+        match root_type(&members)? {
+            RootType::Event => Self::of_event(text, intake),
+            RootType::Document => Self::read_document(&members, DocumentForm::Document, limits, intake),
+            RootType::QueryDocument => Self::read_document(&members, DocumentForm::QueryDocument, limits, intake),
         }
     }
 
     /// Reads one stored event under the context that was stored with it.
-    pub fn read_event(bytes: &'a str, context: &Arc<Context>, limits: &Limits) -> Result<Event<'a>, Vec<Fault>> {
-        Event::read(bytes, &Trail::Root(""), context, limits.elements)
+    pub fn read_event(
+        bytes: &'a str,
+        context: &Arc<Context>,
+        limits: &Limits,
+    ) -> Result<Event<'a>, Vec<DocumentError>> {
+        Event::read(bytes, &JsonPath::Root(""), context, limits.elements)
     }
 
-    fn of_event(text: &'a str, mut intake: Intake) -> Result<Self, Vec<Fault>> {
+    fn of_event(text: &'a str, mut intake: EventIntake) -> Result<Self, Vec<DocumentError>> {
         let event = read_bare(text, String::new(), &mut intake)?;
         let context = event.event.as_ref().map(|event| Arc::clone(&event.context)).unwrap_or_default();
         let events = vec![event];
         Ok(Self { form: DocumentForm::Event, context, creation_date: None, header: Json::Null, events })
     }
 
-    fn read_list(text: &'a str, limits: &Limits, mut intake: Intake) -> Result<Self, Vec<Fault>> {
-        let elements = raw_elements(text, &Trail::Root(""), limits.events).map_err(|fault| vec![fault])?;
+    fn read_list(text: &'a str, limits: &Limits, mut intake: EventIntake) -> Result<Self, Vec<DocumentError>> {
+        let elements = raw_elements(text, &JsonPath::Root(""), limits.events).map_err(|error| vec![error])?;
         let events =
             elements.iter().enumerate().map(|(index, raw)| read_bare(raw.get(), format!("/{index}"), &mut intake));
         let events = events.collect::<Result<_, _>>()?;
@@ -129,50 +135,51 @@ impl<'a> Document<'a> {
         members: &RawMembers<'a>,
         form: DocumentForm,
         limits: &Limits,
-        mut intake: Intake,
-    ) -> Result<Self, Vec<Fault>> {
-        let frame = read_frame(members)?;
-        let context = context_of(&frame)?;
-        let mut faults = check_frame(&frame, form, &context);
+        mut intake: EventIntake,
+    ) -> Result<Self, Vec<DocumentError>> {
+        let envelope = read_envelope(members)?;
+        let context = context_of(&envelope)?;
+        let mut errors = check_envelope(&envelope, form, &context);
         let body = members.iter().find(|(key, _)| key == "epcisBody").map(|(_, body)| body.get());
-        let found = body.map_or_else(|| Err(missing(&Trail::Root("").key("epcisBody"))), |body| event_list(body, form));
+        let found =
+            body.map_or_else(|| Err(missing(&JsonPath::Root("").key("epcisBody"))), |body| event_list(body, form));
         let (pointer, list) = match found {
-            Ok(found) if faults.is_empty() => found,
-            Ok(_) => return Err(faults),
-            Err(fault) => {
-                faults.push(fault);
-                return Err(faults);
+            Ok(found) if errors.is_empty() => found,
+            Ok(_) => return Err(errors),
+            Err(error) => {
+                errors.push(error);
+                return Err(errors);
             }
         };
-        let elements = raw_elements(list, &Trail::Root(pointer), limits.events).map_err(|fault| vec![fault])?;
+        let elements = raw_elements(list, &JsonPath::Root(pointer), limits.events).map_err(|error| vec![error])?;
         let events = elements.iter().enumerate().map(|(index, raw)| {
             let pointer = format!("{pointer}/{index}");
-            let event = intake.event(raw.get(), &Trail::Root(&pointer), &context).map_err(|fault| vec![fault])?;
-            Ok(Received { bytes: raw.get(), event, pointer })
+            let event = intake.event(raw.get(), &JsonPath::Root(&pointer), &context).map_err(|error| vec![error])?;
+            Ok(ReceivedEvent { bytes: raw.get(), event, pointer })
         });
-        let events = events.collect::<Result<_, Vec<Fault>>>()?;
-        let creation_date = frame.text("creationDate").and_then(|date| Moment::read(date));
-        Ok(Self { form, context, creation_date, header: header_of(frame), events })
+        let events = events.collect::<Result<_, Vec<DocumentError>>>()?;
+        let creation_date = envelope.text("creationDate").and_then(|date| Moment::read(date));
+        Ok(Self { form, context, creation_date, header: header_of(envelope), events })
     }
 }
 
-enum Frame {
+enum RootType {
     Document,
     QueryDocument,
     Event,
 }
 
-fn frame_type(members: &RawMembers<'_>) -> Result<Frame, Vec<Fault>> {
-    let trail = Trail::Root("").key("type");
+fn root_type(members: &RawMembers<'_>) -> Result<RootType, Vec<DocumentError>> {
+    let path = JsonPath::Root("").key("type");
     let raw = members.iter().find(|(key, _)| key == "type").map(|(_, raw)| raw.get());
-    let raw = raw.ok_or_else(|| vec![missing(&trail)])?;
-    let name = Json::read(raw, &trail, 1).map_err(|fault| vec![fault])?;
+    let raw = raw.ok_or_else(|| vec![missing(&path)])?;
+    let name = Json::read(raw, &path, 1).map_err(|error| vec![error])?;
     match name.as_text().map(Cow::as_ref) {
-        Some("EPCISDocument") => Ok(Frame::Document),
-        Some("EPCISQueryDocument") => Ok(Frame::QueryDocument),
-        Some(name) if EventType::of_name(name).is_some() => Ok(Frame::Event),
-        _ => Err(vec![Fault::new(
-            &trail,
+        Some("EPCISDocument") => Ok(RootType::Document),
+        Some("EPCISQueryDocument") => Ok(RootType::QueryDocument),
+        Some(name) if EventType::of_name(name).is_some() => Ok(RootType::Event),
+        _ => Err(vec![DocumentError::new(
+            &path,
             Rule::Word,
             "EPCISDocument, EPCISQueryDocument or the type of an event",
             &name.type_name(),
@@ -181,62 +188,60 @@ fn frame_type(members: &RawMembers<'_>) -> Result<Frame, Vec<Fault>> {
 }
 
 /// Parses all members of a document except its body.
-fn read_frame<'a>(members: &RawMembers<'a>) -> Result<Json<'a>, Vec<Fault>> {
-    let root = Trail::Root("");
+fn read_envelope<'a>(members: &RawMembers<'a>) -> Result<Json<'a>, Vec<DocumentError>> {
+    let root = JsonPath::Root("");
     let small = members.iter().filter(|(key, _)| key != "epcisBody");
     let read = small.map(|(key, raw)| Ok((key.clone(), Json::read(raw.get(), &root.key(key), MAX_DEPTH)?)));
-    read.collect::<Result<_, Fault>>().map(Json::Object).map_err(|fault| vec![fault])
+    read.collect::<Result<_, DocumentError>>().map(Json::Object).map_err(|error| vec![error])
 }
 
-fn context_of(frame: &Json<'_>) -> Result<Arc<Context>, Vec<Fault>> {
-    let trail = Trail::Root("").key("@context");
-    let own = frame.get("@context").ok_or_else(|| vec![missing(&trail)])?;
-    check_declarations(own, &trail).map_err(|fault| vec![fault])?;
-    let context = Context::default().with(own, &trail).map_err(|fault| vec![fault])?;
-    let Some((key, ignored)) = frame.members().iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS)) else {
+fn context_of(envelope: &Json<'_>) -> Result<Arc<Context>, Vec<DocumentError>> {
+    let path = JsonPath::Root("").key("@context");
+    let own = envelope.get("@context").ok_or_else(|| vec![missing(&path)])?;
+    check_declarations(own, &path).map_err(|error| vec![error])?;
+    let context = Context::default().with(own, &path).map_err(|error| vec![error])?;
+    let Some((key, ignored)) = envelope.members().iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS)) else {
         return Ok(Arc::new(context));
     };
-    check_declarations(ignored, &Trail::Root("").key(key)).map_err(|fault| vec![fault])?;
+    check_declarations(ignored, &JsonPath::Root("").key(key)).map_err(|error| vec![error])?;
     Ok(Arc::new(context.ignoring(ignored)))
 }
 
 /// Removes the envelope's type and context, which are stored with each event.
-fn header_of(frame: Json<'_>) -> Json<'_> {
-    let Json::Object(mut members) = frame else { return Json::Null };
+fn header_of(envelope: Json<'_>) -> Json<'_> {
+    let Json::Object(mut members) = envelope else { return Json::Null };
     members.retain(|(key, _)| !matches!(key.as_ref(), "@context" | "type"));
     Json::Object(members)
 }
 
 /// Validates a document's envelope and returns the errors.
-fn check_frame(frame: &Json<'_>, form: DocumentForm, context: &Context) -> Vec<Fault> {
-    let root = Trail::Root("");
-    let mut faults = Vec::from_iter(check_characters(frame, &root).err());
-    let mut checker = Checker { context, faults: &mut faults, elements_left: usize::MAX };
-    for (key, value) in frame.members() {
-        let trail = root.key(key);
+fn check_envelope(envelope: &Json<'_>, form: DocumentForm, context: &Context) -> Vec<DocumentError> {
+    let root = JsonPath::Root("");
+    let mut errors = Vec::from_iter(check_characters(envelope, &root).err());
+    let mut checker = SchemaChecker { context, errors: &mut errors, elements_left: usize::MAX };
+    for (key, value) in envelope.members() {
+        let path = root.key(key);
         match key.as_ref() {
             "@context" => {}
-            "id" => checker.check(&Shape::Uri, value, &trail),
-            "type" | "instanceIdentifier" | "sender" | "receiver" => checker.check(&Shape::Text, value, &trail),
-            "schemaVersion" => checker.check(&Shape::Form(is_version, "a version such as 2.0"), value, &trail),
-            "creationDate" => checker.check(&Shape::Time, value, &trail),
+            "id" => checker.check(&Shape::Uri, value, &path),
+            "type" | "instanceIdentifier" | "sender" | "receiver" => checker.check(&Shape::Text, value, &path),
+            "schemaVersion" => checker.check(&Shape::Form(is_version, "a version such as 2.0"), value, &path),
+            "creationDate" => checker.check(&Shape::Time, value, &path),
             // The UN/CEFACT header, which the standard only defines for XML.
-            "sbdh" => checker.check(&Shape::Any, value, &trail),
-            "epcisHeader" => checker.check(&Shape::Object(&HEADER), value, &trail),
-            key if context.declares(key) => checker.check(&Shape::Any, value, &trail),
-            key if key.contains(':') => {
-                checker.refuse(&trail, Rule::Prefix, "a prefix that `@context` declares", value)
-            }
-            _ => checker.refuse(&trail, Rule::Unknown, "no such member", value),
+            "sbdh" => checker.check(&Shape::Any, value, &path),
+            "epcisHeader" => checker.check(&Shape::Object(&HEADER), value, &path),
+            key if context.declares(key) => checker.check(&Shape::Any, value, &path),
+            key if key.contains(':') => checker.reject(&path, Rule::Prefix, "a prefix that `@context` declares", value),
+            _ => checker.reject(&path, Rule::Unknown, "no such member", value),
         }
     }
     let required: &[&str] = if form == DocumentForm::Document { &["schemaVersion", "creationDate"] } else { &[] };
-    faults.extend(required.iter().filter(|key| frame.get(key).is_none()).map(|key| missing(&root.key(key))));
-    faults
+    errors.extend(required.iter().filter(|key| envelope.get(key).is_none()).map(|key| missing(&root.key(key))));
+    errors
 }
 
 /// Returns the JSON pointer and text of the event list.
-fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), Fault> {
+fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), DocumentError> {
     let (path, pointer): (&[&str], _) = match form {
         DocumentForm::QueryDocument => {
             (&["queryResults", "resultsBody", "eventList"], "/epcisBody/queryResults/resultsBody/eventList")
@@ -246,26 +251,30 @@ fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), Fa
     let mut text = body;
     let mut at = String::from("/epcisBody");
     for key in path {
-        let members = raw_members(text, &Trail::Root(&at))?;
+        let members = raw_members(text, &JsonPath::Root(&at))?;
         let found = members.into_iter().find(|(name, _)| name == key);
         at.extend(["/", key]);
-        text = found.ok_or_else(|| missing(&Trail::Root(&at)))?.1.get();
+        text = found.ok_or_else(|| missing(&JsonPath::Root(&at)))?.1.get();
     }
     Ok((pointer, text))
 }
 
 /// Parses a standalone event, which must have its own context.
-fn read_bare<'a>(text: &'a str, pointer: String, intake: &mut Intake) -> Result<Received<'a>, Vec<Fault>> {
-    let trail = Trail::Root(&pointer);
-    let mut event = intake.event(text, &trail, &Arc::default()).map_err(|fault| vec![fault])?;
+fn read_bare<'a>(
+    text: &'a str,
+    pointer: String,
+    intake: &mut EventIntake,
+) -> Result<ReceivedEvent<'a>, Vec<DocumentError>> {
+    let path = JsonPath::Root(&pointer);
+    let mut event = intake.event(text, &path, &Arc::default()).map_err(|error| vec![error])?;
     if event.as_ref().is_ok_and(|event| event.json.get("@context").is_none()) {
-        event = Err(vec![missing(&trail.key("@context"))]);
+        event = Err(vec![missing(&path.key("@context"))]);
     }
-    Ok(Received { bytes: text, event, pointer })
+    Ok(ReceivedEvent { bytes: text, event, pointer })
 }
 
-fn missing(trail: &Trail<'_>) -> Fault {
-    Fault::new(trail, Rule::Missing, "a value", "nothing")
+fn missing(path: &JsonPath<'_>) -> DocumentError {
+    DocumentError::new(path, Rule::Missing, "a value", "nothing")
 }
 
 /// Suffix of the member in which a repository lists the fields that it added to events. They are excluded from the

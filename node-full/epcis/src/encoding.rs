@@ -4,53 +4,56 @@
 //! in UTF-16, the request's `charset`, or the XML declaration. The default is UTF-8.
 
 use crate::{
-    fault::{Fault, Rule},
-    pointer::Trail,
+    error::{DocumentError, Rule},
+    pointer::JsonPath,
 };
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 use std::borrow::Cow;
 
 /// Decodes `bytes` and strips any byte-order mark.
-pub(crate) fn decoded<'b>(bytes: &'b [u8], charset: Option<&str>) -> Result<Cow<'b, str>, Fault> {
+pub(crate) fn decode<'b>(bytes: &'b [u8], charset: Option<&str>) -> Result<Cow<'b, str>, DocumentError> {
     let (encoding, bytes) = match Encoding::for_bom(bytes) {
         Some((encoding, mark_len)) => (encoding, bytes.get(mark_len..).unwrap_or_default()),
-        None => (encoding_of(bytes, charset)?, bytes),
+        None => (detect_encoding(bytes, charset)?, bytes),
     };
     if encoding == UTF_8 {
         let found = |error: std::str::Utf8Error| format!("a fault at byte {}", error.valid_up_to());
-        return std::str::from_utf8(bytes).map(Cow::Borrowed).map_err(|error| refused(UTF_8.name(), &found(error)));
+        return std::str::from_utf8(bytes)
+            .map(Cow::Borrowed)
+            .map_err(|error| encoding_error(UTF_8.name(), &found(error)));
     }
     let text = encoding.decode_without_bom_handling_and_without_replacement(bytes);
-    text.ok_or_else(|| refused(encoding.name(), "bytes that are none"))
+    text.ok_or_else(|| encoding_error(encoding.name(), "bytes that are none"))
 }
 
-fn encoding_of(bytes: &[u8], charset: Option<&str>) -> Result<&'static Encoding, Fault> {
+fn detect_encoding(bytes: &[u8], charset: Option<&str>) -> Result<&'static Encoding, DocumentError> {
     match bytes {
         [0, other, ..] if *other != 0 => return Ok(UTF_16BE),
         [other, 0, ..] if *other != 0 => return Ok(UTF_16LE),
         _ => {}
     }
-    let Some(label) = charset.map(str::to_owned).or_else(|| declared(bytes)) else { return Ok(UTF_8) };
+    let Some(label) = charset.map(str::to_owned).or_else(|| declared_encoding(bytes)) else { return Ok(UTF_8) };
     let encoding = Encoding::for_label(label.as_bytes());
-    let encoding = encoding.ok_or_else(|| refused("an encoding of the web, such as UTF-8 or GB18030", &label))?;
+    let encoding =
+        encoding.ok_or_else(|| encoding_error("an encoding of the web, such as UTF-8 or GB18030", &label))?;
     // Some programs declare UTF-16 but write UTF-8. Real UTF-16 would have had zero bytes.
     Ok(if [UTF_16BE, UTF_16LE].contains(&encoding) { UTF_8 } else { encoding })
 }
 
 /// Returns the encoding named in `<?xml … encoding="…"?>`.
-fn declared(bytes: &[u8]) -> Option<String> {
-    let start = String::from_utf8_lossy(bytes.get(..LONGEST_DECLARATION).unwrap_or(bytes)).into_owned();
+fn declared_encoding(bytes: &[u8]) -> Option<String> {
+    let start = String::from_utf8_lossy(bytes.get(..MAX_DECLARATION_BYTES).unwrap_or(bytes)).into_owned();
     let (declaration, _) = start.trim_start().strip_prefix("<?xml")?.split_once("?>")?;
     let value = declaration.split_once("encoding")?.1.trim_start().strip_prefix('=')?.trim_start();
     let quote = value.chars().next().filter(|quote| matches!(quote, '"' | '\''))?;
     value.split(quote).nth(1).map(str::to_owned)
 }
 
-fn refused(expected: &str, found: &str) -> Fault {
-    Fault::new(&Trail::Root(""), Rule::Syntax, format!("text in {expected}"), found)
+fn encoding_error(expected: &str, found: &str) -> DocumentError {
+    DocumentError::new(&JsonPath::Root(""), Rule::Syntax, format!("text in {expected}"), found)
 }
 
-const LONGEST_DECLARATION: usize = 256;
+const MAX_DECLARATION_BYTES: usize = 256;
 
 #[cfg(test)]
 mod tests {
@@ -63,11 +66,11 @@ mod tests {
     }
 
     fn read(bytes: &[u8], charset: Option<&str>) -> Result<String, String> {
-        decoded(bytes, charset).map(Cow::into_owned).map_err(|fault| format!("{}, {}", fault.expected, fault.found))
+        decode(bytes, charset).map(Cow::into_owned).map_err(|error| format!("{}, {}", error.expected, error.found))
     }
 
     #[test]
-    fn each_encoding_is_told_by_its_sign() {
+    fn detects_each_encoding() {
         let with_mark = format!("\u{feff}{TEXT}");
         for bytes in [
             TEXT.as_bytes().to_vec(),
@@ -91,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_names_the_encoding() {
+    fn decoding_errors_name_the_encoding() {
         assert_eq!(read(b"<a>\xca\xd5</a>", None), Err("text in UTF-8, a fault at byte 3".into()));
         assert_eq!(read(b"<a>\xff</a>", Some("GB18030")), Err("text in gb18030, bytes that are none".into()));
         let unknown = read(b"<?xml version='1.0' encoding='utf-9'?><a/>", None);

@@ -14,32 +14,32 @@ use medproof_core::scan::digital_link;
 /// Returns the canonical form of `text` if it is an EPC URN or a Digital Link.
 pub fn canonical(text: &str) -> Option<String> {
     match text.strip_prefix("urn:epc:") {
-        Some(urn) => of_urn(urn),
-        None if text.starts_with("http") => of_link(text),
+        Some(urn) => from_urn(urn),
+        None if text.starts_with("http") => from_link(text),
         None => None,
     }
 }
 
 /// Converts the part of a URN after `urn:epc:` to canonical form.
-fn of_urn(urn: &str) -> Option<String> {
+fn from_urn(urn: &str) -> Option<String> {
     let (class, rest) = urn.split_once(':')?;
     let (scheme, body) = rest.split_once(':')?;
     let path = match class {
-        "id" => of_instance(scheme, body),
-        "class" if scheme == "lgtin" => of_keyed(body, "10"),
-        "idpat" => of_pattern(scheme, body.strip_suffix(".*")?),
+        "id" => instance_path(scheme, body),
+        "class" if scheme == "lgtin" => qualified_gtin_path(body, "10"),
+        "idpat" => pattern_path(scheme, body.strip_suffix(".*")?),
         _ => None,
     }?;
     Some([DOMAIN, &path].concat())
 }
 
-fn of_instance(scheme: &str, body: &str) -> Option<String> {
+fn instance_path(scheme: &str, body: &str) -> Option<String> {
     match scheme {
-        "sgtin" => of_keyed(body, "21"),
-        "upui" => of_keyed(body, "235"),
+        "sgtin" => qualified_gtin_path(body, "21"),
+        "upui" => qualified_gtin_path(body, "235"),
         "itip" => {
             let (class, serial) = body.rsplit_once('.')?;
-            Some(format!("{}/21/{}", of_itip(class)?, escaped(serial, 20)?))
+            Some(format!("{}/21/{}", itip_path(class)?, escaped(serial, 20)?))
         }
         "sscc" => Some(format!("00/{}", key(body, 17, true)?)),
         "gsrn" => Some(format!("8018/{}", key(body, 17, false)?)),
@@ -47,7 +47,7 @@ fn of_instance(scheme: &str, body: &str) -> Option<String> {
         "gsin" => Some(format!("402/{}", key(body, 16, false)?)),
         "pgln" => Some(format!("417/{}", key(body, 12, false)?)),
         "sgln" => {
-            let (gln, extension) = last_part(body)?;
+            let (gln, extension) = split_value(body)?;
             let gln = key(gln, 12, false)?;
             Some(if extension == "0" {
                 format!("414/{gln}")
@@ -55,9 +55,9 @@ fn of_instance(scheme: &str, body: &str) -> Option<String> {
                 format!("414/{gln}/254/{}", escaped(extension, 20)?)
             })
         }
-        "grai" => of_appended(body, "8003/0", 16),
-        "gdti" => of_appended(body, "253/", 17),
-        "sgcn" => of_appended(body, "255/", 12),
+        "grai" => appended_serial_path(body, "8003/0", 16),
+        "gdti" => appended_serial_path(body, "253/", 17),
+        "sgcn" => appended_serial_path(body, "255/", 12),
         "giai" => Some(format!("8004/{}", joined(body, 30)?)),
         "ginc" => Some(format!("401/{}", joined(body, 30)?)),
         "cpi" => {
@@ -68,10 +68,10 @@ fn of_instance(scheme: &str, body: &str) -> Option<String> {
     }
 }
 
-fn of_pattern(scheme: &str, body: &str) -> Option<String> {
+fn pattern_path(scheme: &str, body: &str) -> Option<String> {
     match scheme {
         "sgtin" | "upui" => Some(format!("01/{}", key(body, 13, true)?)),
-        "itip" => of_itip(body),
+        "itip" => itip_path(body),
         "grai" => Some(format!("8003/0{}", key(body, 12, false)?)),
         "gdti" => Some(format!("253/{}", key(body, 12, false)?)),
         "sgcn" => Some(format!("255/{}", key(body, 12, false)?)),
@@ -81,14 +81,14 @@ fn of_pattern(scheme: &str, body: &str) -> Option<String> {
 }
 
 /// Converts `prefix.item.value` to a GTIN with a qualifier.
-fn of_keyed(body: &str, qualifier: &str) -> Option<String> {
-    let (class, value) = last_part(body)?;
+fn qualified_gtin_path(body: &str, qualifier: &str) -> Option<String> {
+    let (class, value) = split_value(body)?;
     let max = if qualifier == "235" { 28 } else { 20 };
     Some(format!("01/{}/{qualifier}/{}", key(class, 13, true)?, escaped(value, max)?))
 }
 
 /// Converts an ITIP of the form `prefix.item.piece.total`.
-fn of_itip(body: &str) -> Option<String> {
+fn itip_path(body: &str) -> Option<String> {
     let (rest, total) = body.rsplit_once('.')?;
     let (class, piece) = rest.rsplit_once('.')?;
     let is_two = |text: &str| text.len() == 2 && is_digits(text);
@@ -97,13 +97,13 @@ fn of_itip(body: &str) -> Option<String> {
 }
 
 /// Converts a 12-digit key, appending its check digit and then the serial without a separator.
-fn of_appended(body: &str, start: &str, max: usize) -> Option<String> {
-    let (class, serial) = last_part(body)?;
+fn appended_serial_path(body: &str, start: &str, max: usize) -> Option<String> {
+    let (class, serial) = split_value(body)?;
     Some(format!("{start}{}{}", key(class, 12, false)?, escaped(serial, max)?))
 }
 
 /// Splits `prefix.reference.value` at its second dot, since the value may contain dots.
-fn last_part(body: &str) -> Option<(&str, &str)> {
+fn split_value(body: &str) -> Option<(&str, &str)> {
     let first = body.find('.')?;
     let second = first + 1 + body.get(first + 1..)?.find('.')?;
     Some((body.get(..second)?, body.get(second + 1..)?))
@@ -111,12 +111,12 @@ fn last_part(body: &str) -> Option<(&str, &str)> {
 
 /// Joins `prefix.reference` and appends the check digit. `has_indicator` moves the reference's first digit to the
 /// front.
-fn key(class: &str, len: usize, turned: bool) -> Option<String> {
+fn key(class: &str, len: usize, has_indicator: bool) -> Option<String> {
     let (prefix, reference) = class.split_once('.')?;
     if !(6..=12).contains(&prefix.len()) || prefix.len() + reference.len() != len {
         return None;
     }
-    let (first, rest) = reference.split_at_checked(usize::from(turned))?;
+    let (first, rest) = reference.split_at_checked(usize::from(has_indicator))?;
     let mut digits = String::with_capacity(len + 1);
     digits.extend([first, prefix, rest]);
     is_digits(&digits).then_some(())?;
@@ -177,16 +177,16 @@ fn push_escaped(out: &mut String, byte: u8) -> Option<()> {
     Some(())
 }
 
-fn of_link(text: &str) -> Option<String> {
+fn from_link(text: &str) -> Option<String> {
     let link = digital_link::parse(text, true).ok()?;
     let mut path = link.elements.iter().take(link.path_len);
     let key = path.next()?;
     let mut out = String::with_capacity(DOMAIN.len() + 48);
     out.extend([DOMAIN, key.label.as_str(), "/"]);
     push_all(&mut out, key.value)?;
-    if let Some(finest) = path.last().filter(|qualifier| qualifier.label.as_str() != "22") {
-        out.extend(["/", finest.label.as_str(), "/"]);
-        push_all(&mut out, finest.value)?;
+    if let Some(last_qualifier) = path.last().filter(|qualifier| qualifier.label.as_str() != "22") {
+        out.extend(["/", last_qualifier.label.as_str(), "/"]);
+        push_all(&mut out, last_qualifier.value)?;
     }
     Some(out)
 }
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_keeps_its_finest_key_and_loses_domain_and_query() {
+    fn link_is_reduced_to_its_most_specific_key() {
         for (link, path) in [
             ("https://example.com/some/01/10614141073464/10/A/21/2017?17=280531", "01/10614141073464/21/2017"),
             ("https://id.gs1.org/01/10614141073464/22/2A", "01/10614141073464"),
@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_identifier_has_no_canonical_form() {
+    fn invalid_identifiers_have_no_canonical_form() {
         for text in [
             "urn:epc:id:sgtin:0614141.10734.2017",
             "urn:epc:id:sgtin:06141.10734600.2017",

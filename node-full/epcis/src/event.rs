@@ -1,14 +1,16 @@
 //! Parsing and validation of EPCIS events (EPCIS 2.0 section 7.4).
 
+#[doc(hidden)]
+pub use crate::compat::in_event::*;
 use crate::{
     context::Context,
-    fault::{Fault, Rule},
+    error::{DocumentError, Rule},
     identifier::Identifier,
     json::Json,
-    pointer::Trail,
+    pointer::JsonPath,
     sensor::SensorElement,
     shape::{
-        AGGREGATION_EVENT, ASSOCIATION_EVENT, Checker, OBJECT_EVENT, ObjectShape, Shape, TRANSACTION_EVENT,
+        AGGREGATION_EVENT, ASSOCIATION_EVENT, OBJECT_EVENT, ObjectShape, SchemaChecker, Shape, TRANSACTION_EVENT,
         TRANSFORMATION_EVENT,
     },
     time::Moment,
@@ -63,11 +65,11 @@ pub struct Event<'a> {
     /// The location of the objects after the event.
     pub biz_location: Option<Cow<'a, str>>,
     /// The related business transactions, each with its type.
-    pub transactions: Vec<Typed<'a>>,
+    pub transactions: Vec<TypedId<'a>>,
     /// The source parties or locations, each with its type.
-    pub sources: Vec<Typed<'a>>,
+    pub sources: Vec<TypedId<'a>>,
     /// The destination parties or locations, each with its type.
-    pub destinations: Vec<Typed<'a>>,
+    pub destinations: Vec<TypedId<'a>>,
     /// The sensor data.
     pub sensors: Vec<SensorElement<'a>>,
     /// The complete event as JSON.
@@ -119,7 +121,7 @@ pub struct Quantity<'a> {
 /// An identifier with its type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Typed<'a> {
+pub struct TypedId<'a> {
     /// The type.
     pub kind: Option<Word<'a>>,
     /// The identifier, as written.
@@ -193,36 +195,36 @@ impl<'a> Event<'a> {
     /// Parses the event `text`, located at `path` in a document with `context`.
     pub(crate) fn read(
         text: &'a str,
-        trail: &Trail<'_>,
+        path: &JsonPath<'_>,
         context: &Arc<Context>,
         max_elements: usize,
-    ) -> Result<Self, Vec<Fault>> {
-        let json = Json::read(text, trail, MAX_DEPTH).map_err(|fault| vec![fault])?;
-        let context = own_context(&json, trail, context).map_err(|fault| vec![fault])?;
-        Self::from_json(json, trail, context, max_elements)
+    ) -> Result<Self, Vec<DocumentError>> {
+        let json = Json::read(text, path, MAX_DEPTH).map_err(|error| vec![error])?;
+        let context = own_context(&json, path, context).map_err(|error| vec![error])?;
+        Self::from_json(json, path, context, max_elements)
     }
 
     /// Checks a parsed event. `context` already includes the event's own.
     pub(crate) fn from_json(
         json: Json<'a>,
-        trail: &Trail<'_>,
+        path: &JsonPath<'_>,
         context: Arc<Context>,
         max_elements: usize,
-    ) -> Result<Self, Vec<Fault>> {
-        let kind = kind_of(&json, trail).map_err(|fault| vec![fault])?;
-        let mut faults = Vec::new();
-        let mut checker = Checker { context: &context, faults: &mut faults, elements_left: max_elements };
-        checker.check(&Shape::Object(kind.shape()), &json, trail);
-        check_together(&mut checker, kind, &json, trail);
-        if !faults.is_empty() {
-            return Err(faults);
+    ) -> Result<Self, Vec<DocumentError>> {
+        let kind = kind_of(&json, path).map_err(|error| vec![error])?;
+        let mut errors = Vec::new();
+        let mut checker = SchemaChecker { context: &context, errors: &mut errors, elements_left: max_elements };
+        checker.check(&Shape::Object(kind.shape()), &json, path);
+        check_cross_field_rules(&mut checker, kind, &json, path);
+        if !errors.is_empty() {
+            return Err(errors);
         }
-        let mut reader = Reader { json: &json, context: &context, trail, faults: &mut faults };
+        let mut reader = EventReader { json: &json, context: &context, trail: path, errors: &mut errors };
         let event = reader.event(kind);
         match event {
-            Some(event) if faults.is_empty() => Ok(Self { json, context, ..event }),
-            _ if faults.is_empty() => Err(vec![Fault::new(trail, Rule::Type, "an event", "")]),
-            _ => Err(faults),
+            Some(event) if errors.is_empty() => Ok(Self { json, context, ..event }),
+            _ if errors.is_empty() => Err(vec![DocumentError::new(path, Rule::Type, "an event", "")]),
+            _ => Err(errors),
         }
     }
 
@@ -247,7 +249,7 @@ impl<'a> Event<'a> {
         namespaces: &[&str],
         name: &str,
     ) -> Option<(Option<&'static str>, &str, &Json<'a>)> {
-        let is_it = |key: &str| {
+        let is_match = |key: &str| {
             let full = self.context.expanded(key);
             let full = full.as_deref().unwrap_or(key);
             namespaces.iter().any(|namespace| full.strip_prefix(namespace) == Some(name))
@@ -255,36 +257,40 @@ impl<'a> Event<'a> {
         let ilmd = self.json.get("ilmd").map(Json::members).unwrap_or_default();
         let members = ilmd.iter().map(|member| (Some("ilmd"), member));
         let mut members = members.chain(self.json.members().iter().map(|member| (None, member)));
-        members.find(|(_, (key, _))| is_it(key)).map(|(parent, (key, value))| (parent, key.as_ref(), value))
+        members.find(|(_, (key, _))| is_match(key)).map(|(parent, (key, value))| (parent, key.as_ref(), value))
     }
 }
 
 /// Returns `outer` with the `@context` of the event `json` on top.
-pub(crate) fn own_context(json: &Json<'_>, trail: &Trail<'_>, outer: &Arc<Context>) -> Result<Arc<Context>, Fault> {
+pub(crate) fn own_context(
+    json: &Json<'_>,
+    path: &JsonPath<'_>,
+    outer: &Arc<Context>,
+) -> Result<Arc<Context>, DocumentError> {
     match json.get("@context") {
-        Some(own) => outer.with(own, &trail.key("@context")).map(Arc::new),
+        Some(own) => outer.with(own, &path.key("@context")).map(Arc::new),
         None => Ok(Arc::clone(outer)),
     }
 }
 
-fn kind_of(json: &Json<'_>, trail: &Trail<'_>) -> Result<EventType, Fault> {
+fn kind_of(json: &Json<'_>, path: &JsonPath<'_>) -> Result<EventType, DocumentError> {
     if !matches!(json, Json::Object(_)) {
-        return Err(Fault::new(trail, Rule::Type, "an object", &json.type_name()));
+        return Err(DocumentError::new(path, Rule::Type, "an object", &json.type_name()));
     }
     let name = json.text("type");
     name.and_then(|name| EventType::of_name(name)).ok_or_else(|| {
         let rule = if json.get("type").is_some() { Rule::Word } else { Rule::Missing };
         let names = EventType::ALL.map(EventType::name).join(", ");
         let found = json.get("type").map(Json::type_name).unwrap_or_default();
-        Fault::new(&trail.key("type"), rule, format!("one of {names}"), &found)
+        DocumentError::new(&path.key("type"), rule, format!("one of {names}"), &found)
     })
 }
 
 /// Checks the rules that involve several members of an event.
-fn check_together(checker: &mut Checker<'_>, kind: EventType, json: &Json<'_>, trail: &Trail<'_>) {
+fn check_cross_field_rules(checker: &mut SchemaChecker<'_>, kind: EventType, json: &Json<'_>, path: &JsonPath<'_>) {
     let has = |key: &str| json.get(key).is_some_and(|value| !value.elements().is_empty());
     let action = json.text("action").map(Cow::as_ref);
-    let says_something = match kind {
+    let has_objects = match kind {
         EventType::Object => {
             json.get("epcList").is_some()
                 || has("quantityList")
@@ -296,14 +302,14 @@ fn check_together(checker: &mut Checker<'_>, kind: EventType, json: &Json<'_>, t
         EventType::Transaction => json.get("epcList").is_some() || has("quantityList") || action == Some("DELETE"),
         EventType::Transformation => is_transformation(json, has),
     };
-    if !says_something {
-        checker.refuse(trail, Rule::NoObject, objects_of(kind), &Json::Null);
+    if !has_objects {
+        checker.reject(path, Rule::NoObject, objects_of(kind), &Json::Null);
     }
     if kind == EventType::Object && matches!(action, Some("OBSERVE" | "DELETE")) && json.get("ilmd").is_some() {
-        checker.refuse(&trail.key("ilmd"), Rule::NotAllowed, "action ADD beside ilmd", &Json::Null);
+        checker.reject(&path.key("ilmd"), Rule::NotAllowed, "action ADD beside ilmd", &Json::Null);
     }
     if kind == EventType::Transaction && json.get("bizTransactionList").is_some() && !has("bizTransactionList") {
-        checker.refuse(&trail.key("bizTransactionList"), Rule::Empty, "at least one element", &Json::List(vec![]));
+        checker.reject(&path.key("bizTransactionList"), Rule::Empty, "at least one element", &Json::List(vec![]));
     }
 }
 
@@ -323,14 +329,14 @@ const fn objects_of(kind: EventType) -> &'static str {
 }
 
 /// A builder that extracts a typed event from validated JSON.
-struct Reader<'r, 'a> {
+struct EventReader<'r, 'a> {
     json: &'r Json<'a>,
     context: &'r Arc<Context>,
-    trail: &'r Trail<'r>,
-    faults: &'r mut Vec<Fault>,
+    trail: &'r JsonPath<'r>,
+    errors: &'r mut Vec<DocumentError>,
 }
 
-impl<'a> Reader<'_, 'a> {
+impl<'a> EventReader<'_, 'a> {
     fn event(&mut self, kind: EventType) -> Option<Event<'a>> {
         let children = matches!(kind, EventType::Aggregation | EventType::Association);
         let (epcs, quantities) =
@@ -369,10 +375,10 @@ impl<'a> Reader<'_, 'a> {
         })
     }
 
-    fn identifier(&mut self, text: &Cow<'a, str>, trail: &Trail<'_>) -> Option<Identifier<'a>> {
+    fn identifier(&mut self, text: &Cow<'a, str>, path: &JsonPath<'_>) -> Option<Identifier<'a>> {
         let read = Identifier::read(text).ok();
         if read.is_none() {
-            self.faults.push(Fault::new(trail, Rule::PatientData, "no identifier of a patient", ""));
+            self.errors.push(DocumentError::new(path, Rule::PatientData, "no identifier of a patient", ""));
         }
         read
     }
@@ -405,11 +411,11 @@ impl<'a> Reader<'_, 'a> {
         texts.filter_map(|text| DISPOSITION.read(text, self.context)).collect()
     }
 
-    fn typed(&self, list: &str, key: &str, vocabulary: &Vocabulary) -> Vec<Typed<'a>> {
+    fn typed(&self, list: &str, key: &str, vocabulary: &Vocabulary) -> Vec<TypedId<'a>> {
         let elements = self.json.get(list).map(Json::elements).unwrap_or_default();
         let typed = elements.iter().filter_map(|element| {
             let kind = element.text("type").and_then(|kind| vocabulary.read(kind, self.context));
-            Some(Typed { kind, id: element.text(key)?.clone() })
+            Some(TypedId { kind, id: element.text(key)?.clone() })
         });
         typed.collect()
     }

@@ -1,5 +1,7 @@
 //! Identifiers in events, and the ledger entities that they refer to.
 
+#[doc(hidden)]
+pub use crate::compat::in_identifier::*;
 use crate::epc::canonical;
 use medproof_core::{
     identity::{Day, Lot, PackId, ProductCode, Sscc},
@@ -14,7 +16,7 @@ pub struct Identifier<'a> {
     /// The identifier as written in the event.
     pub text: Cow<'a, str>,
     /// The entity that it refers to.
-    pub named: Named,
+    pub named: IdentifierTarget,
     /// The lot given together with a serial number.
     pub lot: Option<Lot>,
     /// The expiry date given together with the identifier.
@@ -24,7 +26,7 @@ pub struct Identifier<'a> {
 /// The ledger entity that an identifier refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Named {
+pub enum IdentifierTarget {
     /// A pack: AI 01 with 21, or an SGTIN.
     Pack(PackId),
     /// A lot: AI 01 with 10, or an LGTIN.
@@ -42,7 +44,7 @@ pub enum Named {
 pub(crate) struct PatientData;
 
 impl<'a> Identifier<'a> {
-    /// Parses an identifier. Unrecognized ones become [`Named::Other`].
+    /// Parses an identifier. Unrecognized ones become [`IdentifierTarget::Other`].
     pub(crate) fn read(text: &Cow<'a, str>) -> Result<Self, PatientData> {
         if is_patient_data(text) {
             return Err(PatientData);
@@ -50,7 +52,7 @@ impl<'a> Identifier<'a> {
         let (named, lot, expiry) = match scan::parse(text, Mode::Strict) {
             Scan::Read(reading) => (of_target(reading.target), reading.lot, reading.expiry),
             Scan::Unreadable(ScanError::PatientData) => return Err(PatientData),
-            _ => (Named::Other, None, None),
+            _ => (IdentifierTarget::Other, None, None),
         };
         Ok(Self { text: text.clone(), named, lot, expiry })
     }
@@ -90,15 +92,17 @@ fn is_patient_label(label: &str) -> bool {
     matches!(label.as_bytes(), b"8018" | [b'7', b'2', b'5', b'0'..=b'9'])
 }
 
-fn of_target(target: Target) -> Named {
+fn of_target(target: Target) -> IdentifierTarget {
     match target {
-        Target::Pack(packs) => packs.into_iter().next().map_or(Named::Other, Named::Pack),
+        Target::Pack(packs) => packs.into_iter().next().map_or(IdentifierTarget::Other, IdentifierTarget::Pack),
         Target::Lot { products, lot } => {
-            products.into_iter().next().map_or(Named::Other, |product| Named::Lot(product, lot))
+            products.into_iter().next().map_or(IdentifierTarget::Other, |product| IdentifierTarget::Lot(product, lot))
         }
-        Target::Product(products) => products.into_iter().next().map_or(Named::Other, Named::Product),
-        Target::Unit(sscc) => Named::Unit(sscc),
-        _ => Named::Other,
+        Target::Product(products) => {
+            products.into_iter().next().map_or(IdentifierTarget::Other, IdentifierTarget::Product)
+        }
+        Target::Unit(sscc) => IdentifierTarget::Unit(sscc),
+        _ => IdentifierTarget::Other,
     }
 }
 
@@ -110,11 +114,11 @@ mod tests {
         match Identifier::read(&Cow::Borrowed(text)) {
             Err(PatientData) => "patient".into(),
             Ok(identifier) => match identifier.named {
-                Named::Pack(pack) => format!("pack {} {}", pack.product.code(), pack.serial.as_str()),
-                Named::Lot(product, lot) => format!("lot {} {}", product.code(), lot.as_str()),
-                Named::Product(product) => format!("product {}", product.code()),
-                Named::Unit(sscc) => format!("unit {}", sscc.digits()),
-                Named::Other => "other".into(),
+                IdentifierTarget::Pack(pack) => format!("pack {} {}", pack.product.code(), pack.serial.as_str()),
+                IdentifierTarget::Lot(product, lot) => format!("lot {} {}", product.code(), lot.as_str()),
+                IdentifierTarget::Product(product) => format!("product {}", product.code()),
+                IdentifierTarget::Unit(sscc) => format!("unit {}", sscc.digits()),
+                IdentifierTarget::Other => "other".into(),
             },
         }
     }

@@ -3,8 +3,8 @@
 //! Parsing uses `serde_json`. This module adds duplicate member detection, a depth limit and error locations.
 
 use crate::{
-    fault::{Fault, Rule},
-    pointer::{Trail, escaped},
+    error::{DocumentError, Rule},
+    pointer::{JsonPath, escaped},
 };
 use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_json::{error::Category, value::RawValue};
@@ -33,14 +33,14 @@ pub(crate) type RawMembers<'a> = Vec<(Cow<'a, str>, &'a RawValue)>;
 
 impl<'a> Json<'a> {
     /// Parses `text`, which is located at `path`.
-    pub(crate) fn read(text: &'a str, trail: &Trail<'_>, depth: usize) -> Result<Self, Fault> {
-        let notes = Notes::default();
+    pub(crate) fn read(text: &'a str, path: &JsonPath<'_>, depth: usize) -> Result<Self, DocumentError> {
+        let tracker = ErrorTracker::default();
         let mut decoder = serde_json::Deserializer::from_str(text);
-        let value = Value { depth, notes: &notes }.deserialize(&mut decoder).and_then(|value| {
+        let value = ValueSeed { depth, tracker: &tracker }.deserialize(&mut decoder).and_then(|value| {
             decoder.end()?;
             Ok(value)
         });
-        value.map_err(|error| notes.fault(trail, &error))
+        value.map_err(|error| tracker.to_error(path, &error))
     }
 
     /// Returns the value if it is a string.
@@ -99,45 +99,49 @@ impl<'a> Json<'a> {
 }
 
 /// Splits the object `text` into its members without parsing their values.
-pub(crate) fn raw_members<'a>(text: &'a str, trail: &Trail<'_>) -> Result<RawMembers<'a>, Fault> {
-    let notes = Notes::wanting("an object");
+pub(crate) fn raw_members<'a>(text: &'a str, path: &JsonPath<'_>) -> Result<RawMembers<'a>, DocumentError> {
+    let tracker = ErrorTracker::expecting("an object");
     let mut decoder = serde_json::Deserializer::from_str(text);
-    let members = RawObject(&notes).deserialize(&mut decoder).and_then(|members| {
+    let members = RawObjectSeed(&tracker).deserialize(&mut decoder).and_then(|members| {
         decoder.end()?;
         Ok(members)
     });
-    members.map_err(|error| notes.fault(trail, &error))
+    members.map_err(|error| tracker.to_error(path, &error))
 }
 
 /// Splits the list `text` into at most `max` elements without parsing them.
-pub(crate) fn raw_elements<'a>(text: &'a str, trail: &Trail<'_>, max: usize) -> Result<Vec<&'a RawValue>, Fault> {
-    let notes = Notes::wanting("a list");
+pub(crate) fn raw_elements<'a>(
+    text: &'a str,
+    path: &JsonPath<'_>,
+    max: usize,
+) -> Result<Vec<&'a RawValue>, DocumentError> {
+    let tracker = ErrorTracker::expecting("a list");
     let mut decoder = serde_json::Deserializer::from_str(text);
-    let elements = RawList { max, notes: &notes }.deserialize(&mut decoder).and_then(|elements| {
+    let elements = RawListSeed { max, tracker: &tracker }.deserialize(&mut decoder).and_then(|elements| {
         decoder.end()?;
         Ok(elements)
     });
-    elements.map_err(|error| notes.fault(trail, &error))
+    elements.map_err(|error| tracker.to_error(path, &error))
 }
 
 /// Error details that a `serde` error cannot carry: the violated rule and the path to the value.
 #[derive(Default)]
-struct Notes(RefCell<Note>);
+struct ErrorTracker(RefCell<ErrorDetails>);
 
 #[derive(Default)]
-struct Note {
+struct ErrorDetails {
     rule: Option<(Rule, String)>,
     steps: Vec<String>,
     /// The expected JSON type.
     wanted: &'static str,
 }
 
-impl Notes {
-    fn wanting(wanted: &'static str) -> Self {
-        Self(RefCell::new(Note { wanted, ..Note::default() }))
+impl ErrorTracker {
+    fn expecting(wanted: &'static str) -> Self {
+        Self(RefCell::new(ErrorDetails { wanted, ..ErrorDetails::default() }))
     }
 
-    fn refuse<E: Error>(&self, rule: Rule, expected: impl Into<String>) -> E {
+    fn reject<E: Error>(&self, rule: Rule, expected: impl Into<String>) -> E {
         self.0.borrow_mut().rule = Some((rule, expected.into()));
         E::custom("refused")
     }
@@ -146,38 +150,38 @@ impl Notes {
         self.0.borrow_mut().steps.push(step);
     }
 
-    fn fault(&self, trail: &Trail<'_>, error: &serde_json::Error) -> Fault {
+    fn to_error(&self, path: &JsonPath<'_>, error: &serde_json::Error) -> DocumentError {
         let note = self.0.take();
         let (rule, expected) = note.rule.unwrap_or_else(|| match error.classify() {
             Category::Data => (Rule::Type, note.wanted.into()),
             _ => (Rule::Syntax, "JSON (RFC 8259)".into()),
         });
         let found = format!("a fault in line {}, column {}", error.line(), error.column());
-        let mut fault = Fault::new(trail, rule, expected, &found);
+        let mut error = DocumentError::new(path, rule, expected, &found);
         for step in note.steps.iter().rev() {
-            fault.pointer.push('/');
-            fault.pointer.push_str(step);
+            error.pointer.push('/');
+            error.pointer.push_str(step);
         }
-        fault
+        error
     }
 }
 
 #[derive(Clone, Copy)]
-struct Value<'n> {
+struct ValueSeed<'n> {
     depth: usize,
-    notes: &'n Notes,
+    tracker: &'n ErrorTracker,
 }
 
-impl Value<'_> {
+impl ValueSeed<'_> {
     fn inner<E: Error>(self) -> Result<Self, E> {
         match self.depth.checked_sub(1) {
             Some(depth) => Ok(Self { depth, ..self }),
-            None => Err(self.notes.refuse(Rule::Depth, "fewer levels")),
+            None => Err(self.tracker.reject(Rule::Depth, "fewer levels")),
         }
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Value<'_> {
+impl<'de> DeserializeSeed<'de> for ValueSeed<'_> {
     type Value = Json<'de>;
 
     fn deserialize<D: Deserializer<'de>>(self, decoder: D) -> Result<Json<'de>, D::Error> {
@@ -185,7 +189,7 @@ impl<'de> DeserializeSeed<'de> for Value<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for Value<'_> {
+impl<'de> Visitor<'de> for ValueSeed<'_> {
     type Value = Json<'de>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -228,7 +232,7 @@ impl<'de> Visitor<'de> for Value<'_> {
                 Ok(Some(element)) => elements.push(element),
                 Ok(None) => return Ok(Json::List(elements)),
                 Err(error) => {
-                    self.notes.step(elements.len().to_string());
+                    self.tracker.step(elements.len().to_string());
                     return Err(error);
                 }
             }
@@ -238,23 +242,23 @@ impl<'de> Visitor<'de> for Value<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Json<'de>, A::Error> {
         let inner = self.inner()?;
         let mut members = Vec::new();
-        while let Some(key) = map.next_key_seed(Key)? {
-            let value = map.next_value_seed(inner).inspect_err(|_| self.notes.step(escaped(&key)))?;
+        while let Some(key) = map.next_key_seed(KeySeed)? {
+            let value = map.next_value_seed(inner).inspect_err(|_| self.tracker.step(escaped(&key)))?;
             members.push((key, value));
         }
-        match repeated(&members) {
+        match find_duplicate(&members) {
             None => Ok(Json::Object(members)),
             Some(key) => {
-                self.notes.step(escaped(key));
-                Err(self.notes.refuse(Rule::Duplicate, "each member once"))
+                self.tracker.step(escaped(key));
+                Err(self.tracker.reject(Rule::Duplicate, "each member once"))
             }
         }
     }
 }
 
-struct Key;
+struct KeySeed;
 
-impl<'de> DeserializeSeed<'de> for Key {
+impl<'de> DeserializeSeed<'de> for KeySeed {
     type Value = Cow<'de, str>;
 
     fn deserialize<D: Deserializer<'de>>(self, decoder: D) -> Result<Cow<'de, str>, D::Error> {
@@ -262,7 +266,7 @@ impl<'de> DeserializeSeed<'de> for Key {
     }
 }
 
-impl<'de> Visitor<'de> for Key {
+impl<'de> Visitor<'de> for KeySeed {
     type Value = Cow<'de, str>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -278,9 +282,9 @@ impl<'de> Visitor<'de> for Key {
     }
 }
 
-struct RawObject<'n>(&'n Notes);
+struct RawObjectSeed<'n>(&'n ErrorTracker);
 
-impl<'de> DeserializeSeed<'de> for RawObject<'_> {
+impl<'de> DeserializeSeed<'de> for RawObjectSeed<'_> {
     type Value = RawMembers<'de>;
 
     fn deserialize<D: Deserializer<'de>>(self, decoder: D) -> Result<RawMembers<'de>, D::Error> {
@@ -288,7 +292,7 @@ impl<'de> DeserializeSeed<'de> for RawObject<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for RawObject<'_> {
+impl<'de> Visitor<'de> for RawObjectSeed<'_> {
     type Value = RawMembers<'de>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -297,25 +301,25 @@ impl<'de> Visitor<'de> for RawObject<'_> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<RawMembers<'de>, A::Error> {
         let mut members = Vec::new();
-        while let Some(key) = map.next_key_seed(Key)? {
+        while let Some(key) = map.next_key_seed(KeySeed)? {
             members.push((key, map.next_value::<&'de RawValue>()?));
         }
-        match repeated(&members) {
+        match find_duplicate(&members) {
             None => Ok(members),
             Some(key) => {
                 self.0.step(escaped(key));
-                Err(self.0.refuse(Rule::Duplicate, "each member once"))
+                Err(self.0.reject(Rule::Duplicate, "each member once"))
             }
         }
     }
 }
 
-struct RawList<'n> {
+struct RawListSeed<'n> {
     max: usize,
-    notes: &'n Notes,
+    tracker: &'n ErrorTracker,
 }
 
-impl<'de> DeserializeSeed<'de> for RawList<'_> {
+impl<'de> DeserializeSeed<'de> for RawListSeed<'_> {
     type Value = Vec<&'de RawValue>;
 
     fn deserialize<D: Deserializer<'de>>(self, decoder: D) -> Result<Self::Value, D::Error> {
@@ -323,7 +327,7 @@ impl<'de> DeserializeSeed<'de> for RawList<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for RawList<'_> {
+impl<'de> Visitor<'de> for RawListSeed<'_> {
     type Value = Vec<&'de RawValue>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -334,7 +338,7 @@ impl<'de> Visitor<'de> for RawList<'_> {
         let mut elements = Vec::new();
         while let Some(element) = list.next_element::<&'de RawValue>()? {
             if elements.len() == self.max {
-                return Err(self.notes.refuse(Rule::Count, format!("at most {} events", self.max)));
+                return Err(self.tracker.reject(Rule::Count, format!("at most {} events", self.max)));
             }
             elements.push(element);
         }
@@ -343,7 +347,7 @@ impl<'de> Visitor<'de> for RawList<'_> {
 }
 
 /// Returns the first duplicate key.
-fn repeated<'m, V>(members: &'m [(Cow<'_, str>, V)]) -> Option<&'m str> {
+fn find_duplicate<'m, V>(members: &'m [(Cow<'_, str>, V)]) -> Option<&'m str> {
     if members.len() <= 16 {
         let is_repeated = |(index, (key, _)): &(usize, &(Cow<'_, str>, V))| {
             members.iter().take(*index).any(|(other, _)| other == key)
@@ -358,13 +362,13 @@ fn repeated<'m, V>(members: &'m [(Cow<'_, str>, V)]) -> Option<&'m str> {
 mod tests {
     use super::*;
 
-    fn fault(text: &str) -> Option<(Rule, String)> {
-        Json::read(text, &Trail::Root("/x"), 4).err().map(|fault| (fault.rule, fault.pointer))
+    fn parse_error(text: &str) -> Option<(Rule, String)> {
+        Json::read(text, &JsonPath::Root("/x"), 4).err().map(|error| (error.rule, error.pointer))
     }
 
     #[test]
     fn a_value_borrows_what_is_not_escaped() {
-        let value = Json::read(r#"{"a":["b","\n",1,true,null]}"#, &Trail::Root(""), 4).ok();
+        let value = Json::read(r#"{"a":["b","\n",1,true,null]}"#, &JsonPath::Root(""), 4).ok();
         let list = value.as_ref().and_then(|value| value.get("a")).map(Json::elements).unwrap_or_default();
         assert!(matches!(list.first(), Some(Json::Text(Cow::Borrowed("b")))));
         assert!(matches!(list.get(1), Some(Json::Text(Cow::Owned(_)))));
@@ -372,18 +376,18 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_says_where() {
-        assert_eq!(fault(r#"{"a":[1,{"b":2,"b":3}]}"#), Some((Rule::Duplicate, "/x/a/1/b".into())));
-        assert_eq!(fault("[[[[[1]]]]]"), Some((Rule::Depth, "/x/0/0/0/0".into())));
-        assert_eq!(fault(r#"{"a":{"b":}}"#), Some((Rule::Syntax, "/x/a/b".into())));
-        assert_eq!(fault("{} x"), Some((Rule::Syntax, "/x".into())));
-        assert_eq!(fault(r#""\ud800""#), Some((Rule::Syntax, "/x".into())));
-        assert_eq!(fault("[[[[1]]]]"), None);
+    fn errors_include_their_location() {
+        assert_eq!(parse_error(r#"{"a":[1,{"b":2,"b":3}]}"#), Some((Rule::Duplicate, "/x/a/1/b".into())));
+        assert_eq!(parse_error("[[[[[1]]]]]"), Some((Rule::Depth, "/x/0/0/0/0".into())));
+        assert_eq!(parse_error(r#"{"a":{"b":}}"#), Some((Rule::Syntax, "/x/a/b".into())));
+        assert_eq!(parse_error("{} x"), Some((Rule::Syntax, "/x".into())));
+        assert_eq!(parse_error(r#""\ud800""#), Some((Rule::Syntax, "/x".into())));
+        assert_eq!(parse_error("[[[[1]]]]"), None);
     }
 
     #[test]
-    fn one_of_many_members_twice_is_found() {
+    fn finds_a_duplicate_in_a_large_object() {
         let many: Vec<String> = (0..40).map(|index| format!("\"k{}\":0", index % 39)).collect();
-        assert_eq!(fault(&format!("{{{}}}", many.join(","))), Some((Rule::Duplicate, "/x/k0".into())));
+        assert_eq!(parse_error(&format!("{{{}}}", many.join(","))), Some((Rule::Duplicate, "/x/k0".into())));
     }
 }

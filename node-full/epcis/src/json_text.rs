@@ -42,13 +42,13 @@ fn quoted(f: &mut fmt::Formatter<'_>, text: &str) -> fmt::Result {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pointer::Trail;
+    use crate::pointer::JsonPath;
 
     #[test]
-    fn what_was_read_is_written_again() {
+    fn json_round_trips() {
         for text in [r#"{"b":[1,2.5,-0.001,"\n\"é"],"a":{"x":null,"y":true},"e":[],"o":{}}"#, "1000000000000000000000"]
         {
-            let json = Json::read(text, &Trail::Root(""), 4);
+            let json = Json::read(text, &JsonPath::Root(""), 4);
             assert_eq!(json.map(|json| json.to_string()).as_deref(), Ok(text));
         }
     }

@@ -12,18 +12,18 @@
 #![forbid(unsafe_code)]
 #![warn(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs)]
 
-pub mod answer;
 pub mod context;
 pub mod document;
 pub mod epc;
+pub mod error;
 pub mod event;
 pub mod event_hash;
-pub mod fault;
 pub mod identifier;
 pub mod json;
 pub mod mapping;
 pub mod problem;
 pub mod query;
+pub mod response;
 pub mod sensor;
 pub mod source;
 pub mod text;
@@ -32,6 +32,7 @@ pub mod words;
 
 mod budget;
 mod case_number;
+mod compat;
 mod encoding;
 mod intake;
 mod json_text;
@@ -41,3 +42,6 @@ mod pre_hash;
 mod shape;
 mod uri;
 mod xml;
+
+#[doc(hidden)]
+pub use compat::*;

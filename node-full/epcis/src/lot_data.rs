@@ -10,11 +10,11 @@
 //! date, and this would only show when the packs are dispensed.
 
 use crate::{
+    error::{DocumentError, Rule},
     event::{Action, Event, EventType},
-    fault::{Fault, Rule},
-    identifier::Named,
+    identifier::IdentifierTarget,
     json::Json,
-    pointer::Trail,
+    pointer::JsonPath,
     time::{Moment, offset_seconds},
 };
 use medproof_core::identity::{Day, Lot};
@@ -28,9 +28,9 @@ pub(crate) struct LotData {
 
 impl LotData {
     /// Extracts the lot data from `event`, which is located at `path`.
-    pub(crate) fn read(event: &Event<'_>, trail: &Trail<'_>) -> Result<Self, Vec<Fault>> {
-        let lot = value(event, trail, "lotNumber", LOT, |text| Lot::new(text).ok());
-        let expiry = value(event, trail, "itemExpirationDate", EXPIRY, |text| day(text, &event.offset));
+    pub(crate) fn read(event: &Event<'_>, path: &JsonPath<'_>) -> Result<Self, Vec<DocumentError>> {
+        let lot = value(event, path, "lotNumber", LOT, |text| Lot::new(text).ok());
+        let expiry = value(event, path, "itemExpirationDate", EXPIRY, |text| parse_day(text, &event.offset));
         match (lot, expiry) {
             (Ok(lot), Ok(expiry)) => Ok(Self { lot, expiry }),
             (lot, expiry) => Err(lot.err().into_iter().chain(expiry.err()).collect()),
@@ -38,9 +38,9 @@ impl LotData {
     }
 
     /// Rejects an event that registers packs with invalid lot data.
-    pub(crate) fn check<'a>(event: Event<'a>, trail: &Trail<'_>) -> Result<Event<'a>, Vec<Fault>> {
+    pub(crate) fn check<'a>(event: Event<'a>, path: &JsonPath<'_>) -> Result<Event<'a>, Vec<DocumentError>> {
         if registers_packs(&event) {
-            Self::read(&event, trail)?;
+            Self::read(&event, path)?;
         }
         Ok(event)
     }
@@ -51,41 +51,41 @@ fn registers_packs(event: &Event<'_>) -> bool {
         && event.action == Some(Action::Add)
         && event.biz_step.as_ref().is_some_and(|step| step.as_str() == "commissioning")
         && event.error.is_none()
-        && event.epcs.iter().any(|epc| matches!(epc.named, Named::Pack(_)))
+        && event.epcs.iter().any(|epc| matches!(epc.named, IdentifierTarget::Pack(_)))
 }
 
 fn value<T>(
     event: &Event<'_>,
-    trail: &Trail<'_>,
+    path: &JsonPath<'_>,
     name: &str,
     expected: &str,
     read: impl Fn(&str) -> Option<T>,
-) -> Result<Option<T>, Fault> {
+) -> Result<Option<T>, DocumentError> {
     let Some((parent, key, value)) = event.extension_member(&MASTER_DATA, name) else { return Ok(None) };
-    let ilmd = trail.key("ilmd");
-    let place = if parent == Some("ilmd") { ilmd.key(key) } else { trail.key(key) };
-    let refuse = |rule| Fault::new(&place, rule, expected, &value.type_name());
-    let Json::Text(text) = value else { return Err(refuse(Rule::Type)) };
-    read(text.trim()).map(Some).ok_or_else(|| refuse(Rule::Form))
+    let ilmd = path.key("ilmd");
+    let field_path = if parent == Some("ilmd") { ilmd.key(key) } else { path.key(key) };
+    let reject = |rule| DocumentError::new(&field_path, rule, expected, &value.type_name());
+    let Json::Text(text) = value else { return Err(reject(Rule::Type)) };
+    read(text.trim()).map(Some).ok_or_else(|| reject(Rule::Form))
 }
 
 /// Parses a date or timestamp as a day, for an event in the time zone `offset`.
-fn day(text: &str, offset: &str) -> Option<Day> {
+fn parse_day(text: &str, offset: &str) -> Option<Day> {
     let (date, time) = text.split_at_checked("2030-05-31".len())?;
     let midnight = Moment::read(&[date, "T00:00:00Z"].concat())?.unix_micros();
     if time.is_empty() {
-        return of_micros(midnight);
+        return day_from_micros(midnight);
     }
     let written = Moment::read(text);
     let moment = written.or_else(|| Moment::read(&[text, "Z"].concat()))?;
     if DAY_ENDS.iter().any(|end| time.starts_with(end)) {
-        return of_micros(midnight);
+        return day_from_micros(midnight);
     }
     let shift = if written.is_some() { offset_seconds(offset)? * 1_000_000 } else { 0 };
-    of_micros(moment.unix_micros() + shift)
+    day_from_micros(moment.unix_micros() + shift)
 }
 
-fn of_micros(local: i64) -> Option<Day> {
+fn day_from_micros(local: i64) -> Option<Day> {
     u32::try_from(local.div_euclid(86_400_000_000)).ok().map(Day)
 }
 
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_day_is_the_one_that_was_meant() {
+    fn parses_the_intended_expiry_date() {
         let last_of_may = Day::from_date(2030, 5, 31);
         for (text, offset) in [
             ("2030-05-31", "+08:00"),
@@ -118,12 +118,12 @@ mod tests {
             ("2030-05-31T00:00:00", "-05:00"),
             ("2030-05-31T12:00:00", "-05:00"),
         ] {
-            assert_eq!(day(text, offset), last_of_may, "{text} {offset}");
+            assert_eq!(parse_day(text, offset), last_of_may, "{text} {offset}");
         }
         for text in
             ["300531", "31.05.2030", "2030-05", "2030-02-30", "2030-05-31T25:00:00Z", "2030-05-31 ", "05/31/2030"]
         {
-            assert_eq!(day(text, "+08:00"), None, "{text}");
+            assert_eq!(parse_day(text, "+08:00"), None, "{text}");
         }
     }
 }

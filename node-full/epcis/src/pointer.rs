@@ -4,16 +4,16 @@ use core::fmt;
 
 /// The location of a value, as a linked list of steps back to the root.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Trail<'t> {
+pub(crate) enum JsonPath<'t> {
     /// An already formatted pointer.
     Root(&'t str),
     /// A member of the parent object.
-    Key(&'t Trail<'t>, &'t str),
+    Key(&'t JsonPath<'t>, &'t str),
     /// An element of the parent list.
-    Index(&'t Trail<'t>, usize),
+    Index(&'t JsonPath<'t>, usize),
 }
 
-impl<'t> Trail<'t> {
+impl<'t> JsonPath<'t> {
     /// Returns the path of the member `key`.
     pub(crate) const fn key(&'t self, key: &'t str) -> Self {
         Self::Key(self, key)
@@ -25,12 +25,12 @@ impl<'t> Trail<'t> {
     }
 }
 
-impl fmt::Display for Trail<'_> {
+impl fmt::Display for JsonPath<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Root(pointer) => f.write_str(pointer),
-            Self::Key(before, key) => write!(f, "{before}/{}", escaped(key)),
-            Self::Index(before, index) => write!(f, "{before}/{index}"),
+            Self::Key(parent, key) => write!(f, "{parent}/{}", escaped(key)),
+            Self::Index(parent, index) => write!(f, "{parent}/{index}"),
         }
     }
 }
@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn a_pointer_escapes_its_keys() {
-        let root = Trail::Root("/epcisBody/eventList/3");
+        let root = JsonPath::Root("/epcisBody/eventList/3");
         let list = root.key("ext:a/b~c");
         assert_eq!(list.index(0).to_string(), "/epcisBody/eventList/3/ext:a~1b~0c/0");
     }

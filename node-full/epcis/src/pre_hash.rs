@@ -24,7 +24,7 @@ use std::borrow::Cow;
 
 /// Returns the pre-hash string of `event`.
 pub(crate) fn write(event: &Event<'_>) -> String {
-    let builder = Builder { context: &event.context };
+    let builder = NodeBuilder { context: &event.context };
     let mut nodes = builder.members(&event.json, "", IGNORED);
     nodes.retain(|node| !event.context.ignores(&node.name));
     let mut out = ["eventType=", event.kind.name()].concat();
@@ -50,10 +50,10 @@ pub(crate) fn long_numbers(json: &Json<'_>) -> Vec<f64> {
 
 /// Collects the whole numbers in `json` that exceed float precision.
 fn add_long_numbers(json: &Json<'_>, numbers: &mut Vec<f64>) {
-    let is_long = |number: &f64| number.fract() == 0.0 && number.abs() >= MOST_EXACT;
+    let is_long = |number: &f64| number.fract() == 0.0 && number.abs() >= MAX_EXACT_INTEGER;
     match json {
         Json::Number(number) => numbers.extend(Some(*number).filter(is_long)),
-        Json::Text(text) if text.len() >= MOST_EXACT_DIGITS && text.trim_start().starts_with(is_numeric) => {
+        Json::Text(text) if text.len() >= MAX_EXACT_DIGITS && text.trim_start().starts_with(is_numeric) => {
             numbers.extend(text.trim().parse().ok().filter(|number: &f64| number.is_finite() && is_long(number)));
         }
         Json::List(elements) => elements.iter().for_each(|element| add_long_numbers(element, numbers)),
@@ -73,7 +73,7 @@ struct Node<'a> {
 impl Node<'_> {
     /// Formats `name=value` followed by the children named in `order`, which are removed. Returns an empty string if
     /// there is no content.
-    fn take(&mut self, order: &'static [Slot]) -> String {
+    fn take(&mut self, order: &'static [FieldOrder]) -> String {
         let inner = if order.is_empty() { String::new() } else { in_order(&mut self.inner, order) };
         let text = match self.text.trim() {
             "" => Cow::Borrowed(""),
@@ -99,10 +99,10 @@ impl Node<'_> {
 }
 
 /// Formats the nodes named in `order` and removes them from `nodes`, except those that have children left.
-fn in_order(nodes: &mut Vec<Node<'_>>, order: &'static [Slot]) -> String {
+fn in_order(nodes: &mut Vec<Node<'_>>, order: &'static [FieldOrder]) -> String {
     let extensions = own_extensions(nodes);
     let mut out = String::new();
-    for Slot(name, inner) in order {
+    for FieldOrder(name, inner) in order {
         let named = nodes.iter_mut().filter(|node| node.name == *name);
         let mut values: Vec<String> = named.map(|node| node.take(inner)).collect();
         values.sort_unstable();
@@ -126,25 +126,25 @@ fn own_extensions<'a>(nodes: &mut Vec<Node<'a>>) -> Vec<Node<'a>> {
 
 /// Formats all of `nodes`, sorted by their output.
 fn sorted(nodes: &[Node<'_>]) -> String {
-    let mut values: Vec<String> = nodes.iter().map(written).collect();
+    let mut values: Vec<String> = nodes.iter().map(format_node).collect();
     if !nodes.iter().any(Node::is_typed) {
         values.sort_unstable();
     }
     values.concat()
 }
 
-fn written(node: &Node<'_>) -> String {
+fn format_node(node: &Node<'_>) -> String {
     let text = node.text.trim();
     let (equals, text) = if text.is_empty() { ("", Cow::Borrowed("")) } else { ("=", value(text)) };
     [&node.name, equals, &text, &sorted(&node.inner)].concat()
 }
 
 /// A converter from JSON to nodes that uses the XML element names.
-struct Builder<'c> {
+struct NodeBuilder<'c> {
     context: &'c Context,
 }
 
-impl Builder<'_> {
+impl NodeBuilder<'_> {
     fn members<'a>(&self, object: &'a Json<'_>, parent: &str, ignored: &[&str]) -> Vec<Node<'a>> {
         let mut nodes = Vec::with_capacity(object.members().len());
         let mut lists: Vec<Node<'a>> = Vec::new();
@@ -297,16 +297,17 @@ fn number_text(number: f64) -> String {
 }
 
 /// A member's name and the order of its children.
-struct Slot(&'static str, &'static [Slot]);
+struct FieldOrder(&'static str, &'static [FieldOrder]);
 
-const fn plain(name: &'static str) -> Slot {
-    Slot(name, &[])
+const fn plain(name: &'static str) -> FieldOrder {
+    FieldOrder(name, &[])
 }
 
-const EPCS: &[Slot] = &[plain("epc")];
-const QUANTITIES: &[Slot] = &[Slot("quantityElement", &[plain("epcClass"), plain("quantity"), plain("uom")])];
-const PLACE: &[Slot] = &[plain("id")];
-const METADATA: &[Slot] = &[
+const EPCS: &[FieldOrder] = &[plain("epc")];
+const QUANTITIES: &[FieldOrder] =
+    &[FieldOrder("quantityElement", &[plain("epcClass"), plain("quantity"), plain("uom")])];
+const PLACE: &[FieldOrder] = &[plain("id")];
+const METADATA: &[FieldOrder] = &[
     plain("time"),
     plain("startTime"),
     plain("endTime"),
@@ -316,7 +317,7 @@ const METADATA: &[Slot] = &[
     plain("dataProcessingMethod"),
     plain("bizRules"),
 ];
-const REPORT: &[Slot] = &[
+const REPORT: &[FieldOrder] = &[
     plain("type"),
     plain("exception"),
     plain("deviceID"),
@@ -341,35 +342,35 @@ const REPORT: &[Slot] = &[
     plain("uom"),
     plain("coordinateReferenceSystem"),
 ];
-const EVENT: &[Slot] = &[
+const EVENT: &[FieldOrder] = &[
     plain("eventTime"),
     plain("eventTimeZoneOffset"),
     plain("certificationInfo"),
     plain("parentID"),
-    Slot("epcList", EPCS),
-    Slot("inputEPCList", EPCS),
-    Slot("childEPCs", EPCS),
-    Slot("quantityList", QUANTITIES),
-    Slot("childQuantityList", QUANTITIES),
-    Slot("inputQuantityList", QUANTITIES),
-    Slot("outputEPCList", EPCS),
-    Slot("outputQuantityList", QUANTITIES),
+    FieldOrder("epcList", EPCS),
+    FieldOrder("inputEPCList", EPCS),
+    FieldOrder("childEPCs", EPCS),
+    FieldOrder("quantityList", QUANTITIES),
+    FieldOrder("childQuantityList", QUANTITIES),
+    FieldOrder("inputQuantityList", QUANTITIES),
+    FieldOrder("outputEPCList", EPCS),
+    FieldOrder("outputQuantityList", QUANTITIES),
     plain("action"),
     plain("transformationID"),
     plain("bizStep"),
     plain("disposition"),
-    Slot("persistentDisposition", &[plain("set"), plain("unset")]),
-    Slot("readPoint", PLACE),
-    Slot("bizLocation", PLACE),
-    Slot(
+    FieldOrder("persistentDisposition", &[plain("set"), plain("unset")]),
+    FieldOrder("readPoint", PLACE),
+    FieldOrder("bizLocation", PLACE),
+    FieldOrder(
         "sensorElementList",
-        &[Slot("sensorElement", &[Slot("sensorMetadata", METADATA), Slot("sensorReport", REPORT)])],
+        &[FieldOrder("sensorElement", &[FieldOrder("sensorMetadata", METADATA), FieldOrder("sensorReport", REPORT)])],
     ),
 ];
 
 /// The limit up to which a float represents every whole number exactly.
-const MOST_EXACT: f64 = 9_007_199_254_740_992.0;
-const MOST_EXACT_DIGITS: usize = 16;
+const MAX_EXACT_INTEGER: f64 = 9_007_199_254_740_992.0;
+const MAX_EXACT_DIGITS: usize = 16;
 
 /// Top-level event members that are excluded from the hash.
 const IGNORED: &[&str] = &["@context", "type", "recordTime", "eventID", "errorDeclaration"];

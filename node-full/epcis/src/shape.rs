@@ -5,10 +5,10 @@
 
 use crate::{
     context::Context,
-    fault::{Fault, Rule},
+    error::{DocumentError, Rule},
     identifier::is_patient_data,
     json::Json,
-    pointer::Trail,
+    pointer::JsonPath,
     time::{Moment, is_offset},
     uri::is_uri,
     words::{
@@ -41,7 +41,7 @@ pub(crate) enum Shape {
 
 /// The schema of a list.
 pub(crate) struct ListShape {
-    of: Shape,
+    element: Shape,
     min: usize,
     unique: bool,
 }
@@ -53,7 +53,7 @@ pub(crate) struct ObjectShape {
     pub(crate) required: &'static [&'static str],
     /// Members of which at least one is required. An empty list imposes no requirement.
     pub(crate) one_of: &'static [&'static str],
-    pub(crate) others: Others,
+    pub(crate) others: AdditionalMembers,
 }
 
 /// A member defined by the standard.
@@ -61,7 +61,7 @@ pub(crate) type Field = (&'static str, Shape);
 
 /// The additional members that an object may have.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Others {
+pub(crate) enum AdditionalMembers {
     /// None.
     None,
     /// Extensions whose prefix is declared.
@@ -71,41 +71,41 @@ pub(crate) enum Others {
 }
 
 /// A validator that walks values and collects errors.
-pub(crate) struct Checker<'c> {
+pub(crate) struct SchemaChecker<'c> {
     pub(crate) context: &'c Context,
-    pub(crate) faults: &'c mut Vec<Fault>,
+    pub(crate) errors: &'c mut Vec<DocumentError>,
     /// Number of list elements still allowed.
     pub(crate) elements_left: usize,
 }
 
-impl Checker<'_> {
+impl SchemaChecker<'_> {
     /// Checks `value`.
-    pub(crate) fn check(&mut self, shape: &Shape, value: &Json<'_>, trail: &Trail<'_>) {
+    pub(crate) fn check(&mut self, shape: &Shape, value: &Json<'_>, path: &JsonPath<'_>) {
         match shape {
             Shape::Context => {}
-            Shape::Any => self.check_other(value, trail),
+            Shape::Any => self.check_other(value, path),
             Shape::Number if value.as_number().is_some() => {}
-            Shape::Number => self.refuse(trail, Rule::Type, "a number", value),
+            Shape::Number => self.reject(path, Rule::Type, "a number", value),
             Shape::Bool if matches!(value, Json::Bool(_)) => {}
-            Shape::Bool => self.refuse(trail, Rule::Type, "true or false", value),
-            Shape::Object(object) => self.check_object(object, value, trail),
-            Shape::List(list) => self.check_list(list, value, trail),
-            Shape::OneOrMany(list) if matches!(value, Json::List(_)) => self.check_list(list, value, trail),
-            Shape::OneOrMany(list) => self.check(&list.of, value, trail),
-            _ => self.check_text(shape, value, trail),
+            Shape::Bool => self.reject(path, Rule::Type, "true or false", value),
+            Shape::Object(object) => self.check_object(object, value, path),
+            Shape::List(list) => self.check_list(list, value, path),
+            Shape::OneOrMany(list) if matches!(value, Json::List(_)) => self.check_list(list, value, path),
+            Shape::OneOrMany(list) => self.check(&list.element, value, path),
+            _ => self.check_text(shape, value, path),
         }
     }
 
     /// Records an error.
-    pub(crate) fn refuse(&mut self, trail: &Trail<'_>, rule: Rule, expected: impl Into<String>, value: &Json<'_>) {
-        if self.faults.len() < MAX_FAULTS {
-            self.faults.push(Fault::new(trail, rule, expected, &value.type_name()));
+    pub(crate) fn reject(&mut self, path: &JsonPath<'_>, rule: Rule, expected: impl Into<String>, value: &Json<'_>) {
+        if self.errors.len() < MAX_ERRORS {
+            self.errors.push(DocumentError::new(path, rule, expected, &value.type_name()));
         }
     }
 
-    fn check_text(&mut self, shape: &Shape, value: &Json<'_>, trail: &Trail<'_>) {
-        let Some(text) = value.as_text() else { return self.refuse(trail, Rule::Type, text_of(shape), value) };
-        let (fits, rule) = match shape {
+    fn check_text(&mut self, shape: &Shape, value: &Json<'_>, path: &JsonPath<'_>) {
+        let Some(text) = value.as_text() else { return self.reject(path, Rule::Type, describe(shape), value) };
+        let (is_valid, rule) = match shape {
             Shape::Uri => (is_uri(text), Rule::Uri),
             Shape::Time => (Moment::read(text).is_some(), Rule::Time),
             Shape::Offset => (is_offset(text), Rule::Form),
@@ -114,74 +114,74 @@ impl Checker<'_> {
             Shape::Word(vocabulary) => (vocabulary.read(text, self.context).is_some(), Rule::Word),
             _ => (true, Rule::Form),
         };
-        if !fits {
-            self.refuse(trail, rule, text_of(shape), value);
+        if !is_valid {
+            self.reject(path, rule, describe(shape), value);
         } else if is_patient_data(text) {
-            self.refuse(trail, Rule::PatientData, NO_PATIENT, &Json::Null);
+            self.reject(path, Rule::PatientData, NO_PATIENT, &Json::Null);
         }
     }
 
-    fn check_list(&mut self, list: &ListShape, value: &Json<'_>, trail: &Trail<'_>) {
-        let Json::List(elements) = value else { return self.refuse(trail, Rule::Type, "a list", value) };
+    fn check_list(&mut self, list: &ListShape, value: &Json<'_>, path: &JsonPath<'_>) {
+        let Json::List(elements) = value else { return self.reject(path, Rule::Type, "a list", value) };
         if elements.len() < list.min {
-            self.refuse(trail, Rule::Empty, "at least one element", value);
+            self.reject(path, Rule::Empty, "at least one element", value);
         }
         let Some(left) = self.elements_left.checked_sub(elements.len()) else {
-            return self.refuse(trail, Rule::Elements, "fewer elements in the event's lists", value);
+            return self.reject(path, Rule::Elements, "fewer elements in the event's lists", value);
         };
         self.elements_left = left;
         let mut seen = HashSet::with_capacity(if list.unique { elements.len() } else { 0 });
         for (index, element) in elements.iter().enumerate() {
-            let trail = trail.index(index);
-            self.check(&list.of, element, &trail);
+            let path = path.index(index);
+            self.check(&list.element, element, &path);
             if list.unique && element.as_text().is_some_and(|text| !seen.insert(text.as_ref())) {
-                self.refuse(&trail, Rule::Twice, "each element once", element);
+                self.reject(&path, Rule::Twice, "each element once", element);
             }
         }
     }
 
-    fn check_object(&mut self, object: &ObjectShape, value: &Json<'_>, trail: &Trail<'_>) {
-        let Json::Object(members) = value else { return self.refuse(trail, Rule::Type, "an object", value) };
+    fn check_object(&mut self, object: &ObjectShape, value: &Json<'_>, path: &JsonPath<'_>) {
+        let Json::Object(members) = value else { return self.reject(path, Rule::Type, "an object", value) };
         for required in object.required {
             if value.get(required).is_none() {
-                self.refuse(&trail.key(required), Rule::Missing, "a value", &Json::Null);
+                self.reject(&path.key(required), Rule::Missing, "a value", &Json::Null);
             }
         }
         if !object.one_of.is_empty() && object.one_of.iter().all(|key| value.get(key).is_none()) {
-            self.refuse(trail, Rule::Missing, object.one_of.join(" or "), value);
+            self.reject(path, Rule::Missing, object.one_of.join(" or "), value);
         }
         for (key, member) in members {
-            let trail = trail.key(key);
+            let path = path.key(key);
             match object.shape_of(key) {
-                Some(shape) => self.check(shape, member, &trail),
-                None => self.check_extra(object.others, key, member, &trail),
+                Some(shape) => self.check(shape, member, &path),
+                None => self.check_extra(object.others, key, member, &path),
             }
         }
     }
 
-    fn check_extra(&mut self, others: Others, key: &str, member: &Json<'_>, trail: &Trail<'_>) {
+    fn check_extra(&mut self, others: AdditionalMembers, key: &str, member: &Json<'_>, path: &JsonPath<'_>) {
         let is_allowed = match others {
-            Others::None => false,
-            Others::Any => true,
-            Others::Extensions => self.context.declares(key),
+            AdditionalMembers::None => false,
+            AdditionalMembers::Any => true,
+            AdditionalMembers::Extensions => self.context.declares(key),
         };
-        match (is_allowed, others == Others::Extensions && key.contains(':')) {
-            (true, _) => self.check_other(member, trail),
-            (false, true) => self.refuse(trail, Rule::Prefix, "a prefix that `@context` declares", member),
-            (false, false) => self.refuse(trail, Rule::Unknown, "no such member", member),
+        match (is_allowed, others == AdditionalMembers::Extensions && key.contains(':')) {
+            (true, _) => self.check_other(member, path),
+            (false, true) => self.reject(path, Rule::Prefix, "a prefix that `@context` declares", member),
+            (false, false) => self.reject(path, Rule::Unknown, "no such member", member),
         }
     }
 
     /// Scans free-form content for patient identifiers.
-    fn check_other(&mut self, value: &Json<'_>, trail: &Trail<'_>) {
+    fn check_other(&mut self, value: &Json<'_>, path: &JsonPath<'_>) {
         match value {
             Json::Text(text) if is_patient_data(text) => {
-                self.refuse(trail, Rule::PatientData, NO_PATIENT, &Json::Null);
+                self.reject(path, Rule::PatientData, NO_PATIENT, &Json::Null);
             }
             Json::List(elements) => {
-                elements.iter().enumerate().for_each(|(index, element)| self.check_other(element, &trail.index(index)));
+                elements.iter().enumerate().for_each(|(index, element)| self.check_other(element, &path.index(index)));
             }
-            Json::Object(members) => members.iter().for_each(|(key, member)| self.check_other(member, &trail.key(key))),
+            Json::Object(members) => members.iter().for_each(|(key, member)| self.check_other(member, &path.key(key))),
             _ => {}
         }
     }
@@ -194,7 +194,7 @@ impl ObjectShape {
 }
 
 /// Describes the expected value for error messages.
-fn text_of(shape: &Shape) -> Cow<'static, str> {
+fn describe(shape: &Shape) -> Cow<'static, str> {
     Cow::Borrowed(match shape {
         Shape::Uri => "a URI",
         Shape::Time => "a date and time with offset, such as 2026-01-31T09:30:00+01:00",
@@ -220,16 +220,16 @@ pub(crate) fn is_version(text: &str) -> bool {
 }
 
 /// Maximum number of errors reported per event.
-const MAX_FAULTS: usize = 50;
+const MAX_ERRORS: usize = 50;
 
 const NO_PATIENT: &str = "no identifier of a patient (AI 7250 to 7259, 8018)";
 
 const fn list(of: Shape, min: usize) -> ListShape {
-    ListShape { of, min, unique: false }
+    ListShape { element: of, min, unique: false }
 }
 
 static URIS: ListShape = list(Shape::Uri, 0);
-static EPCS: ListShape = ListShape { of: Shape::Uri, min: 0, unique: true };
+static EPCS: ListShape = ListShape { element: Shape::Uri, min: 0, unique: true };
 static QUANTITIES: ListShape = list(
     Shape::Object(&ObjectShape {
         fields: &[&[
@@ -239,7 +239,7 @@ static QUANTITIES: ListShape = list(
         ]],
         required: &["epcClass"],
         one_of: &[],
-        others: Others::None,
+        others: AdditionalMembers::None,
     }),
     0,
 );
@@ -248,7 +248,7 @@ static TRANSACTIONS: ListShape = list(
         fields: &[&[("type", Shape::Word(&TRANSACTION_TYPE)), ("bizTransaction", Shape::Uri)]],
         required: &["bizTransaction"],
         one_of: &[],
-        others: Others::None,
+        others: AdditionalMembers::None,
     }),
     0,
 );
@@ -257,7 +257,7 @@ static SOURCES: ListShape = list(
         fields: &[&[("type", Shape::Word(&PARTY_TYPE)), ("source", Shape::Uri)]],
         required: &["type", "source"],
         one_of: &[],
-        others: Others::None,
+        others: AdditionalMembers::None,
     }),
     0,
 );
@@ -266,13 +266,13 @@ static DESTINATIONS: ListShape = list(
         fields: &[&[("type", Shape::Word(&PARTY_TYPE)), ("destination", Shape::Uri)]],
         required: &["type", "destination"],
         one_of: &[],
-        others: Others::None,
+        others: AdditionalMembers::None,
     }),
     0,
 );
-static DISPOSITIONS: ListShape = ListShape { of: Shape::Word(&DISPOSITION), min: 1, unique: true };
+static DISPOSITIONS: ListShape = ListShape { element: Shape::Word(&DISPOSITION), min: 1, unique: true };
 static PLACE: ObjectShape =
-    ObjectShape { fields: &[&[("id", Shape::Uri)]], required: &["id"], one_of: &[], others: Others::Any };
+    ObjectShape { fields: &[&[("id", Shape::Uri)]], required: &["id"], one_of: &[], others: AdditionalMembers::Any };
 static DEVICE: [Field; 6] = [
     ("time", Shape::Time),
     ("deviceID", Shape::Uri),
@@ -290,14 +290,14 @@ static SENSORS: ListShape = list(
                     fields: &[&DEVICE, &[("startTime", Shape::Time), ("endTime", Shape::Time)]],
                     required: &[],
                     one_of: &[],
-                    others: Others::Extensions,
+                    others: AdditionalMembers::Extensions,
                 }),
             ),
             ("sensorReport", Shape::List(&REPORTS)),
         ]],
         required: &["sensorReport"],
         one_of: &[],
-        others: Others::Extensions,
+        others: AdditionalMembers::Extensions,
     }),
     0,
 );
@@ -306,7 +306,7 @@ static REPORTS: ListShape = list(
         fields: &[&DEVICE, &MEASURED],
         required: &[],
         one_of: &["type", "exception"],
-        others: Others::Extensions,
+        others: AdditionalMembers::Extensions,
     }),
     1,
 );
@@ -350,7 +350,7 @@ static COMMON: [Field; 13] = [
             ]],
             required: &["declarationTime"],
             one_of: &[],
-            others: Others::Extensions,
+            others: AdditionalMembers::Extensions,
         }),
     ),
     ("bizStep", Shape::Word(&BIZ_STEP)),
@@ -361,7 +361,7 @@ static COMMON: [Field; 13] = [
             fields: &[&[("set", Shape::List(&DISPOSITIONS)), ("unset", Shape::List(&DISPOSITIONS))]],
             required: &[],
             one_of: &["set", "unset"],
-            others: Others::None,
+            others: AdditionalMembers::None,
         }),
     ),
     ("readPoint", Shape::Object(&PLACE)),
@@ -374,8 +374,10 @@ static LISTS: [Field; 4] = [
     ("sensorElementList", Shape::List(&SENSORS)),
 ];
 static ACTION: [Field; 1] = [("action", Shape::Enum(&["ADD", "OBSERVE", "DELETE"]))];
-static ILMD: [Field; 1] =
-    [("ilmd", Shape::Object(&ObjectShape { fields: &[], required: &[], one_of: &[], others: Others::Extensions }))];
+static ILMD: [Field; 1] = [(
+    "ilmd",
+    Shape::Object(&ObjectShape { fields: &[], required: &[], one_of: &[], others: AdditionalMembers::Extensions }),
+)];
 static OBJECTS: [Field; 2] = [("epcList", Shape::List(&EPCS)), ("quantityList", Shape::List(&QUANTITIES))];
 static PARENT: [Field; 1] = [("parentID", Shape::Uri)];
 static CHILDREN: [Field; 2] = [("childEPCs", Shape::List(&URIS)), ("childQuantityList", Shape::List(&QUANTITIES))];
@@ -388,7 +390,7 @@ static TRANSFORMED: [Field; 5] = [
 ];
 
 const fn event(fields: &'static [&'static [Field]], required: &'static [&'static str]) -> ObjectShape {
-    ObjectShape { fields, required, one_of: &[], others: Others::Extensions }
+    ObjectShape { fields, required, one_of: &[], others: AdditionalMembers::Extensions }
 }
 
 pub(crate) static OBJECT_EVENT: ObjectShape =
@@ -407,5 +409,5 @@ pub(crate) static HEADER: ObjectShape = ObjectShape {
     fields: &[&[("epcisMasterData", Shape::Any)]],
     required: &[],
     one_of: &[],
-    others: Others::Extensions,
+    others: AdditionalMembers::Extensions,
 };

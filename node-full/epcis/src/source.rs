@@ -1,18 +1,22 @@
 //! Conversion of request bodies: JSON or XML, in any detectable encoding.
 
-use crate::{document::Limits, encoding, fault::Fault, xml};
+use crate::{document::Limits, encoding, error::DocumentError, xml};
 use std::borrow::Cow;
 
 /// Converts a document to UTF-8 JSON for [`Document::read`](crate::document::Document::read). `charset` comes from the
 /// request's content type.
-pub fn to_json<'b>(bytes: &'b [u8], charset: Option<&str>, limits: &Limits) -> Result<Cow<'b, [u8]>, Vec<Fault>> {
+pub fn to_json<'b>(
+    bytes: &'b [u8],
+    charset: Option<&str>,
+    limits: &Limits,
+) -> Result<Cow<'b, [u8]>, Vec<DocumentError>> {
     if bytes.len() > limits.bytes {
         // The JSON parser will reject it as too large, whatever it contains.
         return Ok(Cow::Borrowed(bytes));
     }
-    let text = encoding::decoded(bytes, charset).map_err(|fault| vec![fault])?;
+    let text = encoding::decode(bytes, charset).map_err(|error| vec![error])?;
     if is_markup(&text) {
-        return xml::to_json(&text, limits).map(|json| Cow::Owned(json.into_bytes())).map_err(|fault| vec![fault]);
+        return xml::to_json(&text, limits).map(|json| Cow::Owned(json.into_bytes())).map_err(|error| vec![error]);
     }
     Ok(match text {
         Cow::Borrowed(text) => Cow::Borrowed(text.as_bytes()),
@@ -21,8 +25,8 @@ pub fn to_json<'b>(bytes: &'b [u8], charset: Option<&str>, limits: &Limits) -> R
 }
 
 /// Decodes a body of any format to text. `charset` comes from the request's content type.
-pub fn to_text<'b>(bytes: &'b [u8], charset: Option<&str>) -> Result<Cow<'b, str>, Fault> {
-    encoding::decoded(bytes, charset)
+pub fn to_text<'b>(bytes: &'b [u8], charset: Option<&str>) -> Result<Cow<'b, str>, DocumentError> {
+    encoding::decode(bytes, charset)
 }
 
 /// Returns true if a body is XML, regardless of its media type.

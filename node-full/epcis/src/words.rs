@@ -366,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_one_in_all_spellings() {
+    fn all_spellings_parse_to_the_same_term() {
         for spelling in [
             "shipping",
             "https://ref.gs1.org/cbv/BizStep-shipping",
@@ -381,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn words_that_a_vocabulary_lacks_are_refused_and_own_words_are_not() {
+    fn rejects_unknown_standard_terms_but_accepts_custom_ones() {
         for bad in [
             "shiping",
             "Shipping",
@@ -400,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn no_word_stands_twice() {
+    fn vocabularies_have_no_duplicates() {
         for vocabulary in [&BIZ_STEP, &DISPOSITION, &TRANSACTION_TYPE, &MEASUREMENT, &COMPONENT] {
             let mut words = vocabulary.words().to_vec();
             words.sort_unstable();

@@ -9,10 +9,10 @@
     reason = "a test fails by panicking"
 )]
 
-mod broken;
-mod damage;
 mod mapping;
+mod mutation;
 mod query;
+mod spellings;
 mod suites;
-mod written;
+mod validation;
 mod xml;

@@ -5,7 +5,7 @@
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use medproof_epcis::{
     document::{Document, Limits},
-    mapping::{Answer, Detail, LotStanding, PackStanding, Place, ProductStanding, Registry, UnitStanding, map},
+    mapping::{IntentDetail, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, MappingResult, Place, Registry, map},
 };
 use serde_json::{Value, json};
 use std::convert::Infallible;
@@ -18,11 +18,11 @@ const EXPIRY: Day = Day(21_000);
 
 /// A stub ledger. Serials starting with `H` are held, `Q` held in quarantine, `F` held by another member, and `U` held
 /// inside the unit. Others are unregistered.
-struct Ledger {
+struct StubLedger {
     dispenses: bool,
 }
 
-impl Registry for Ledger {
+impl Registry for StubLedger {
     type Error = Infallible;
 
     fn sender(&self) -> MemberId {
@@ -33,9 +33,9 @@ impl Registry for Ledger {
         self.dispenses
     }
 
-    fn pack(&self, pack: &PackId) -> Result<Option<PackStanding>, Infallible> {
+    fn pack(&self, pack: &PackId) -> Result<Option<LedgerPack>, Infallible> {
         let first = pack.serial.as_str().as_bytes()[0];
-        let standing = PackStanding {
+        let entry = LedgerPack {
             pack: pack.clone(),
             lot: Lot::new("L1").unwrap(),
             expiry: EXPIRY,
@@ -43,21 +43,21 @@ impl Registry for Ledger {
             is_quarantined: first == b'Q',
             topmost: (first == b'U').then(unit),
         };
-        Ok(b"HQFU".contains(&first).then_some(standing))
+        Ok(b"HQFU".contains(&first).then_some(entry))
     }
 
-    fn unit(&self, sscc: Sscc) -> Result<Option<UnitStanding>, Infallible> {
-        Ok((sscc == unit()).then_some(UnitStanding { is_held: false, is_quarantined: false, topmost: None }))
+    fn unit(&self, sscc: Sscc) -> Result<Option<LedgerUnit>, Infallible> {
+        Ok((sscc == unit()).then_some(LedgerUnit { is_held: false, is_quarantined: false, topmost: None }))
     }
 
-    fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<LotStanding>, Infallible> {
-        let standing = LotStanding { product: product.clone(), expiry: EXPIRY };
-        Ok((lot.as_str() == "L1").then_some(standing))
+    fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<LedgerLot>, Infallible> {
+        let entry = LedgerLot { product: product.clone(), expiry: EXPIRY };
+        Ok((lot.as_str() == "L1").then_some(entry))
     }
 
-    fn product(&self, product: &ProductCode) -> Result<Option<ProductStanding>, Infallible> {
-        let standing = ProductStanding { product: product.clone(), is_issuer: true };
-        Ok((product.code() == GTIN).then_some(standing))
+    fn product(&self, product: &ProductCode) -> Result<Option<LedgerProduct>, Infallible> {
+        let entry = LedgerProduct { product: product.clone(), is_issuer: true };
+        Ok((product.code() == GTIN).then_some(entry))
     }
 
     fn member(&self, party: &Place) -> Result<Option<MemberId>, Infallible> {
@@ -95,18 +95,18 @@ fn event(kind: &str, action: &str, step: &str, more: Value) -> Value {
     event
 }
 
-fn asked_of(ledger: &Ledger, event: &Value) -> Answer {
+fn map_event(ledger: &StubLedger, event: &Value) -> MappingResult {
     let bytes = event.to_string();
     let document = Document::read(bytes.as_bytes(), &Limits::default()).unwrap();
-    let event = document.events[0].event.as_ref().unwrap_or_else(|faults| panic!("{faults:?}"));
+    let event = document.events[0].event.as_ref().unwrap_or_else(|errors| panic!("{errors:?}"));
     map(event, ledger).unwrap()
 }
 
 /// Formats the mapped kinds, or the reason if the event is only stored.
-fn outcome(answer: &Answer) -> String {
-    match &answer.stored_only {
-        Some(why) => why.reason.code().into(),
-        None => answer.wishes.iter().map(|wish| wish.kind.number().to_string()).collect::<Vec<_>>().join(" "),
+fn outcome(mapping: &MappingResult) -> String {
+    match &mapping.stored_only {
+        Some(stored_only) => stored_only.reason.code().into(),
+        None => mapping.wishes.iter().map(|intent| intent.kind.number().to_string()).collect::<Vec<_>>().join(" "),
     }
 }
 
@@ -313,13 +313,13 @@ fn each_row_leads_to_its_kind() {
         ("AssociationEvent", "ADD", "assembling", json!({"parentID": UNIT, "childEPCs": held}), "epcis.stored.no-kind"),
     ] {
         let event = event(kind, action, step, more);
-        assert_eq!(outcome(&asked_of(&Ledger { dispenses: true }, &event)), expected, "{event}");
+        assert_eq!(outcome(&map_event(&StubLedger { dispenses: true }, &event)), expected, "{event}");
     }
 }
 
 #[test]
 fn details_are_taken_from_the_event() {
-    let ledger = Ledger { dispenses: false };
+    let ledger = StubLedger { dispenses: false };
     let shipping = event(
         "ObjectEvent",
         "OBSERVE",
@@ -329,21 +329,21 @@ fn details_are_taken_from_the_event() {
             "destinationList": to_other()
         }),
     );
-    let answer = asked_of(&ledger, &shipping);
-    let wish = &answer.wishes[0];
-    assert_eq!(wish.detail, Detail::Consignee(OTHER));
-    assert_eq!(wish.items.units, [unit()]);
-    let serials: Vec<_> = wish.items.packs.iter().map(|pack| pack.serial.as_str()).collect();
+    let mapping = map_event(&ledger, &shipping);
+    let intent = &mapping.wishes[0];
+    assert_eq!(intent.detail, IntentDetail::Consignee(OTHER));
+    assert_eq!(intent.items.units, [unit()]);
+    let serials: Vec<_> = intent.items.packs.iter().map(|pack| pack.serial.as_str()).collect();
     assert_eq!(serials, ["H2", "H10"], "each once, shorter ones first");
-    assert_eq!(answer.site, Some(4_012_345_000_054));
+    assert_eq!(mapping.site, Some(4_012_345_000_054));
 
     let picking = event("ObjectEvent", "OBSERVE", "picking", json!({"epcList": [sgtin("H1")]}));
-    assert_eq!(outcome(&asked_of(&ledger, &picking)), "epcis.stored.not-dispenser");
+    assert_eq!(outcome(&map_event(&ledger, &picking)), "epcis.stored.not-dispenser");
 
     let serials = json!([sgtin("N10"), sgtin("N9"), sgtin("N1")]);
     let made =
         event("ObjectEvent", "ADD", "commissioning", json!({"epcList": serials, "ilmd": {"cbvmda:lotNumber": "L1"}}));
-    let Detail::Register { lot, quantity, serials, .. } = &asked_of(&ledger, &made).wishes[0].detail else {
+    let IntentDetail::Register { lot, quantity, serials, .. } = &map_event(&ledger, &made).wishes[0].detail else {
         panic!("{made}")
     };
     assert_eq!((lot.as_str(), quantity.get()), ("L1", 1));
@@ -358,7 +358,7 @@ fn details_are_taken_from_the_event() {
             "quantityList": [{"epcClass": "urn:epc:idpat:sgtin:0614141.107346.*", "quantity": 7}]
         }),
     );
-    assert_eq!(asked_of(&ledger, &partly).wishes[0].detail, Detail::Amounts(vec![7]));
+    assert_eq!(map_event(&ledger, &partly).wishes[0].detail, IntentDetail::Amounts(vec![7]));
 
     let held = event(
         "ObjectEvent",
@@ -366,7 +366,7 @@ fn details_are_taken_from_the_event() {
         "holding",
         json!({"epcList": [sgtin("H1")], "disposition": "no_pedigree_match"}),
     );
-    assert_eq!(asked_of(&ledger, &held).wishes[0].detail, Detail::Reason(2));
+    assert_eq!(map_event(&ledger, &held).wishes[0].detail, IntentDetail::Reason(2));
 
     let wrong = event(
         "ObjectEvent",
@@ -376,22 +376,22 @@ fn details_are_taken_from_the_event() {
             "epcList": [sgtin("H1")], "errorDeclaration": {"declarationTime": "2026-01-01T00:00:00Z"}
         }),
     );
-    let why = asked_of(&ledger, &wrong).stored_only.unwrap();
-    assert_eq!(why.take_back.map(|kind| kind.number()), Some(901));
+    let stored_only = map_event(&ledger, &wrong).stored_only.unwrap();
+    assert_eq!(stored_only.take_back.map(|kind| kind.number()), Some(901));
 }
 
 /// A class quantity with a counting unit gives the pack's contents. Any other class listed with serials is reported as
 /// unmapped.
 #[test]
-fn quantities_of_a_class_are_what_is_in_a_pack_or_left_out() {
+fn class_quantity_sets_pack_contents_or_is_reported() {
     let (own, other) = ("https://id.gs1.org/01/10614141073464", "https://id.gs1.org/01/04012345123456");
-    let asked = |step: &str, more: Value| {
+    let map_step = |step: &str, more: Value| {
         let action = if step == "commissioning" { "ADD" } else { "OBSERVE" };
         let mut more = more;
         more["epcList"] = json!([sgtin(if action == "ADD" { "N1" } else { "H1" })]);
         more["ilmd"] = if action == "ADD" { json!({"cbvmda:lotNumber": "L1"}) } else { Value::Null };
         more.as_object_mut().unwrap().retain(|_, value| !value.is_null());
-        asked_of(&Ledger { dispenses: true }, &event("ObjectEvent", action, step, more))
+        map_event(&StubLedger { dispenses: true }, &event("ObjectEvent", action, step, more))
     };
     for (class, quantity, uom, registered, left_out) in [
         (own, json!(24), json!("U2"), Some(24), None),
@@ -404,25 +404,25 @@ fn quantities_of_a_class_are_what_is_in_a_pack_or_left_out() {
     ] {
         let mut list = json!({"epcClass": class, "quantity": quantity, "uom": uom});
         list.as_object_mut().unwrap().retain(|_, value| !value.is_null());
-        let answer = asked("commissioning", json!({"quantityList": [list]}));
-        let found = answer.wishes.first().map(|wish| match &wish.detail {
-            Detail::Register { quantity, .. } => quantity.get(),
+        let mapping = map_step("commissioning", json!({"quantityList": [list]}));
+        let found = mapping.wishes.first().map(|intent| match &intent.detail {
+            IntentDetail::Register { quantity, .. } => quantity.get(),
             detail => panic!("{detail:?}"),
         });
         assert_eq!(found, registered, "{list}");
-        let why = answer.stored_only.map(|why| (why.reason.code(), why.identifier));
+        let stored_only = mapping.stored_only.map(|stored_only| (stored_only.reason.code(), stored_only.identifier));
         match (registered, left_out) {
-            (None, _) => assert_eq!(why, Some(("epcis.stored.no-amount", None)), "{list}"),
-            (_, None) => assert_eq!(why, None, "{list}"),
-            (_, Some(class)) => assert_eq!(why, Some(("epcis.stored.no-serial", Some(class.into()))), "{list}"),
+            (None, _) => assert_eq!(stored_only, Some(("epcis.stored.no-amount", None)), "{list}"),
+            (_, None) => assert_eq!(stored_only, None, "{list}"),
+            (_, Some(class)) => assert_eq!(stored_only, Some(("epcis.stored.no-serial", Some(class.into()))), "{list}"),
         }
     }
-    let moved = asked("storing", json!({"quantityList": [{"epcClass": own, "quantity": 3, "uom": "U2"}]}));
+    let moved = map_step("storing", json!({"quantityList": [{"epcClass": own, "quantity": 3, "uom": "U2"}]}));
     assert_eq!((moved.wishes[0].kind.number(), moved.wishes[0].items.packs.len()), (904, 1));
     assert_eq!(moved.stored_only.unwrap().identifier.as_deref(), Some(own));
     let of_another =
         json!({"disposition": "partially_dispensed", "quantityList": [{"epcClass": other, "quantity": 7}]});
-    let partly = asked("dispensing", of_another);
+    let partly = map_step("dispensing", of_another);
     assert_eq!(outcome(&partly), "epcis.stored.no-amount");
 }
 
@@ -439,16 +439,16 @@ fn temperatures_become_readings_of_the_topmost_unit() {
     let read = |epcs: Value| {
         let event =
             event("ObjectEvent", "OBSERVE", "sensor_reporting", json!({"epcList": epcs, "sensorElementList": sensors}));
-        asked_of(&Ledger { dispenses: false }, &event)
+        map_event(&StubLedger { dispenses: false }, &event)
     };
-    let answer = read(json!([sgtin("U1"), sgtin("U2"), sgtin("H1")]));
-    assert_eq!(answer.stored_only, None, "the event says nothing else");
-    let wish = &answer.wishes[0];
+    let mapping = read(json!([sgtin("U1"), sgtin("U2"), sgtin("H1")]));
+    assert_eq!(mapping.stored_only, None, "the event says nothing else");
+    let intent = &mapping.wishes[0];
     assert_eq!(
-        (wish.kind.number(), wish.items.units.as_slice(), wish.items.packs.len()),
+        (intent.kind.number(), intent.items.units.as_slice(), intent.items.packs.len()),
         (1200, [unit()].as_slice(), 1)
     );
-    let Detail::Readings(readings) = &wish.detail else { panic!("{wish:?}") };
+    let IntentDetail::Readings(readings) = &intent.detail else { panic!("{intent:?}") };
     // Both reports cover the same period and are merged into 1.9 to 10.0 °C.
     assert_eq!(readings.len(), 1);
     assert_eq!((readings[0].lowest_decicelsius, readings[0].highest_decicelsius), (19, 100));

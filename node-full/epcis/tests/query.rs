@@ -4,7 +4,7 @@
 
 use medproof_epcis::{
     document::{Document, Limits},
-    query::{IndexField, Query, Recorded, index_keys},
+    query::{IndexField, Query, RecordedEvent, index_keys},
     time::Moment,
 };
 
@@ -29,12 +29,12 @@ const EVENT: &str = r#"{
     "sensorElementList": [{"sensorReport": [{"type": "Temperature", "deviceID": "urn:epc:id:giai:4000001.111"}]}]
 }"#;
 
-fn answers(name: &str, value: &str) -> bool {
+fn event_matches(name: &str, value: &str) -> bool {
     let query = Query::parse([(name, value)]).unwrap_or_else(|error| panic!("{error}"));
     let document = Document::read(EVENT.as_bytes(), &Limits::default()).unwrap();
-    let event = document.events[0].event.as_ref().unwrap_or_else(|faults| panic!("{faults:?}"));
+    let event = document.events[0].event.as_ref().unwrap_or_else(|errors| panic!("{errors:?}"));
     let recorded =
-        Recorded { event, event_id: "urn:uuid:1", record_time: Moment::read("2026-01-05T00:00:00Z").unwrap() };
+        RecordedEvent { event, event_id: "urn:uuid:1", record_time: Moment::read("2026-01-05T00:00:00Z").unwrap() };
     let keys = index_keys(event, "urn:uuid:1");
     let matches = query.matches(&recorded);
     if let (true, Some(lookup)) = (matches, query.lookup()) {
@@ -86,13 +86,13 @@ fn each_parameter_finds_the_event_and_not_another() {
     ] {
         // `MATCH_inputEPC` never matches, because this event has no transformation inputs.
         let is_found = !yes.is_empty() && name != "MATCH_inputEPC";
-        assert_eq!(!yes.is_empty() && answers(name, yes), is_found, "{name}={yes}");
-        assert!(no.is_empty() || !answers(name, no), "{name}={no}");
+        assert_eq!(!yes.is_empty() && event_matches(name, yes), is_found, "{name}={yes}");
+        assert!(no.is_empty() || !event_matches(name, no), "{name}={no}");
     }
 }
 
 #[test]
-fn parameters_that_cannot_be_asked_are_named() {
+fn invalid_parameters_are_named_in_the_error() {
     for (name, value) in [
         ("EQ_colour", "red"),
         ("eventType", "Event"),
@@ -119,7 +119,7 @@ fn parameters_that_cannot_be_asked_are_named() {
 }
 
 #[test]
-fn the_frame_of_an_answer_is_read() {
+fn parses_ordering_and_pagination() {
     let query = Query::parse([
         ("orderBy", "recordTime"),
         ("orderDirection", "ASC"),
@@ -156,16 +156,16 @@ fn events_are_found_by_the_lot_of_their_master_data() {
             "epcList": ["urn:x:1"], "ilmd": {{"{key}": "E05A"}}}}"#
         );
         let document = Document::read(event.as_bytes(), &Limits::default()).unwrap();
-        let event = document.events[0].event.as_ref().unwrap_or_else(|faults| panic!("{faults:?}"));
+        let event = document.events[0].event.as_ref().unwrap_or_else(|errors| panic!("{errors:?}"));
         let record_time = Moment::read("2026-01-05T00:00:00Z").unwrap();
-        let recorded = Recorded { event, event_id: "urn:x:1", record_time };
-        let answers = |name, value| Query::parse([(name, value)]).unwrap().matches(&recorded);
+        let recorded = RecordedEvent { event, event_id: "urn:x:1", record_time };
+        let is_match = |name, value| Query::parse([(name, value)]).unwrap().matches(&recorded);
         assert!(
-            answers("EQ_ILMD_cbvmda:lotNumber", "L1|E05A")
-                && answers("EQ_ILMD_urn:epcglobal:cbv:mda#lotNumber", "E05A")
+            is_match("EQ_ILMD_cbvmda:lotNumber", "L1|E05A")
+                && is_match("EQ_ILMD_urn:epcglobal:cbv:mda#lotNumber", "E05A")
         );
-        assert!(!answers("EQ_ILMD_cbvmda:lotNumber", "E05") && !answers("EQ_ILMD_cbvmda:itemExpirationDate", "E05A"));
+        assert!(!is_match("EQ_ILMD_cbvmda:lotNumber", "E05") && !is_match("EQ_ILMD_cbvmda:itemExpirationDate", "E05A"));
         // An unescaped plus sign.
-        assert!(answers("GE_eventTime", "2026-01-02T01:00:00 01:00"));
+        assert!(is_match("GE_eventTime", "2026-01-02T01:00:00 01:00"));
     }
 }

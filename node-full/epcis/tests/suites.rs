@@ -23,18 +23,18 @@ fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
 }
 
 #[test]
-fn every_valid_document_is_read_and_keeps_its_bytes() {
+fn parses_every_valid_document_and_preserves_its_bytes() {
     let Some(capture) = suites::find("epcis/capture") else { return };
     let mut count = 0;
     for folder in ["json-documents", "json-events"] {
         for file in files(&capture.join(folder), "json") {
             let bytes = fs::read(&file).unwrap();
             let document = Document::read(&bytes, &Limits::default())
-                .unwrap_or_else(|faults| panic!("{}: {faults:?}", file.display()));
+                .unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display()));
             assert!(!document.events.is_empty(), "{}", file.display());
             for received in &document.events {
-                if let Err(faults) = &received.event {
-                    panic!("{}: {faults:?}", file.display());
+                if let Err(errors) = &received.event {
+                    panic!("{}: {errors:?}", file.display());
                 }
                 let at = String::from_utf8_lossy(&bytes).find(received.bytes);
                 assert!(at.is_some(), "{}", file.display());
@@ -52,10 +52,10 @@ fn every_valid_document_in_xml_is_read() {
     for file in files(&folder, "xml") {
         let bytes = json_of(&file);
         let document = Document::read(&bytes, &Limits::default())
-            .unwrap_or_else(|faults| panic!("{}: {faults:?}", file.display()));
+            .unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display()));
         assert!(!document.events.is_empty(), "{}", file.display());
-        let faults = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
-        let codes: Vec<_> = faults.map(|fault| fault.rule.code()).collect();
+        let errors = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
+        let codes: Vec<_> = errors.map(|error| error.rule.code()).collect();
         // One file has plain text where the standard requires a URI, and `ilmd` with the action OBSERVE.
         let is_wrong = file.ends_with("ObjectEvent_all_possible_fields.xml");
         let expected: &[&str] = if is_wrong { &["epcis.uri", "epcis.not-allowed"] } else { &[] };
@@ -72,7 +72,7 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
     for file in [files(&folder, "jsonld"), files(&folder, "xml")].concat() {
         let bytes = json_of(&file);
         let document = Document::read(&bytes, &Limits::default())
-            .unwrap_or_else(|faults| panic!("{}: {faults:?}", file.display()));
+            .unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display()));
         let expected = fs::read_to_string(file.with_extension("hashes")).unwrap();
         let expected: Vec<_> = expected.split_whitespace().collect();
         assert_eq!(expected.len(), document.events.len(), "{}", file.display());
@@ -101,7 +101,7 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
 fn json_of(file: &Path) -> Vec<u8> {
     let bytes = fs::read(file).unwrap();
     let json = source::to_json(&bytes, None, &Limits::default());
-    json.unwrap_or_else(|faults| panic!("{}: {faults:?}", file.display())).into_owned()
+    json.unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display())).into_owned()
 }
 
 fn hex(text: &str) -> String {

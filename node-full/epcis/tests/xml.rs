@@ -2,11 +2,11 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::damage::damaged;
+use crate::mutation::damaged;
 use medproof_epcis::{
     document::{Document, Limits},
+    error::DocumentError,
     event_hash::event_hash,
-    fault::Fault,
     source,
 };
 use serde_json::{Value, json};
@@ -33,18 +33,18 @@ fn document(events: &str) -> String {
 }
 
 fn json_of(text: &str) -> Value {
-    let json = source::to_json(text.as_bytes(), None, &Limits::default()).unwrap_or_else(|faults| panic!("{faults:?}"));
+    let json = source::to_json(text.as_bytes(), None, &Limits::default()).unwrap_or_else(|errors| panic!("{errors:?}"));
     serde_json::from_slice(&json).unwrap()
 }
 
 /// Returns the first error in a document.
-fn fault(text: &str, limits: &Limits) -> Fault {
+fn first_error(text: &str, limits: &Limits) -> DocumentError {
     let json = match source::to_json(text.as_bytes(), None, limits) {
         Ok(json) => json,
-        Err(faults) => return faults[0].clone(),
+        Err(errors) => return errors[0].clone(),
     };
     match Document::read(&json, limits) {
-        Err(faults) => faults[0].clone(),
+        Err(errors) => errors[0].clone(),
         Ok(document) => document.events[0].event.as_ref().expect_err("a fault")[0].clone(),
     }
 }
@@ -95,7 +95,7 @@ fn one_event_has_one_hash_in_both_forms() {
 }
 
 #[test]
-fn the_header_is_kept() {
+fn preserves_the_header() {
     let header = "<EPCISHeader><s:StandardBusinessDocumentHeader xmlns:s='http://www.unece.org/x'><s:Sender>S</s:Sender>\
         </s:StandardBusinessDocumentHeader><extension><EPCISMasterData><VocabularyList>\
         <Vocabulary type='urn:epcglobal:epcis:vtype:EPCClass'><VocabularyElementList><VocabularyElement id='urn:x:1'>\
@@ -104,10 +104,10 @@ fn the_header_is_kept() {
     let text = document(EVENT).replacen("<EPCISBody>", &format!("{header}<EPCISBody>"), 1);
     let json = source::to_json(text.as_bytes(), None, &Limits::default()).unwrap();
     let document = Document::read(&json, &Limits::default()).unwrap();
-    let kept: Value = serde_json::from_str(&document.header.to_string()).unwrap();
+    let header_json: Value = serde_json::from_str(&document.header.to_string()).unwrap();
     let element = json!({"id": "urn:x:1", "attributes": [{"id": "urn:epcglobal:cbv:mda#name", "attribute": "N"}]});
     assert_eq!(
-        kept["epcisHeader"],
+        header_json["epcisHeader"],
         json!({
             "s:StandardBusinessDocumentHeader": {"s:Sender": "S"},
             "epcisMasterData": {"vocabularyList": [
@@ -118,7 +118,7 @@ fn the_header_is_kept() {
 }
 
 #[test]
-fn what_cannot_be_read_is_refused_with_its_place() {
+fn rejects_invalid_xml_with_its_location() {
     let entity = "<!DOCTYPE a [<!ENTITY x 'y'>]>";
     let standard = Limits::default();
     for (text, rule, pointer, found) in [
@@ -139,31 +139,31 @@ fn what_cannot_be_read_is_refused_with_its_place() {
         ),
         (document(&EVENT.replace("own:part", "part")), "epcis.unknown", "/epcisBody/eventList/0/part", "a list"),
     ] {
-        let fault = fault(&text, &standard);
-        assert_eq!((fault.rule.code(), fault.pointer.as_str()), (rule, pointer), "{fault}\n{text}");
-        assert!(fault.found.contains(found), "{fault}");
+        let error = first_error(&text, &standard);
+        assert_eq!((error.rule.code(), error.pointer.as_str()), (rule, pointer), "{error}\n{text}");
+        assert!(error.found.contains(found), "{error}");
     }
 }
 
 #[test]
-fn limits_refuse_quickly() {
+fn enforces_limits() {
     let standard = Limits::default();
     let deep = document(&("<a>".repeat(100_000) + &"</a>".repeat(100_000)));
-    assert_eq!(fault(&deep, &standard).rule.code(), "epcis.json.depth");
+    assert_eq!(first_error(&deep, &standard).rule.code(), "epcis.json.depth");
     let mut few = Limits::default();
     (few.events, few.elements) = (2, 10);
-    assert_eq!(fault(&document(&EVENT.repeat(3)), &few).rule.code(), "epcis.limit.events");
+    assert_eq!(first_error(&document(&EVENT.repeat(3)), &few).rule.code(), "epcis.limit.events");
     let long = format!("<ObjectEvent><epcList>{}</epcList></ObjectEvent>", "<epc>urn:x:1</epc>".repeat(60));
-    assert_eq!(fault(&document(&long), &few).rule.code(), "epcis.limit.elements");
+    assert_eq!(first_error(&document(&long), &few).rule.code(), "epcis.limit.elements");
     few.bytes = 10;
-    assert_eq!(fault(&document(EVENT), &few).rule.code(), "epcis.limit.bytes");
+    assert_eq!(first_error(&document(EVENT), &few).rule.code(), "epcis.limit.bytes");
 }
 
 #[test]
-fn damaged_bytes_are_refused_or_read_and_never_a_panic() {
-    let sound = document(EVENT).into_bytes();
+fn corrupted_input_never_panics() {
+    let valid = document(EVENT).into_bytes();
     let mut refused = 0;
-    for bytes in damaged(sound, b"<>/&;'\"=:! \xff-x\0") {
+    for bytes in damaged(valid, b"<>/&;'\"=:! \xff-x\0") {
         let limits = Limits::default();
         let is_read = source::to_json(&bytes, None, &limits).is_ok_and(|json| Document::read(&json, &limits).is_ok());
         refused += usize::from(!is_read);

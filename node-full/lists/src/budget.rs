@@ -1,7 +1,7 @@
 //! Limits the memory of a table, which can be far larger than its file.
 
 use crate::{
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     limits::{MAX_CELLS, MAX_TEXT_BYTES},
 };
 
@@ -19,7 +19,7 @@ impl Budget {
         self.text_bytes += text_bytes;
         require(self.cells, MAX_CELLS)?;
         if self.text_bytes > MAX_TEXT_BYTES {
-            return Err(Fault::new(Code::Large).with("most", MAX_TEXT_BYTES >> 20));
+            return Err(ListError::new(Code::Large).with("most", MAX_TEXT_BYTES >> 20));
         }
         Ok(())
     }
@@ -27,5 +27,5 @@ impl Budget {
 
 /// Rejects the file if `count` exceeds `max`.
 pub(crate) fn require(count: usize, max: usize) -> Result {
-    if count > max { Err(Fault::new(Code::Complex).with("most", max)) } else { Ok(()) }
+    if count > max { Err(ListError::new(Code::Complex).with("most", max)) } else { Ok(()) }
 }

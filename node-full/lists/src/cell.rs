@@ -13,7 +13,7 @@ pub(crate) enum Cell {
     /// A spreadsheet date. If only the month is displayed, this is its last day.
     Day(Day),
     /// A spreadsheet error value, such as `#N/A`.
-    Broken(Box<str>),
+    Invalid(Box<str>),
 }
 
 /// A row and its spreadsheet row number.
@@ -51,15 +51,15 @@ impl Cell {
     /// Returns the length of the text that the cell holds.
     pub(crate) fn len_bytes(&self) -> usize {
         match self {
-            Self::Text(text) | Self::Broken(text) => text.len(),
+            Self::Text(text) | Self::Invalid(text) => text.len(),
             Self::Number(_) | Self::Day(_) => 0,
         }
     }
 
     /// Formats the cell for use in messages.
-    pub(crate) fn shown(&self) -> String {
+    pub(crate) fn display_text(&self) -> String {
         match self {
-            Self::Text(text) | Self::Broken(text) => text.to_string(),
+            Self::Text(text) | Self::Invalid(text) => text.to_string(),
             Self::Number(number) => format!("{number}"),
             Self::Day(day) => crate::date::written(*day),
         }
@@ -82,14 +82,14 @@ pub(crate) fn is_blank(c: char) -> bool {
 fn clean(text: &str) -> String {
     let text = text.trim_matches(is_blank);
     let text = text.strip_prefix("=\"").and_then(|text| text.strip_suffix('"')).unwrap_or(text);
-    let text = if is_guarded(text) { text.get(1..).unwrap_or_default() } else { text };
-    let text: String = text.chars().map(narrow).collect();
+    let text = if is_escaped_formula(text) { text.get(1..).unwrap_or_default() } else { text };
+    let text: String = text.chars().map(to_half_width).collect();
     // Apple software writes accents as combining characters, which a search by name would miss.
     if text.is_ascii() { text } else { ComposingNormalizerBorrowed::new_nfc().normalize(&text).into_owned() }
 }
 
-/// Returns true if `text` was escaped by [`guarded`].
-fn is_guarded(text: &str) -> bool {
+/// Returns true if `text` was escaped by [`escape_formula`].
+fn is_escaped_formula(text: &str) -> bool {
     text.starts_with('\'') && begins_like_a_formula(text)
 }
 
@@ -99,13 +99,13 @@ fn begins_like_a_formula(text: &str) -> bool {
 }
 
 /// Prefixes formula-like text with an apostrophe, so that a spreadsheet opening the file treats it as text.
-pub(crate) fn guarded(text: &str) -> String {
+pub(crate) fn escape_formula(text: &str) -> String {
     if begins_like_a_formula(text) { format!("'{text}") } else { text.to_owned() }
 }
 
 /// Converts full-width letters, digits, parentheses and spaces to ASCII. Other symbols are left alone so that they
 /// cannot become part of a valid serial.
-fn narrow(c: char) -> char {
+fn to_half_width(c: char) -> char {
     match c {
         '\u{3000}' | '\u{a0}' => ' ',
         '０'..='９' | 'Ａ'..='Ｚ' | 'ａ'..='ｚ' | '（' | '）' => {
@@ -120,15 +120,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_guarded_is_read_as_it_was() {
+    fn formula_escaping_round_trips() {
         for text in ["=1+1", "+49", "-5", "@x", "'=1", "''-1", "'a", "a", "", "'", "=\"A\"x"] {
-            assert_eq!(clean(&guarded(text)), text);
-            assert!(!guarded(text).starts_with(['=', '+', '-', '@']));
+            assert_eq!(clean(&escape_formula(text)), text);
+            assert!(!escape_formula(text).starts_with(['=', '+', '-', '@']));
         }
     }
 
     #[test]
-    fn cells_are_what_a_person_sees() {
+    fn normalizes_cell_text() {
         assert_eq!(clean("\u{feff}\u{a0} A1\t"), "A1");
         assert_eq!(clean("=\"007\""), "007");
         assert_eq!(clean("Parace\u{301}tamol"), "Paracétamol");

@@ -4,7 +4,7 @@ use crate::{
     cell::Cell,
     columns::Columns,
     date::written,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     heading::Field,
     list::{List, ListedPack},
     options::Options,
@@ -21,28 +21,28 @@ use medproof_core::{
 pub fn codes(bytes: &[u8], options: &Options) -> Result<Vec<(u32, String)>> {
     let table = table(bytes, options)?;
     if table.records.is_empty() {
-        return Err(Fault::new(Code::Empty));
+        return Err(ListError::new(Code::Empty));
     }
-    let columns = Columns::of(&table, options)?;
+    let columns = Columns::detect(&table, options)?;
     let (code, serial) = (columns.find(Field::Code), columns.find(Field::Serial));
     if code.is_none() && columns.find(Field::Product).or(columns.find(Field::Pzn)).is_some() && serial.is_some() {
-        let list = List::of(&table, options)?;
+        let list = List::from_table(&table, options)?;
         return match list.faults.first() {
-            Some(fault) => Err(fault.clone()),
+            Some(error) => Err(error.clone()),
             None => list.packs.iter().map(|pack| Ok((pack.row, scan_of(&list, pack)?))).collect(),
         };
     }
-    let (place, field) = match (code, serial) {
-        (Some(place), _) => (place, Field::Code),
-        (None, Some(place)) => (place, Field::Serial),
-        _ => return Err(Fault::new(Code::NoCodes)),
+    let (index, field) = match (code, serial) {
+        (Some(index), _) => (index, Field::Code),
+        (None, Some(index)) => (index, Field::Serial),
+        _ => return Err(ListError::new(Code::NoCodes)),
     };
-    let rows = table.records.iter().skip(columns.heading.map_or(0, |place| place + 1));
-    let cells = rows.filter_map(|record| Some((record.number, record.cells.get(place)?)));
+    let rows = table.records.iter().skip(columns.heading.map_or(0, |index| index + 1));
+    let cells = rows.filter_map(|record| Some((record.number, record.cells.get(index)?)));
     let cells = cells.filter(|(_, cell): &(u32, &Cell)| !cell.is_empty());
     let text = |(row, cell)| {
-        let named = |fault: Fault| fault.in_row(row).with("column", columns.name(field));
-        code_text(cell).map(|text| (row, text)).map_err(named)
+        let with_location = |error: ListError| error.in_row(row).with("column", columns.name(field));
+        code_text(cell).map(|text| (row, text)).map_err(with_location)
     };
     cells.map(text).collect()
 }
@@ -53,8 +53,8 @@ fn scan_of(list: &List, pack: &ListedPack) -> Result<String> {
     if let Some(china) = product.filter(|product| product.scheme() == Scheme::China) {
         return Ok(format!("{}{}", china.code(), pack.serial.as_str()));
     }
-    let gtin = product.and_then(gtin).ok_or_else(|| Fault::new(Code::NoProduct).in_row(pack.row))?;
-    let lot = pack.lot.and_then(|place| list.lots.get(place));
+    let gtin = product.and_then(gtin).ok_or_else(|| ListError::new(Code::NoProduct).in_row(pack.row))?;
+    let lot = pack.lot.and_then(|index| list.lots.get(index));
     let expiry = lot.and_then(|lot| lot.expiry).map(|day| written(day).replace('-', ""));
     let expiry = expiry.and_then(|digits| digits.get(2..).map(|day| format!("17{day}"))).unwrap_or_default();
     let lot = lot.map(|lot| format!("10{}\u{1d}", lot.lot.as_str())).unwrap_or_default();

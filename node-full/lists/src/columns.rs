@@ -3,7 +3,7 @@
 use crate::{
     cell::{Cell, Record, Table},
     content,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     heading::Field,
     options::Options,
     value,
@@ -24,24 +24,24 @@ pub(crate) struct Columns {
 
 impl Columns {
     /// Identifies the columns of a table.
-    pub(crate) fn of(table: &Table, options: &Options) -> Result<Self> {
-        let Some(place) = heading_place(&table.records) else {
+    pub(crate) fn detect(table: &Table, options: &Options) -> Result<Self> {
+        let Some(index) = find_heading_row(&table.records) else {
             let fields = content::fields(&table.records, options)?;
             let names = (0..fields.len()).map(letter).collect();
             return Ok(Self { fields, names, heading: None, unknown: Vec::new() });
         };
-        let (above, rest) = table.records.split_at(place);
-        let Some((heading, rows)) = rest.split_first() else { return Err(Fault::new(Code::Empty)) };
+        let (above, rest) = table.records.split_at(index);
+        let Some((heading, rows)) = rest.split_first() else { return Err(ListError::new(Code::Empty)) };
         if let Some(data) = above.iter().find(|record| is_data(record, heading)) {
-            return Err(Fault::new(Code::Above).in_row(data.number).with("heading", heading.number));
+            return Err(ListError::new(Code::Above).in_row(data.number).with("heading", heading.number));
         }
         let names: Vec<String> = heading.cells.iter().zip(0..).map(|(cell, at)| name(cell, at)).collect();
-        let known = heading.cells.iter().map(|cell| Field::of(&cell.shown()));
+        let known = heading.cells.iter().map(|cell| Field::from_heading(&cell.display_text()));
         let unknown = known.clone().zip(&heading.cells).filter(|(field, cell)| field.is_none() && !cell.is_empty());
-        let unknown = unknown.map(|(_, cell)| cell.shown()).collect();
+        let unknown = unknown.map(|(_, cell)| cell.display_text()).collect();
         let mut fields: Vec<Field> = known.map(|field| field.unwrap_or(Field::Other)).collect();
-        settle_twice(&mut fields, &names, rows)?;
-        Ok(Self { fields, names, heading: Some(place), unknown })
+        resolve_duplicates(&mut fields, &names, rows)?;
+        Ok(Self { fields, names, heading: Some(index), unknown })
     }
 
     /// Returns the index of the column for `field`.
@@ -51,19 +51,21 @@ impl Columns {
 
     /// Returns the name of the column for `field`, for use in messages.
     pub(crate) fn name(&self, field: Field) -> &str {
-        self.find(field).and_then(|place| self.names.get(place)).map_or("", String::as_str)
+        self.find(field).and_then(|index| self.names.get(index)).map_or("", String::as_str)
     }
 }
 
 /// Finds the first row with the most known headings, at least one of which must be a field that we import.
-fn heading_place(records: &[Record]) -> Option<usize> {
+fn find_heading_row(records: &[Record]) -> Option<usize> {
     let mut best = (0, None);
-    for (record, place) in records.iter().take(FIRST_ROWS).zip(0..) {
-        let texts =
-            record.cells.iter().filter_map(|cell| if let Cell::Text(text) = cell { Field::of(text) } else { None });
+    for (record, index) in records.iter().take(HEADING_SEARCH_ROWS).zip(0..) {
+        let texts = record
+            .cells
+            .iter()
+            .filter_map(|cell| if let Cell::Text(text) = cell { Field::from_heading(text) } else { None });
         let known: Vec<Field> = texts.collect();
         if known.len() > best.0 && known.iter().any(|field| *field != Field::Other) {
-            best = (known.len(), Some(place));
+            best = (known.len(), Some(index));
         }
     }
     best.1
@@ -74,7 +76,7 @@ fn is_data(record: &Record, heading: &Record) -> bool {
     let filled = |record: &Record| record.cells.iter().filter(|cell| !cell.is_empty()).count();
     match (filled(heading), filled(record)) {
         (1, 1) => record.cells.iter().any(|cell| {
-            let text = cell.shown();
+            let text = cell.display_text();
             !text.is_empty() && text.bytes().any(|c| c.is_ascii_digit()) && text.bytes().all(|c| c.is_ascii_graphic())
         }),
         (columns, cells) => cells >= columns && columns > 1,
@@ -83,22 +85,22 @@ fn is_data(record: &Record, heading: &Record) -> bool {
 
 /// Resolves columns with the same field. For products, the column with the most valid codes wins, and for names the
 /// first. Other duplicates are errors, because we would have to guess.
-fn settle_twice(fields: &mut [Field], names: &[String], rows: &[Record]) -> Result {
+fn resolve_duplicates(fields: &mut [Field], names: &[String], rows: &[Record]) -> Result {
     for field in [Field::Product, Field::Code, Field::Pzn, Field::Lot, Field::Expiry, Field::Serial] {
-        let places: Vec<usize> =
+        let indexes: Vec<usize> =
             fields.iter().zip(0..).filter(|(known, _)| **known == field).map(|(_, at)| at).collect();
-        let [_, second, ..] = places.as_slice() else { continue };
-        let codes = |place: usize| rows.iter().take(FIRST_ROWS).filter(|row| is_product(row, place)).count();
-        let counts: Vec<usize> = places.iter().map(|place| codes(*place)).collect();
-        let most = counts.iter().copied().max().unwrap_or_default();
-        if field != Field::Product || counts.iter().filter(|count| **count == most).count() > 1 {
-            let name = |place: Option<&usize>| place.and_then(|place| names.get(*place)).cloned().unwrap_or_default();
-            return Err(Fault::new(Code::HeadingTwice)
-                .with("column", name(places.first()))
+        let [_, second, ..] = indexes.as_slice() else { continue };
+        let codes = |index: usize| rows.iter().take(HEADING_SEARCH_ROWS).filter(|row| is_product(row, index)).count();
+        let counts: Vec<usize> = indexes.iter().map(|index| codes(*index)).collect();
+        let max_count = counts.iter().copied().max().unwrap_or_default();
+        if field != Field::Product || counts.iter().filter(|count| **count == max_count).count() > 1 {
+            let name = |index: Option<&usize>| index.and_then(|index| names.get(*index)).cloned().unwrap_or_default();
+            return Err(ListError::new(Code::HeadingTwice)
+                .with("column", name(indexes.first()))
                 .with("other", name(Some(second))));
         }
-        for (place, count) in places.iter().zip(counts) {
-            if let Some(field) = fields.get_mut(*place).filter(|_| count < most) {
+        for (index, count) in indexes.iter().zip(counts) {
+            if let Some(field) = fields.get_mut(*index).filter(|_| count < max_count) {
                 *field = Field::Other;
             }
         }
@@ -106,20 +108,20 @@ fn settle_twice(fields: &mut [Field], names: &[String], rows: &[Record]) -> Resu
     Ok(())
 }
 
-fn is_product(record: &Record, place: usize) -> bool {
-    record.cells.get(place).is_some_and(|cell| value::product(cell).is_ok())
+fn is_product(record: &Record, index: usize) -> bool {
+    record.cells.get(index).is_some_and(|cell| value::product(cell).is_ok())
 }
 
-fn name(heading: &Cell, place: usize) -> String {
-    if heading.is_empty() { letter(place) } else { heading.shown() }
+fn name(heading: &Cell, index: usize) -> String {
+    if heading.is_empty() { letter(index) } else { heading.display_text() }
 }
 
 /// Returns a column's spreadsheet letters: A to Z, then AA.
-pub(crate) fn letter(place: usize) -> String {
-    let last = u8::try_from(place % 26).map_or('?', |of_alphabet| char::from(b'A' + of_alphabet));
-    let before = (place / 26).checked_sub(1).map(letter).unwrap_or_default();
+pub(crate) fn letter(index: usize) -> String {
+    let last = u8::try_from(index % 26).map_or('?', |of_alphabet| char::from(b'A' + of_alphabet));
+    let before = (index / 26).checked_sub(1).map(letter).unwrap_or_default();
     format!("{before}{last}")
 }
 
 /// Number of rows searched for headings.
-const FIRST_ROWS: usize = 30;
+const HEADING_SEARCH_ROWS: usize = 30;

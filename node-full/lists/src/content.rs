@@ -5,7 +5,7 @@ use crate::{
     cell::{Cell, Record},
     columns::letter,
     date,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     heading::Field,
     options::Options,
     scan::is_whole_code,
@@ -18,34 +18,34 @@ pub(crate) fn fields(records: &[Record], options: &Options) -> Result<Vec<Field>
     if len == 1 {
         return Ok(vec![Field::Serial]);
     }
-    let fields: Vec<Option<Field>> = (0..len).map(|place| field(records, place, options)).collect();
-    let open = |fields: &[Option<Field>]| {
-        let open = fields.iter().zip(0..).filter(|(field, _)| field.is_none()).map(|(_, place)| place);
-        open.collect::<Vec<usize>>()
+    let fields: Vec<Option<Field>> = (0..len).map(|index| field(records, index, options)).collect();
+    let undecided = |fields: &[Option<Field>]| {
+        let undecided = fields.iter().zip(0..).filter(|(field, _)| field.is_none()).map(|(_, index)| index);
+        undecided.collect::<Vec<usize>>()
     };
     let has_code = fields.contains(&Some(Field::Code));
     let row = records.first().map_or(1, |record| record.number);
-    match open(&fields).as_slice() {
+    match undecided(&fields).as_slice() {
         [] if has_code => {}
         [_] if !has_code => {}
         [first, second, ..] => {
-            return Err(Fault::new(Code::Columns)
+            return Err(ListError::new(Code::Columns)
                 .in_row(row)
                 .with("column", letter(*first))
                 .with("other", letter(*second)));
         }
-        _ => return Err(Fault::new(Code::Columns).in_row(row)),
+        _ => return Err(ListError::new(Code::Columns).in_row(row)),
     }
-    let twice = [Field::Product, Field::Expiry, Field::Lot, Field::Code];
-    if twice.iter().any(|field| fields.iter().filter(|known| **known == Some(*field)).count() > 1) {
-        return Err(Fault::new(Code::Columns).in_row(row));
+    let unique_fields = [Field::Product, Field::Expiry, Field::Lot, Field::Code];
+    if unique_fields.iter().any(|field| fields.iter().filter(|known| **known == Some(*field)).count() > 1) {
+        return Err(ListError::new(Code::Columns).in_row(row));
     }
     Ok(fields.into_iter().map(|field| field.unwrap_or(Field::Serial)).collect())
 }
 
 /// Returns a column's field if its cells identify it unambiguously.
-fn field(records: &[Record], place: usize, options: &Options) -> Option<Field> {
-    let cells = || records.iter().filter_map(|record| record.cells.get(place)).filter(|cell| !cell.is_empty());
+fn field(records: &[Record], index: usize, options: &Options) -> Option<Field> {
+    let cells = || records.iter().filter_map(|record| record.cells.get(index)).filter(|cell| !cell.is_empty());
     if cells().next().is_none() {
         return Some(Field::Other);
     }
@@ -56,7 +56,7 @@ fn field(records: &[Record], place: usize, options: &Options) -> Option<Field> {
     } else if records
         .iter()
         .zip(1_u32..)
-        .all(|(record, count)| record.cells.get(place).is_some_and(|cell| text(cell) == count.to_string()))
+        .all(|(record, count)| record.cells.get(index).is_some_and(|cell| text(cell) == count.to_string()))
     {
         Some(Field::Other)
     } else if is_all(&|cell| is_whole_code(&text(cell))) {

@@ -24,7 +24,7 @@ pub enum DateOrder {
 
 /// A parsed date, which may be ambiguous.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Written {
+pub(crate) enum ParsedDate {
     /// An unambiguous date.
     Day(Day),
     /// The date under each order, indexed like [`DateOrder`].
@@ -52,20 +52,22 @@ impl DateOrder {
 
 /// Parses a date. Returns `None` if it is invalid or has a time other than midnight, since a time zone shift could then
 /// change the day.
-pub(crate) fn read(text: &str) -> Option<Written> {
+pub(crate) fn read(text: &str) -> Option<ParsedDate> {
     let text = date_part(text.trim_matches(is_blank))?.to_lowercase();
-    let tokens = Tokens::of(&text)?;
-    let written = match (&tokens.month, tokens.numbers.as_slice()) {
-        (Some(month), numbers) => Written::Day(with_name(*month, tokens.is_month_first, numbers)?),
-        (None, [only]) => alone(only)?,
+    let tokens = DateTokens::of(&text)?;
+    let parsed = match (&tokens.month, tokens.numbers.as_slice()) {
+        (Some(month), numbers) => ParsedDate::Day(parse_with_month_name(*month, tokens.is_month_first, numbers)?),
+        (None, [only]) => parse_digits(only)?,
         (None, [first, second]) => month_only(first, second)?,
-        (None, [first, second, third]) => three([first, second, third], tokens.has_dots, tokens.is_chinese)?,
+        (None, [first, second, third]) => {
+            parse_three_parts([first, second, third], tokens.has_dots, tokens.is_chinese)?
+        }
         _ => return None,
     };
-    match written {
-        Written::ByOrder(days) => {
+    match parsed {
+        ParsedDate::ByOrder(days) => {
             let mut found = days.iter().flatten();
-            found.next().map(|_| Written::ByOrder(days))
+            found.next().map(|_| ParsedDate::ByOrder(days))
         }
         day => Some(day),
     }
@@ -74,8 +76,8 @@ pub(crate) fn read(text: &str) -> Option<Written> {
 /// Parses a date in any supported format, provided that it is unambiguous.
 pub fn day(text: &str) -> Option<Day> {
     match read(text)? {
-        Written::Day(day) => Some(day),
-        Written::ByOrder(days) => {
+        ParsedDate::Day(day) => Some(day),
+        ParsedDate::ByOrder(days) => {
             let mut days = days.into_iter().flatten();
             let first = days.next()?;
             days.all(|day| day == first).then_some(first)
@@ -102,7 +104,7 @@ pub fn written(day: Day) -> String {
 
 /// The numbers and month name in a date, in input order.
 #[derive(Debug, Default)]
-struct Tokens<'a> {
+struct DateTokens<'a> {
     numbers: Vec<&'a str>,
     month: Option<u32>,
     is_month_first: bool,
@@ -110,7 +112,7 @@ struct Tokens<'a> {
     is_chinese: bool,
 }
 
-impl<'a> Tokens<'a> {
+impl<'a> DateTokens<'a> {
     fn of(text: &'a str) -> Option<Self> {
         let mut tokens = Self { has_dots: text.contains('.'), ..Self::default() };
         let mut rest = text;
@@ -155,7 +157,7 @@ fn date_part(text: &str) -> Option<&str> {
     midnight?.chars().all(|c| matches!(c, '0' | ':' | '.')).then(|| date.trim_matches(is_blank))
 }
 
-fn with_name(month: u32, is_month_first: bool, numbers: &[&str]) -> Option<Day> {
+fn parse_with_month_name(month: u32, is_month_first: bool, numbers: &[&str]) -> Option<Day> {
     match numbers {
         // `30-May` is a day without a year, but `May-30` is a month and year.
         [year] if is_month_first || year.len() == 4 => end_of_month(year_of(year)?, month),
@@ -166,40 +168,40 @@ fn with_name(month: u32, is_month_first: bool, numbers: &[&str]) -> Option<Day> 
 }
 
 /// Parses a date that has digits but no separators.
-fn alone(digits: &str) -> Option<Written> {
+fn parse_digits(digits: &str) -> Option<ParsedDate> {
     let part = |from: usize, to: usize| digits.get(from..to).and_then(number);
     let short = |year: Option<u32>| year.map(|year| year + 2000);
     let day = |year: Option<u32>, month: Option<u32>, day: Option<u32>| full_day(year?, month?, day?);
     Some(match digits.len() {
-        8 => Written::ByOrder([
+        8 => ParsedDate::ByOrder([
             day(part(4, 8), part(2, 4), part(0, 2)),
             day(part(4, 8), part(0, 2), part(2, 4)),
             day(part(0, 4), part(4, 6), part(6, 8)),
         ]),
-        6 => Written::ByOrder([
+        6 => ParsedDate::ByOrder([
             day(short(part(4, 6)), part(2, 4), part(0, 2)),
             day(short(part(4, 6)), part(0, 2), part(2, 4)),
             day(short(part(0, 2)), part(2, 4), part(4, 6)).or_else(|| end_of_month(part(0, 4)?, part(4, 6)?)),
         ]),
-        5 => Written::Day(of_excel_number(number(digits)?)?),
+        5 => ParsedDate::Day(of_excel_number(number(digits)?)?),
         4 => month_only(digits.get(..2)?, digits.get(2..)?)?,
         _ => return None,
     })
 }
 
-fn month_only(first: &str, second: &str) -> Option<Written> {
+fn month_only(first: &str, second: &str) -> Option<ParsedDate> {
     if first.len() == 4 || second.len() == 4 {
         let (year, month) = if first.len() == 4 { (first, second) } else { (second, first) };
-        return end_of_month(number(year)?, number(month)?).map(Written::Day);
+        return end_of_month(number(year)?, number(month)?).map(ParsedDate::Day);
     }
     // `05/11` may be a day without a year.
     let year = number(second).filter(|year| *year > 12)? + 2000;
-    end_of_month(year, number(first)?).map(Written::Day)
+    end_of_month(year, number(first)?).map(ParsedDate::Day)
 }
 
-fn three([first, second, third]: [&str; 3], has_dots: bool, is_chinese: bool) -> Option<Written> {
+fn parse_three_parts([first, second, third]: [&str; 3], has_dots: bool, is_chinese: bool) -> Option<ParsedDate> {
     if first.len() == 4 || is_chinese {
-        return full_day(year_of(first)?, number(second)?, number(third)?).map(Written::Day);
+        return full_day(year_of(first)?, number(second)?, number(third)?).map(ParsedDate::Day);
     }
     let (one, two, three) = (number(first)?, number(second)?, number(third)?);
     let year = year_of(third)?;
@@ -208,13 +210,13 @@ fn three([first, second, third]: [&str; 3], has_dots: bool, is_chinese: bool) ->
         // With dots the day is always first.
         let month_first = if has_dots { None } else { Day::from_date(year, one, two) };
         return match (day_first, has_dots) {
-            (Some(day), true) => Some(Written::Day(day)),
-            _ => Some(Written::ByOrder([day_first, month_first, None])),
+            (Some(day), true) => Some(ParsedDate::Day(day)),
+            _ => Some(ParsedDate::ByOrder([day_first, month_first, None])),
         };
     }
     let month_first = if has_dots { None } else { Day::from_date(year, one, two) };
     let year_first = year_of(first).and_then(|year| full_day(year, two, three));
-    Some(Written::ByOrder([day_first, month_first, year_first]))
+    Some(ParsedDate::ByOrder([day_first, month_first, year_first]))
 }
 
 /// Builds a date in which day `00` means the last of the month, as in GS1 dates.
@@ -238,7 +240,7 @@ fn year_of(digits: &str) -> Option<u32> {
 /// Parses a full or abbreviated month name in English, German, French, Spanish or Italian.
 fn month_of_name(name: &str) -> Option<u32> {
     let found = MONTHS.iter().position(|names| names.split(' ').any(|known| is_name(name, known)));
-    found.and_then(|place| u32::try_from(place + 1).ok())
+    found.and_then(|index| u32::try_from(index + 1).ok())
 }
 
 /// Returns true if `name` is a prefix of `full` with at least three letters.
@@ -271,8 +273,8 @@ mod tests {
     fn days(text: &str) -> Vec<String> {
         let mut found = match read(text) {
             None => Vec::new(),
-            Some(Written::Day(day)) => vec![written(day)],
-            Some(Written::ByOrder(days)) => days.into_iter().flatten().map(written).collect(),
+            Some(ParsedDate::Day(day)) => vec![written(day)],
+            Some(ParsedDate::ByOrder(days)) => days.into_iter().flatten().map(written).collect(),
         };
         found.dedup();
         found
@@ -324,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_be_several_days_is_several() {
+    fn ambiguous_dates_yield_all_candidates() {
         assert_eq!(days("05/06/2030"), ["2030-06-05", "2030-05-06"]);
         assert_eq!(days("05-06-2030"), ["2030-06-05", "2030-05-06"]);
         assert_eq!(days("05.06.2030"), ["2030-06-05"]);
@@ -336,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_day_is_none() {
+    fn rejects_invalid_dates() {
         for text in [
             "",
             "-",
@@ -365,11 +367,11 @@ mod tests {
     }
 
     #[test]
-    fn days_are_written_as_they_are_read() {
+    fn formatted_dates_round_trip() {
         for number in (0..73_000).step_by(17) {
             let text = written(Day(number));
-            assert_eq!(read(&text), Some(Written::Day(Day(number))), "{text}");
+            assert_eq!(read(&text), Some(ParsedDate::Day(Day(number))), "{text}");
         }
-        assert_eq!(read("2100-02-28").expect("a day"), Written::Day(Day::from_date(2100, 2, 28).expect("a day")));
+        assert_eq!(read("2100-02-28").expect("a day"), ParsedDate::Day(Day::from_date(2100, 2, 28).expect("a day")));
     }
 }

@@ -1,7 +1,7 @@
 //! Decodes text files from Windows, spreadsheets and Chinese programs, with or without a byte-order mark.
 
 use crate::{
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     heading,
 };
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
@@ -12,14 +12,14 @@ pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
     let (encoding, is_sure) = match Encoding::for_bom(bytes) {
         Some((encoding, _)) => (encoding, true),
         None if is_utf8(bytes) => (UTF_8, true),
-        None => unmarked(bytes),
+        None => guess_encoding(bytes),
     };
     let (text, has_errors) = encoding.decode_with_bom_removal(bytes);
     if has_errors {
-        return Err(Fault::new(Code::Encoding).with("found", encoding.name()));
+        return Err(ListError::new(Code::Encoding).with("found", encoding.name()));
     }
     if text.contains('\0') {
-        return Err(Fault::new(Code::Kind));
+        return Err(ListError::new(Code::Kind));
     }
     let text = text.trim_end_matches('\u{1a}');
     let mut text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text.to_owned() };
@@ -30,7 +30,7 @@ pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
 }
 
 /// Guesses the encoding of non-UTF-8 text without a byte-order mark, and returns whether the guess is confident.
-fn unmarked(bytes: &[u8]) -> (&'static Encoding, bool) {
+fn guess_encoding(bytes: &[u8]) -> (&'static Encoding, bool) {
     if bytes.contains(&0) {
         let zeros = |offset: usize| bytes.iter().skip(offset).step_by(2).filter(|byte| **byte == 0).count();
         // Separators and digits are ASCII, so the position of their zero bytes gives the byte order.
@@ -42,7 +42,7 @@ fn unmarked(bytes: &[u8]) -> (&'static Encoding, bool) {
     let guess = detector.guess(None, Utf8Detection::Deny);
     let guess = if guess == encoding_rs::GBK { GB18030 } else { guess };
     // Short samples fit many languages, so prefer the common Chinese and Western encodings.
-    let is_short = sample.iter().filter(|byte| !byte.is_ascii()).count() < FEW_BYTES;
+    let is_short = sample.iter().filter(|byte| !byte.is_ascii()).count() < MIN_NON_ASCII_BYTES;
     let usual = if is_chinese(sample) { GB18030 } else { WINDOWS_1252 };
     // Recognized headings are stronger evidence than the detector's guess.
     let known = |encoding: &'static Encoding| heading::count_in(&encoding.decode_without_bom_handling(sample).0);
@@ -103,4 +103,4 @@ fn is_chinese(bytes: &[u8]) -> bool {
 const SAMPLE_BYTES: usize = 64 << 10;
 
 /// Minimum number of non-ASCII bytes needed to tell languages apart.
-const FEW_BYTES: usize = 64;
+const MIN_NON_ASCII_BYTES: usize = 64;

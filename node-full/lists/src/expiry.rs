@@ -2,77 +2,78 @@
 
 use crate::{
     cell::{Cell, Record},
-    date::{self, DateOrder, Written, written},
-    fault::{Code, Fault, Result},
+    date::{self, DateOrder, ParsedDate, written},
+    error::{Code, ListError, Result},
 };
 use medproof_core::identity::Day;
 
 /// A parser for the dates of one column.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Dates {
+pub(crate) struct DateParser {
     /// The orders that are still possible, indexed like [`DateOrder`].
-    may_be: [bool; 3],
+    possible: [bool; 3],
 }
 
-impl Dates {
+impl DateParser {
     /// Infers the date order from the column at `index`. Fails if a date remains ambiguous, so that the user can
     /// choose.
-    pub(crate) fn of(records: &[Record], place: usize, heading: &str, stated: Option<DateOrder>) -> Result<Self> {
+    pub(crate) fn detect(records: &[Record], index: usize, heading: &str, stated: Option<DateOrder>) -> Result<Self> {
         let stated = stated.or_else(|| order_of_heading(heading));
         let only = |order: DateOrder| DateOrder::ALL.map(|known| known == order);
-        let mut dates = Self { may_be: stated.map_or([true; 3], only) };
+        let mut dates = Self { possible: stated.map_or([true; 3], only) };
         if stated.is_some() {
             return Ok(dates);
         }
-        let cells = || records.iter().filter_map(|record| Some((record.number, record.cells.get(place)?)));
-        let open = || cells().filter_map(|(row, cell)| by_order(cell).map(|days| (row, cell, days)));
-        for (_, _, days) in open() {
-            let mut fits = dates.may_be;
+        let cells = || records.iter().filter_map(|record| Some((record.number, record.cells.get(index)?)));
+        let ambiguous = || cells().filter_map(|(row, cell)| by_order(cell).map(|days| (row, cell, days)));
+        for (_, _, days) in ambiguous() {
+            let mut fits = dates.possible;
             fits.iter_mut().zip(days).for_each(|(may_be, day)| *may_be &= day.is_some());
             if fits == [false; 3] {
                 // The rows use different orders, so they say nothing about the others.
-                dates.may_be = [true; 3];
+                dates.possible = [true; 3];
                 break;
             }
-            dates.may_be = fits;
+            dates.possible = fits;
         }
-        for (row, cell, days) in open() {
-            if let [first, second, ..] = dates.among(days).as_slice() {
-                let asked = Fault::new(Code::Dates).in_row(row).with("column", heading).with("found", cell.shown());
-                return Err(asked.with("first", written(*first)).with("second", written(*second)));
+        for (row, cell, days) in ambiguous() {
+            if let [first, second, ..] = dates.candidates(days).as_slice() {
+                let ambiguous_error =
+                    ListError::new(Code::Dates).in_row(row).with("column", heading).with("found", cell.display_text());
+                return Err(ambiguous_error.with("first", written(*first)).with("second", written(*second)));
             }
         }
         // Excel leaves dates that it cannot parse as text, so the ones that it did parse may have day and month
         // swapped.
-        let made = cells().find(|(_, cell)| matches!(cell, Cell::Day(_)));
-        if let (Some((row, cell)), Some((other, ..))) = (made, open().next()) {
-            let fault = Fault::new(Code::DatesMixed).in_row(row).with("column", heading).with("other", other);
-            return Err(fault.with("found", cell.shown()));
+        let excel_date = cells().find(|(_, cell)| matches!(cell, Cell::Day(_)));
+        if let (Some((row, cell)), Some((other, ..))) = (excel_date, ambiguous().next()) {
+            let error = ListError::new(Code::DatesMixed).in_row(row).with("column", heading).with("other", other);
+            return Err(error.with("found", cell.display_text()));
         }
         Ok(dates)
     }
 
     /// Parses the date in a cell.
     pub(crate) fn read(self, cell: &Cell) -> Result<Day> {
-        let fault = || Fault::new(Code::Date).with("found", cell.shown());
+        let error = || ListError::new(Code::Date).with("found", cell.display_text());
         let read = match cell {
-            Cell::Day(day) => Written::Day(*day),
+            Cell::Day(day) => ParsedDate::Day(*day),
             Cell::Number(number) if number.fract() == 0.0 && *number >= 0.0 => {
-                date::read(&format!("{number:.0}")).ok_or_else(fault)?
+                date::read(&format!("{number:.0}")).ok_or_else(error)?
             }
-            Cell::Text(text) => date::read(text).ok_or_else(fault)?,
-            _ => return Err(fault()),
+            Cell::Text(text) => date::read(text).ok_or_else(error)?,
+            _ => return Err(error()),
         };
         match read {
-            Written::Day(day) => Ok(day),
-            Written::ByOrder(days) => self.among(days).first().copied().ok_or_else(fault),
+            ParsedDate::Day(day) => Ok(day),
+            ParsedDate::ByOrder(days) => self.candidates(days).first().copied().ok_or_else(error),
         }
     }
 
     /// Returns the distinct dates under the orders that are still possible.
-    fn among(self, days: [Option<Day>; 3]) -> Vec<Day> {
+    fn candidates(self, days: [Option<Day>; 3]) -> Vec<Day> {
         let mut found: Vec<Day> =
-            days.into_iter().zip(self.may_be).filter_map(|(day, may)| day.filter(|_| may)).collect();
+            days.into_iter().zip(self.possible).filter_map(|(day, may)| day.filter(|_| may)).collect();
         found.sort_unstable();
         found.dedup();
         found
@@ -86,17 +87,17 @@ fn by_order(cell: &Cell) -> Option<[Option<Day>; 3]> {
         _ => return None,
     };
     match date::read(&text)? {
-        Written::ByOrder(days) => Some(days),
-        Written::Day(_) => None,
+        ParsedDate::ByOrder(days) => Some(days),
+        ParsedDate::Day(_) => None,
     }
 }
 
 /// Extracts the order from a heading such as `EXP (DD/MM/YYYY)`.
 fn order_of_heading(heading: &str) -> Option<DateOrder> {
     let heading = heading.to_lowercase();
-    let place = |names: [&str; 3]| names.iter().find_map(|name| heading.find(name));
+    let index = |names: [&str; 3]| names.iter().find_map(|name| heading.find(name));
     let (day, month, year) =
-        (place(["dd", "tt", "jj/"])?, place(["mm", "mmm", "mon"])?, place(["yy", "jjjj", "aaaa"])?);
+        (index(["dd", "tt", "jj/"])?, index(["mm", "mmm", "mon"])?, index(["yy", "jjjj", "aaaa"])?);
     match (day < month, month < year) {
         (true, true) => Some(DateOrder::Dmy),
         (false, true) if day < year => Some(DateOrder::Mdy),

@@ -33,12 +33,12 @@ pub(crate) enum Field {
 
 impl Field {
     /// Looks up the field for a heading.
-    pub(crate) fn of(heading: &str) -> Option<Self> {
-        let whole = letters(heading);
+    pub(crate) fn from_heading(heading: &str) -> Option<Self> {
+        let whole = normalize(heading);
         if whole.is_empty() || heading.len() > MAX_HEADING_BYTES {
             return None;
         }
-        let without_unit = letters(heading.split(['(', '（', '[', '【']).next().unwrap_or_default());
+        let without_unit = normalize(heading.split(['(', '（', '[', '【']).next().unwrap_or_default());
         let (chinese, latin): (String, String) = whole.chars().partition(|c| !c.is_ascii());
         find(&whole).or_else(|| find(&without_unit)).or_else(|| find(&chinese)).or_else(|| find(&latin))
     }
@@ -46,7 +46,7 @@ impl Field {
 
 /// Counts the cells that are recognized headings.
 pub(crate) fn count<'a>(cells: impl Iterator<Item = &'a str>) -> usize {
-    cells.filter(|cell| Field::of(cell).is_some()).count()
+    cells.filter(|cell| Field::from_heading(cell).is_some()).count()
 }
 
 /// Counts the recognized headings in the first lines of a text, with any separator.
@@ -55,15 +55,15 @@ pub(crate) fn count_in(text: &str) -> usize {
     count(lines.flat_map(|line| line.split(['\t', ';', ',', '|'])).map(|cell| cell.trim_matches('"')))
 }
 
-fn find(letters: &str) -> Option<Field> {
+fn find(normalized: &str) -> Option<Field> {
     static FIELDS: LazyLock<HashMap<&str, Field>> = LazyLock::new(|| {
         HEADINGS.iter().flat_map(|(field, names)| names.split_whitespace().map(|name| (name, *field))).collect()
     });
-    FIELDS.get(letters).copied()
+    FIELDS.get(normalized).copied()
 }
 
 /// Reduces a heading to lowercase letters and digits: `Lot No.` becomes `lotno`.
-fn letters(heading: &str) -> String {
+fn normalize(heading: &str) -> String {
     heading.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
@@ -147,7 +147,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     #[test]
-    fn headings_are_known_with_their_units_and_signs() {
+    fn recognizes_headings_with_units_and_punctuation() {
         for (heading, field) in [
             ("GTIN", Field::Product),
             ("GTIN-14", Field::Product),
@@ -164,10 +164,10 @@ mod tests {
             ("规格", Field::Strength),
             ("Name (Chinese)", Field::NameZh),
         ] {
-            assert_eq!(Field::of(heading), Some(field), "{heading}");
+            assert_eq!(Field::from_heading(heading), Some(field), "{heading}");
         }
         for text in ["", "HX1", "09504000059101", "2030-05-31", "Metformin", "Stock of May"] {
-            assert_eq!(Field::of(text), None, "{text}");
+            assert_eq!(Field::from_heading(text), None, "{text}");
         }
     }
 
@@ -176,7 +176,7 @@ mod tests {
         let mut known = BTreeMap::new();
         for (field, names) in HEADINGS {
             for name in names.split_whitespace() {
-                assert_eq!(letters(name), name);
+                assert_eq!(normalize(name), name);
                 assert_eq!(known.insert(name, *field), None, "{name}");
             }
         }

@@ -19,11 +19,12 @@ mod budget;
 mod cell;
 mod codes;
 mod columns;
+mod compat;
 mod content;
 mod date;
 mod decode;
+mod error;
 mod expiry;
-mod fault;
 mod heading;
 mod limits;
 mod list;
@@ -38,8 +39,10 @@ mod workbook;
 mod write;
 
 pub use codes::codes;
+#[doc(hidden)]
+pub use compat::*;
 pub use date::{DateOrder, day, written as written_day};
-pub use fault::{Code, Fault, Result};
+pub use error::{Code, ListError, Result};
 pub use limits::{MAX_FILE_BYTES, MAX_ROWS};
 pub use list::{List, ListedLot, ListedPack, ListedProduct};
 pub use options::Options;
@@ -50,24 +53,26 @@ use cell::Table;
 
 /// Reads a list of medicines, lots or packs.
 pub fn read(bytes: &[u8], options: &Options) -> Result<List> {
-    List::of(&table(bytes, options)?, options)
+    List::from_table(&table(bytes, options)?, options)
 }
 
 /// Reads the rows of a file, detecting its format from its first bytes.
 fn table(bytes: &[u8], options: &Options) -> Result<Table> {
     if bytes.len() > MAX_FILE_BYTES {
-        return Err(Fault::new(Code::Large).with("most", MAX_FILE_BYTES >> 20));
+        return Err(ListError::new(Code::Large).with("most", MAX_FILE_BYTES >> 20));
     }
     match bytes {
         [b'P', b'K', 3 | 5, ..] => workbook::table(bytes, options.sheet.as_deref()),
         // Legacy or password-protected workbooks.
-        [0xd0, 0xcf, 0x11, 0xe0, ..] => Err(Fault::new(Code::Old)),
-        [b'%', b'P', b'D', b'F', ..] | [0x89, b'P', b'N', b'G', ..] | [0xff, 0xd8, ..] => Err(Fault::new(Code::Kind)),
+        [0xd0, 0xcf, 0x11, 0xe0, ..] => Err(ListError::new(Code::Old)),
+        [b'%', b'P', b'D', b'F', ..] | [0x89, b'P', b'N', b'G', ..] | [0xff, 0xd8, ..] => {
+            Err(ListError::new(Code::Kind))
+        }
         _ => {
             let (text, encoding) = decode::text(bytes)?;
             let start = text.trim_start().chars().take(16).collect::<String>().to_lowercase();
             if ["<!doctype", "<html", "<?xml", "<table", "{\\rtf"].iter().any(|tag| start.starts_with(tag)) {
-                return Err(Fault::new(Code::Kind));
+                return Err(ListError::new(Code::Kind));
             }
             Ok(Table { encoding, ..separated::table(&text)? })
         }

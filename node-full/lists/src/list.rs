@@ -4,12 +4,12 @@ use crate::{
     cell::{Cell, Record, Table},
     columns::Columns,
     date::written,
-    expiry::Dates,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
+    expiry::DateParser,
     heading::Field,
     numbers,
     options::Options,
-    row::{Reader, Row},
+    row::{Row, RowParser},
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
@@ -28,11 +28,11 @@ pub struct List {
     /// The distinct packs, in row order.
     pub packs: Vec<ListedPack>,
     /// The errors of the first thousand invalid rows.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<ListError>,
     /// Total number of invalid rows.
     pub refused_rows: usize,
     /// Notes for the user, such as unused columns or other sheets.
-    pub notes: Vec<Fault>,
+    pub notes: Vec<ListError>,
 }
 
 /// A product in a list.
@@ -77,49 +77,49 @@ pub struct ListedPack {
 
 /// The indexes of the products and lots added so far.
 #[derive(Default)]
-struct Places {
+struct ListIndex {
     products: HashMap<ProductCode, usize>,
     lots: HashMap<(usize, Lot), usize>,
 }
 
 impl List {
     /// Parses the rows of a table.
-    pub(crate) fn of(table: &Table, options: &Options) -> Result<Self> {
+    pub(crate) fn from_table(table: &Table, options: &Options) -> Result<Self> {
         if table.records.is_empty() {
-            return Err(Fault::new(Code::Empty));
+            return Err(ListError::new(Code::Empty));
         }
-        let columns = Columns::of(table, options)?;
-        let rows = table.records.get(columns.heading.map_or(0, |place| place + 1)..).unwrap_or_default();
+        let columns = Columns::detect(table, options)?;
+        let rows = table.records.get(columns.heading.map_or(0, |index| index + 1)..).unwrap_or_default();
         if rows.is_empty() {
-            return Err(Fault::new(Code::Empty));
+            return Err(ListError::new(Code::Empty));
         }
         let zeros = numbers::check(&columns, rows, table.is_typed)?;
         let expiry = columns.find(Field::Expiry);
         let name = columns.name(Field::Expiry);
-        let dates = expiry.map(|place| Dates::of(rows, place, name, options.dates)).transpose()?;
-        let heading = columns.heading.and_then(|place| table.records.get(place)).map(|record| &record.cells);
+        let dates = expiry.map(|index| DateParser::detect(rows, index, name, options.dates)).transpose()?;
+        let heading = columns.heading.and_then(|index| table.records.get(index)).map(|record| &record.cells);
         let mut list = Self { notes: notes(table, &columns), ..Self::default() };
         list.notes.extend(zeros);
-        let (reader, mut places) = (Reader { columns: &columns, options, dates }, Places::default());
+        let (reader, mut indexes) = (RowParser { columns: &columns, options, dates }, ListIndex::default());
         for record in rows.iter().filter(|record| Some(&record.cells) != heading && !is_total(record)) {
-            let added = reader.read(record).and_then(|row| list.add(record.number, row, &mut places));
-            if let Err(fault) = added {
-                list.refuse(fault.in_row(record.number));
+            let added = reader.read(record).and_then(|row| list.add(record.number, row, &mut indexes));
+            if let Err(error) = added {
+                list.reject_row(error.in_row(record.number));
             }
         }
-        list.drop_twice();
+        list.remove_duplicates();
         Ok(list)
     }
 
-    fn refuse(&mut self, fault: Fault) {
+    fn reject_row(&mut self, error: ListError) {
         self.refused_rows += 1;
-        if self.faults.len() < MOST_FAULTS {
-            self.faults.push(fault);
+        if self.faults.len() < MAX_ERRORS {
+            self.faults.push(error);
         }
     }
 
-    fn add(&mut self, number: u32, row: Row, places: &mut Places) -> Result {
-        let product = *places.products.entry(row.product).or_insert_with_key(|code| {
+    fn add(&mut self, number: u32, row: Row, indexes: &mut ListIndex) -> Result {
+        let product = *indexes.products.entry(row.product).or_insert_with_key(|code| {
             self.products.push(ListedProduct { row: number, code: code.clone(), info: None });
             self.products.len() - 1
         });
@@ -128,97 +128,100 @@ impl List {
                 None => listed.info = Some(info),
                 Some(known) if *known != info => {
                     let (first, name) = (listed.row, info.name_zh);
-                    let note = Fault::new(Code::NoteDescribed).in_row(number).with("other", first).with("found", name);
+                    let note =
+                        ListError::new(Code::NoteDescribed).in_row(number).with("other", first).with("found", name);
                     self.note(note);
                 }
                 _ => {}
             }
         }
-        let lot = row.lot.map(|lot| self.add_lot(number, (product, lot), row.expiry, places)).transpose()?;
+        let lot = row.lot.map(|lot| self.add_lot(number, (product, lot), row.expiry, indexes)).transpose()?;
         if let Some(serial) = row.serial {
             self.packs.push(ListedPack { row: number, product, lot, serial });
         }
         Ok(())
     }
 
-    fn add_lot(&mut self, row: u32, key: (usize, Lot), expiry: Option<Day>, places: &mut Places) -> Result<usize> {
-        let place = *places.lots.entry(key).or_insert_with_key(|(product, lot)| {
+    fn add_lot(&mut self, row: u32, key: (usize, Lot), expiry: Option<Day>, indexes: &mut ListIndex) -> Result<usize> {
+        let index = *indexes.lots.entry(key).or_insert_with_key(|(product, lot)| {
             self.lots.push(ListedLot { row, product: *product, lot: lot.clone(), expiry });
             self.lots.len() - 1
         });
-        let Some(listed) = self.lots.get_mut(place) else { return Ok(place) };
+        let Some(listed) = self.lots.get_mut(index) else { return Ok(index) };
         match (listed.expiry, expiry) {
             (Some(known), Some(expiry)) if known != expiry => {
-                let fault = Fault::new(Code::ExpiryDiffers).with("lot", listed.lot.as_str()).with("other", listed.row);
-                return Err(fault.with("first", written(known)).with("second", written(expiry)));
+                let error =
+                    ListError::new(Code::ExpiryDiffers).with("lot", listed.lot.as_str()).with("other", listed.row);
+                return Err(error.with("first", written(known)).with("second", written(expiry)));
             }
             (None, Some(_)) => listed.expiry = expiry,
             _ => {}
         }
-        Ok(place)
+        Ok(index)
     }
 
     /// Removes duplicate packs, and reports an error if a duplicate has a different lot.
-    fn drop_twice(&mut self) {
+    fn remove_duplicates(&mut self) {
         let mut order: Vec<usize> = (0..self.packs.len()).collect();
-        let key = |place: &usize| self.packs.get(*place).map(|pack| (pack.product, &pack.serial, pack.row));
+        let key = |index: &usize| self.packs.get(*index).map(|pack| (pack.product, &pack.serial, pack.row));
         order.sort_unstable_by(|one, other| key(one).cmp(&key(other)));
-        let (mut again, mut faults) = (Vec::new(), Vec::new());
+        let (mut duplicates, mut errors) = (Vec::new(), Vec::new());
         for pair in order.windows(2) {
             let [first, second] = pair else { continue };
             let (Some(first), Some(pack)) = (self.packs.get(*first), self.packs.get(*second)) else { continue };
             if (first.product, &first.serial) == (pack.product, &pack.serial) {
-                again.push(*second);
+                duplicates.push(*second);
                 if first.lot != pack.lot {
-                    let fault = Fault::new(Code::SerialTwice).with("found", pack.serial.as_str());
-                    faults.push(fault.with("other", first.row).in_row(pack.row));
+                    let error = ListError::new(Code::SerialTwice).with("found", pack.serial.as_str());
+                    errors.push(error.with("other", first.row).in_row(pack.row));
                 }
             }
         }
-        if again.is_empty() {
+        if duplicates.is_empty() {
             return;
         }
-        self.note(Fault::new(Code::NoteTwice).with("count", again.len()));
-        again.sort_unstable();
-        let (mut again, mut place) = (again.into_iter().peekable(), 0..);
-        self.packs.retain(|_| again.next_if_eq(&place.next().unwrap_or_default()).is_none());
-        faults.into_iter().for_each(|fault| self.refuse(fault));
+        self.note(ListError::new(Code::NoteTwice).with("count", duplicates.len()));
+        duplicates.sort_unstable();
+        let (mut duplicates, mut index) = (duplicates.into_iter().peekable(), 0..);
+        self.packs.retain(|_| duplicates.next_if_eq(&index.next().unwrap_or_default()).is_none());
+        errors.into_iter().for_each(|error| self.reject_row(error));
     }
 
-    fn note(&mut self, note: Fault) {
-        if self.notes.len() < MOST_NOTES {
+    fn note(&mut self, note: ListError) {
+        if self.notes.len() < MAX_NOTES {
             self.notes.push(note);
         }
     }
 }
 
 /// Builds notes about ignored sheets and columns, and an uncertain encoding.
-fn notes(table: &Table, columns: &Columns) -> Vec<Fault> {
+fn notes(table: &Table, columns: &Columns) -> Vec<ListError> {
     let mut notes = Vec::new();
     if let Some((sheet, others)) = table.sheet.as_ref().filter(|(_, others)| *others > 0) {
-        notes.push(Fault::new(Code::NoteSheet).with("found", sheet).with("count", others));
+        notes.push(ListError::new(Code::NoteSheet).with("found", sheet).with("count", others));
     }
     if let Some(encoding) = table.encoding {
-        notes.push(Fault::new(Code::NoteEncoding).with("found", encoding));
+        notes.push(ListError::new(Code::NoteEncoding).with("found", encoding));
     }
     if !columns.unknown.is_empty() {
-        notes.push(Fault::new(Code::NoteColumns).with("found", columns.unknown.join(", ")));
+        notes.push(ListError::new(Code::NoteColumns).with("found", columns.unknown.join(", ")));
     }
     if columns.find(Field::Expiry).is_some() && columns.find(Field::Lot).or(columns.find(Field::Code)).is_none() {
-        notes.push(Fault::new(Code::NoteNoLot).with("found", columns.name(Field::Expiry)));
+        notes.push(ListError::new(Code::NoteNoLot).with("found", columns.name(Field::Expiry)));
     }
     notes
 }
 
 /// Returns true for a totals row.
 fn is_total(record: &Record) -> bool {
-    let first = record.cells.iter().find(|cell| !cell.is_empty()).map(Cell::shown).unwrap_or_default().to_lowercase();
+    let first =
+        record.cells.iter().find(|cell| !cell.is_empty()).map(Cell::display_text).unwrap_or_default().to_lowercase();
     record.cells.len() > 1 && TOTALS.contains(&first.trim_end_matches([':', '：']))
 }
 
 const TOTALS: [&str; 9] = ["total", "grand total", "subtotal", "sum", "summe", "合计", "总计", "小计", "共计"];
 
 /// Maximum number of row errors stored.
-const MOST_FAULTS: usize = 1_000;
+const MAX_ERRORS: usize = 1_000;
 
-const MOST_NOTES: usize = 100;
+const MAX_NOTES: usize = 100;

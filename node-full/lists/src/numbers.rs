@@ -4,7 +4,7 @@
 use crate::{
     cell::{Cell, Record},
     columns::Columns,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     heading::Field,
 };
 
@@ -12,22 +12,22 @@ use crate::{
 type Column<'a> = Vec<(u32, &'a Cell)>;
 
 /// Rejects code columns that have, or may have, lost digits. Returns only a note if length is the only evidence.
-pub(crate) fn check(columns: &Columns, rows: &[Record], is_typed: bool) -> Result<Option<Fault>> {
+pub(crate) fn check(columns: &Columns, rows: &[Record], is_typed: bool) -> Result<Option<ListError>> {
     let mut note = None;
     for field in [Field::Code, Field::Serial, Field::Lot] {
-        let Some(place) = columns.find(field) else { continue };
-        let cells = rows.iter().filter_map(|record| Some((record.number, record.cells.get(place)?)));
+        let Some(index) = columns.find(field) else { continue };
+        let cells = rows.iter().filter_map(|record| Some((record.number, record.cells.get(index)?)));
         let column: Column<'_> = cells.filter(|(_, cell)| !cell.is_empty()).collect();
-        let told = |code, (row, cell): (u32, &Cell)| {
-            Fault::new(code).in_row(row).with("column", columns.name(field)).with("found", cell.shown())
+        let cell_error = |code, (row, cell): (u32, &Cell)| {
+            ListError::new(code).in_row(row).with("column", columns.name(field)).with("found", cell.display_text())
         };
         let shorter = shorter(&column).filter(|_| field == Field::Serial);
         let lost = rounded(&column).or_else(|| formatted(&column).filter(|_| !is_typed));
         let lost = lost.or(shorter.filter(|(_, cell)| matches!(cell, Cell::Number(_))));
         if let Some(cell) = lost {
-            return Err(told(Code::Rounded, cell));
+            return Err(cell_error(Code::Rounded, cell));
         }
-        note = note.or(shorter.filter(|_| !is_typed).map(|cell| told(Code::NoteZeros, cell)));
+        note = note.or(shorter.filter(|_| !is_typed).map(|cell| cell_error(Code::NoteZeros, cell)));
     }
     Ok(note)
 }
@@ -38,7 +38,7 @@ fn rounded<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
     let long = || column.iter().map(|(_, cell)| tail(cell)).filter(|tail| !tail.is_empty());
     let is_rounded = long().all(|tail| tail.bytes().all(|digit| digit == b'0'));
     let zeros: usize = long().map(|tail| tail.len()).sum();
-    column.iter().find(|(_, cell)| !tail(cell).is_empty()).filter(|_| is_rounded && zeros >= FEWEST_ZEROS).copied()
+    column.iter().find(|(_, cell)| !tail(cell).is_empty()).filter(|_| is_rounded && zeros >= MIN_ROUNDED_ZEROS).copied()
 }
 
 /// Returns the first number with a fraction (`1007.0`) or thousands separators (`1,007`), if the whole column fits that
@@ -64,25 +64,25 @@ fn shorter<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
         column.iter().map(|(_, cell)| digits(cell).map(|digits| digits.len())).collect::<Option<_>>()?;
     let longest = lengths.iter().copied().max()?;
     let full = lengths.iter().filter(|len| **len == longest).count();
-    let is_padded = longest >= FEWEST_DIGITS && full * 10 >= lengths.len() * 7;
-    let place = lengths.iter().position(|len| *len < longest && *len + MOST_ZEROS >= longest)?;
-    column.get(place).filter(|_| is_padded).copied()
+    let is_padded = longest >= MIN_PADDED_DIGITS && full * 10 >= lengths.len() * 7;
+    let index = lengths.iter().position(|len| *len < longest && *len + MAX_LOST_ZEROS >= longest)?;
+    column.get(index).filter(|_| is_padded).copied()
 }
 
 /// Returns the cell's text if it consists only of digits.
 fn digits(cell: &Cell) -> Option<String> {
-    let text = cell.shown();
+    let text = cell.display_text();
     text.bytes().all(|c| c.is_ascii_digit()).then_some(text)
 }
 
 /// Minimum number of trailing zeros that indicates rounding. Fewer may occur by chance.
-const FEWEST_ZEROS: usize = 3;
+const MIN_ROUNDED_ZEROS: usize = 3;
 
 /// Minimum length for the leading zero check. Shorter serials are usually sequential, so their lengths vary.
-const FEWEST_DIGITS: usize = 10;
+const MIN_PADDED_DIGITS: usize = 10;
 
 /// Maximum number of leading zeros assumed to be lost.
-const MOST_ZEROS: usize = 4;
+const MAX_LOST_ZEROS: usize = 4;
 
 #[cfg(test)]
 mod tests {
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_column_shows_what_one_cell_does_not() {
+    fn detects_corrupted_numbers_across_a_column() {
         assert_eq!(found(&texts(["1007.0", "18.0"]), formatted), Some(1));
         assert_eq!(found(&texts(["18", "1,007"]), formatted), Some(2));
         for genuine in [["18", "1007"], ["10.0", "10A"], ["1,007", "2,1"], ["1.5", "2.0"]] {

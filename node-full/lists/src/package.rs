@@ -6,7 +6,7 @@
 
 use crate::{
     budget::{Budget, require},
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     limits::MAX_UNPACKED_BYTES,
 };
 use quick_xml::{
@@ -23,14 +23,15 @@ use zip::ZipArchive;
 pub(crate) fn check(bytes: &[u8]) -> Result {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
     if archive.index_for_name("[Content_Types].xml").is_none() {
-        return Err(Fault::new(Code::Kind));
+        return Err(ListError::new(Code::Kind));
     }
     require(archive.len(), MAX_PARTS)?;
     let mut left = MAX_UNPACKED_BYTES;
     for index in 0..archive.len() {
         let part = archive.by_index(index).map_err(damaged)?;
         let len = io::copy(&mut part.take(left + 1), &mut io::sink()).map_err(damaged)?;
-        left = left.checked_sub(len).ok_or_else(|| Fault::new(Code::Large).with("most", MAX_UNPACKED_BYTES >> 20))?;
+        left =
+            left.checked_sub(len).ok_or_else(|| ListError::new(Code::Large).with("most", MAX_UNPACKED_BYTES >> 20))?;
     }
     let mut totals = Totals::default();
     (0..archive.len()).try_for_each(|index| totals.add_part(archive.by_index(index).map_err(damaged)?))
@@ -64,7 +65,7 @@ impl Totals {
                 return if is_binary {
                     Ok(())
                 } else {
-                    Err(Fault::new(Code::Large).with("most", MAX_TOKEN_BYTES >> 20))
+                    Err(ListError::new(Code::Large).with("most", MAX_TOKEN_BYTES >> 20))
                 };
             }
             match event {
@@ -144,8 +145,8 @@ fn attributes<'t>(tag: &'t BytesStart<'_>, name: &'t str) -> impl Iterator<Item 
     all.flatten().filter(move |found| found.key.local_name().into_inner() == name).map(|found| found.value.into_owned())
 }
 
-fn damaged(cause: impl std::fmt::Display) -> Fault {
-    Fault::new(Code::Damaged).with("cause", cause)
+fn damaged(cause: impl std::fmt::Display) -> ListError {
+    ListError::new(Code::Damaged).with("cause", cause)
 }
 
 const MAX_PARTS: usize = 10_000;

@@ -4,11 +4,11 @@ use crate::{
     cell::{Cell, Record},
     columns::Columns,
     date::written,
-    expiry::Dates,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
+    expiry::DateParser,
     heading::Field,
     options::Options,
-    scan::{self, Scanned},
+    scan::{self, ScannedCode},
     value::{self, product_text},
 };
 use medproof_core::{
@@ -28,64 +28,64 @@ pub(crate) struct Row {
 }
 
 /// A parser for the rows of one table.
-pub(crate) struct Reader<'a> {
+pub(crate) struct RowParser<'a> {
     pub(crate) columns: &'a Columns,
     pub(crate) options: &'a Options,
-    pub(crate) dates: Option<Dates>,
+    pub(crate) dates: Option<DateParser>,
 }
 
-impl Reader<'_> {
+impl RowParser<'_> {
     /// Parses a row. Errors include the column.
     pub(crate) fn read(&self, record: &Record) -> Result<Row> {
         if let Some(extra) = record.cells.iter().skip(self.columns.fields.len()).find(|cell| !cell.is_empty()) {
-            return Err(Fault::new(Code::Cells).with("found", extra.shown()));
+            return Err(ListError::new(Code::Cells).with("found", extra.display_text()));
         }
         let code = self.code(record)?;
         let product = self.product(record, code.as_ref())?;
         let lot = self.value(record, Field::Lot, value::lot)?;
         let expiry = self.value(record, Field::Expiry, |cell| match self.dates {
             Some(dates) => dates.read(cell),
-            None => Err(Fault::new(Code::Date).with("found", cell.shown())),
+            None => Err(ListError::new(Code::Date).with("found", cell.display_text())),
         })?;
         let (code_lot, code_expiry, code_serial) =
             code.map(|code| (code.lot, code.expiry, code.serial)).unwrap_or_default();
         let serial = self.serial(record, code_serial)?;
-        let lot = agreed(self.columns.name(Field::Lot), lot, code_lot, |lot| lot.as_str().to_owned())?;
-        let expiry = agreed(self.columns.name(Field::Expiry), expiry, code_expiry, |day| written(*day))?;
+        let lot = reconcile(self.columns.name(Field::Lot), lot, code_lot, |lot| lot.as_str().to_owned())?;
+        let expiry = reconcile(self.columns.name(Field::Expiry), expiry, code_expiry, |day| written(*day))?;
         let lot = lot.or_else(|| self.options.lot.clone());
         let expiry = expiry.or(self.options.expiry);
         Ok(Row { product, info: self.info(record)?, lot, expiry, serial })
     }
 
     /// Parses the row's complete pack code, from the code column or else the serial column.
-    fn code(&self, record: &Record) -> Result<Option<Scanned>> {
+    fn code(&self, record: &Record) -> Result<Option<ScannedCode>> {
         let own = self.value(record, Field::Code, |cell| scan::read(&value::code_text(cell)?))?;
-        let beside = self.value(record, Field::Serial, |cell| {
+        let in_serial_column = self.value(record, Field::Serial, |cell| {
             let text = value::code_text(cell)?;
             if scan::is_whole_code(&text) { scan::read(&text).map(Some) } else { Ok(None) }
         })?;
-        Ok(own.or(beside.flatten()))
+        Ok(own.or(in_serial_column.flatten()))
     }
 
-    fn serial(&self, record: &Record, of_code: Option<Serial>) -> Result<Option<Serial>> {
+    fn serial(&self, record: &Record, from_code: Option<Serial>) -> Result<Option<Serial>> {
         let own = self.value(record, Field::Serial, |cell| {
             let text = value::code_text(cell)?;
             if scan::is_whole_code(&text) { Ok(None) } else { value::serial(&text).map(Some) }
         })?;
-        agreed(self.columns.name(Field::Serial), own.flatten(), of_code, |serial| serial.as_str().to_owned())
+        reconcile(self.columns.name(Field::Serial), own.flatten(), from_code, |serial| serial.as_str().to_owned())
     }
 
-    fn product(&self, record: &Record, code: Option<&Scanned>) -> Result<ProductCode> {
+    fn product(&self, record: &Record, code: Option<&ScannedCode>) -> Result<ProductCode> {
         let gtin = self.value(record, Field::Product, value::product)?;
         let pzn = self.value(record, Field::Pzn, value::pzn)?;
-        let of_code = code.map(|code| code.product.clone());
+        let from_code = code.map(|code| code.product.clone());
         // A Chinese trace code has its own product code, which differs from the retail barcode.
-        let own = match (gtin.or(pzn), &of_code) {
+        let own = match (gtin.or(pzn), &from_code) {
             (Some(_), Some(code)) if code.scheme() == Scheme::China => None,
             (own, _) => own,
         };
-        let found = agreed(self.columns.name(Field::Product), own, of_code, product_text)?;
-        found.or_else(|| self.options.product.clone()).ok_or_else(|| Fault::new(Code::NoProduct))
+        let found = reconcile(self.columns.name(Field::Product), own, from_code, product_text)?;
+        found.or_else(|| self.options.product.clone()).ok_or_else(|| ListError::new(Code::NoProduct))
     }
 
     /// Parses the product's names and details, if the row has a name.
@@ -94,9 +94,9 @@ impl Reader<'_> {
         let name: String = text(Field::Name)?;
         let is_chinese = name.chars().any(|c| ('\u{3400}'..='\u{9fff}').contains(&c));
         let (mut name_zh, mut name_en): (String, String) = (text(Field::NameZh)?, text(Field::NameEn)?);
-        let place = if is_chinese { &mut name_zh } else { &mut name_en };
-        if place.is_empty() {
-            *place = name;
+        let target = if is_chinese { &mut name_zh } else { &mut name_en };
+        if target.is_empty() {
+            *target = name;
         }
         if name_zh.is_empty() && name_en.is_empty() {
             return Ok(None);
@@ -119,7 +119,7 @@ impl Reader<'_> {
     fn limits(&self, record: &Record) -> Result<Option<StorageLimits>> {
         let celsius = |field| self.value(record, field, decicelsius);
         let minutes = self.value(record, Field::OutsideMinutes, |cell| {
-            cell.shown().parse().map_err(|_| Fault::new(Code::Number).with("found", cell.shown()))
+            cell.display_text().parse().map_err(|_| ListError::new(Code::Number).with("found", cell.display_text()))
         })?;
         let (min, max) = (celsius(Field::MinCelsius)?, celsius(Field::MaxCelsius)?);
         Ok(min.zip(max).map(|(min_decicelsius, max_decicelsius)| StorageLimits {
@@ -131,40 +131,41 @@ impl Reader<'_> {
 
     /// Parses the cell for `field`. Returns `None` if there is no such column or the cell is empty.
     fn value<T>(&self, record: &Record, field: Field, read: impl Fn(&Cell) -> Result<T>) -> Result<Option<T>> {
-        let cell = self.columns.find(field).and_then(|place| record.cells.get(place)).filter(|cell| !cell.is_empty());
-        cell.map(|cell| read(cell).map_err(|fault| fault.with("column", self.columns.name(field)))).transpose()
+        let cell = self.columns.find(field).and_then(|index| record.cells.get(index)).filter(|cell| !cell.is_empty());
+        cell.map(|cell| read(cell).map_err(|error| error.with("column", self.columns.name(field)))).transpose()
     }
 }
 
 /// Merges a value from a column with the same value from the pack code. Fails if they differ.
-fn agreed<T: PartialEq>(
+fn reconcile<T: PartialEq>(
     column: &str,
     own: Option<T>,
-    of_code: Option<T>,
+    from_code: Option<T>,
     shown: impl Fn(&T) -> String,
 ) -> Result<Option<T>> {
-    match (&own, &of_code) {
-        (Some(own), Some(code)) if own != code => {
-            Err(Fault::new(Code::Differs).with("column", column).with("found", shown(own)).with("other", shown(code)))
-        }
-        _ => Ok(own.or(of_code)),
+    match (&own, &from_code) {
+        (Some(own), Some(code)) if own != code => Err(ListError::new(Code::Differs)
+            .with("column", column)
+            .with("found", shown(own))
+            .with("other", shown(code))),
+        _ => Ok(own.or(from_code)),
     }
 }
 
 fn text(cell: &Cell) -> Result<String> {
-    let text = cell.shown();
-    if matches!(cell, Cell::Broken(_)) {
-        return Err(Fault::new(Code::Broken).with("found", text));
+    let text = cell.display_text();
+    if matches!(cell, Cell::Invalid(_)) {
+        return Err(ListError::new(Code::Broken).with("found", text));
     }
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    if line.len() > MAX_TEXT_BYTES { Err(Fault::new(Code::Text).with("found", line)) } else { Ok(line) }
+    if line.len() > MAX_TEXT_BYTES { Err(ListError::new(Code::Text).with("found", line)) } else { Ok(line) }
 }
 
 fn decicelsius(cell: &Cell) -> Result<i16> {
-    let text = cell.shown().replace(',', ".").replace('−', "-");
+    let text = cell.display_text().replace(',', ".").replace('−', "-");
     let number =
         text.trim_end_matches(['°', 'C', ' ', '℃']).parse::<f32>().ok().filter(|number| number.abs() < 1_000.0);
-    let number = number.ok_or_else(|| Fault::new(Code::Number).with("found", cell.shown()))?;
+    let number = number.ok_or_else(|| ListError::new(Code::Number).with("found", cell.display_text()))?;
     Ok((number * 10.0).round() as i16)
 }
 

@@ -1,6 +1,6 @@
 //! Parses complete pack codes in cells: element strings, trace codes and links.
 
-use crate::fault::{Code, Fault, Result};
+use crate::error::{Code, ListError, Result};
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
     scan::{Mode, Scan, Target, parse},
@@ -9,7 +9,7 @@ use medproof_core::{
 
 /// The fields of a parsed code.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Scanned {
+pub(crate) struct ScannedCode {
     pub(crate) product: ProductCode,
     pub(crate) serial: Option<Serial>,
     pub(crate) lot: Option<Lot>,
@@ -23,8 +23,8 @@ pub(crate) fn is_whole_code(text: &str) -> bool {
 }
 
 /// Parses a code like a scan. Ambiguous codes are rejected.
-pub(crate) fn read(text: &str) -> Result<Scanned> {
-    let refused = |code: &str| Fault::new(Code::Scan).with("found", text).with("cause", code);
+pub(crate) fn read(text: &str) -> Result<ScannedCode> {
+    let refused = |code: &str| ListError::new(Code::Scan).with("found", text).with("cause", code);
     let reading = match parse(text, Mode::Tolerant) {
         Scan::Read(reading) => reading,
         Scan::Ambiguous(_) => return Err(refused(codes::AMBIGUOUS)),
@@ -39,7 +39,7 @@ pub(crate) fn read(text: &str) -> Result<Scanned> {
         _ => None,
     }
     .ok_or_else(|| refused("identifier.scan.no-key"))?;
-    Ok(Scanned { product, serial, lot: reading.lot, expiry: reading.expiry })
+    Ok(ScannedCode { product, serial, lot: reading.lot, expiry: reading.expiry })
 }
 
 /// Maximum length of a serial. Longer text that starts with `01` is treated as a complete code.

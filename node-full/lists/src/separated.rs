@@ -3,7 +3,7 @@
 use crate::{
     budget::Budget,
     cell::{Cell, Record, Table, is_blank},
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     heading,
     limits::{MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROWS},
 };
@@ -60,7 +60,7 @@ fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
     let mut reader = reader(text, separator);
     let (mut records, mut record, mut inner_lines) = (Vec::new(), StringRecord::new(), 0);
     let mut budget = Budget::default();
-    while reader.read_record(&mut record).map_err(|_| Fault::new(Code::Kind))? {
+    while reader.read_record(&mut record).map_err(|_| ListError::new(Code::Kind))? {
         // A spreadsheet counts a multi-line cell as one row. The reader is already past this row's line ending.
         inner_lines += record.iter().map(|cell| cell.matches('\n').count() as u64).sum::<u64>();
         let line = reader.position().line().saturating_sub(inner_lines + 1);
@@ -70,13 +70,13 @@ fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
             && record.iter().next_back().is_some_and(|cell| cell.ends_with('\n'))
             && !text.trim_end_matches('\n').ends_with('"');
         if is_open || record.iter().any(|cell| cell.len() > MAX_CELL_BYTES) {
-            return Err(Fault::new(Code::Quote).in_row(number + u32::from(is_open)));
+            return Err(ListError::new(Code::Quote).in_row(number + u32::from(is_open)));
         }
         if record.as_slice().chars().all(is_blank) {
             continue;
         }
         if record.len() > MAX_COLUMNS {
-            return Err(Fault::new(Code::Wide).with("most", MAX_COLUMNS).in_row(number));
+            return Err(ListError::new(Code::Wide).with("most", MAX_COLUMNS).in_row(number));
         }
         budget.charge(record.len(), record.as_slice().len())?;
         push(&mut records, Record { number, cells: record.iter().map(Cell::text).collect() })?;
@@ -94,7 +94,7 @@ fn plain(text: &str) -> Result<Table> {
             _ => Cell::text(line),
         };
         if line.len() > MAX_CELL_BYTES {
-            return Err(Fault::new(Code::Quote).in_row(number));
+            return Err(ListError::new(Code::Quote).in_row(number));
         }
         push(&mut records, Record { number, cells: vec![cell] })?;
     }
@@ -107,7 +107,7 @@ pub(crate) fn push(records: &mut Vec<Record>, record: Record) -> Result {
         return Ok(());
     }
     if records.len() >= MAX_ROWS {
-        return Err(Fault::new(Code::Rows).with("most", MAX_ROWS));
+        return Err(ListError::new(Code::Rows).with("most", MAX_ROWS));
     }
     records.push(record);
     Ok(())

@@ -2,14 +2,14 @@
 
 use crate::{
     cell::{Cell, is_blank},
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     workbook::MAX_EXACT,
 };
 use medproof_core::identity::{Lot, ProductCode, Scheme, Serial};
 
 /// Recovers the text of a code that a spreadsheet may have converted to a number. Fails if digits were lost.
 pub(crate) fn code_text(cell: &Cell) -> Result<String> {
-    let lost = || Fault::new(Code::Rounded).with("found", cell.shown());
+    let lost = || ListError::new(Code::Rounded).with("found", cell.display_text());
     match cell {
         Cell::Text(text) if is_scientific(text) => Err(lost()),
         Cell::Text(text) => Ok(text.to_string()),
@@ -17,29 +17,28 @@ pub(crate) fn code_text(cell: &Cell) -> Result<String> {
             Ok(format!("{number:.0}"))
         }
         Cell::Number(_) => Err(lost()),
-        Cell::Day(_) => Err(Fault::new(Code::BecameDate).with("found", cell.shown())),
-        Cell::Broken(_) => Err(Fault::new(Code::Broken).with("found", cell.shown())),
+        Cell::Day(_) => Err(ListError::new(Code::BecameDate).with("found", cell.display_text())),
+        Cell::Invalid(_) => Err(ListError::new(Code::Broken).with("found", cell.display_text())),
     }
 }
 
 /// Parses a lot number.
 pub(crate) fn lot(cell: &Cell) -> Result<Lot> {
     let text = code_text(cell)?;
-    Lot::new(&text).map_err(|_| Fault::new(Code::Lot).with("found", text))
+    Lot::new(&text).map_err(|_| ListError::new(Code::Lot).with("found", text))
 }
 
 /// Parses a serial number.
 pub(crate) fn serial(text: &str) -> Result<Serial> {
-    Serial::new(text).map_err(|_| Fault::new(Code::Serial).with("found", text))
+    Serial::new(text).map_err(|_| ListError::new(Code::Serial).with("found", text))
 }
 
 /// Parses a product code: a GTIN of 8 to 14 digits, possibly without leading zeros, or `scheme:code`.
 pub(crate) fn product(cell: &Cell) -> Result<ProductCode> {
-    let wrong = || Fault::new(Code::Product).with("found", cell.shown());
+    let wrong = || ListError::new(Code::Product).with("found", cell.display_text());
     let text = match cell {
-        Cell::Text(text) => {
-            written_out(text.trim_start_matches('\'')).ok_or_else(|| Fault::new(Code::Rounded).with("found", text))?
-        }
+        Cell::Text(text) => expand_number(text.trim_start_matches('\''))
+            .ok_or_else(|| ListError::new(Code::Rounded).with("found", text))?,
         cell => code_text(cell)?,
     };
     if let Some((scheme, code)) = text.split_once(':') {
@@ -52,7 +51,7 @@ pub(crate) fn product(cell: &Cell) -> Result<ProductCode> {
 pub(crate) fn pzn(cell: &Cell) -> Result<ProductCode> {
     let text = code_text(cell)?;
     let digits: String = text.chars().filter(char::is_ascii_digit).collect();
-    ProductCode::new(Scheme::Pzn, &format!("{digits:0>8}")).map_err(|_| Fault::new(Code::Pzn).with("found", text))
+    ProductCode::new(Scheme::Pzn, &format!("{digits:0>8}")).map_err(|_| ListError::new(Code::Pzn).with("found", text))
 }
 
 /// Returns true if `text` is in a spreadsheet's scientific notation, such as `9.5E+12`.
@@ -77,7 +76,7 @@ pub(crate) fn gtin(text: &str) -> Option<ProductCode> {
 
 /// Recovers the digits of a number written with a fraction, thousands separators or an exponent. Returns `None` if
 /// digits are missing.
-fn written_out(text: &str) -> Option<String> {
+fn expand_number(text: &str) -> Option<String> {
     if is_scientific(text) {
         let (mantissa, power) = text.split_once(['E', 'e'])?;
         let digits: String = mantissa.chars().filter(char::is_ascii_digit).collect();
@@ -121,7 +120,7 @@ mod tests {
     use super::*;
 
     fn product_of(text: &str) -> std::result::Result<String, &'static str> {
-        product(&Cell::text(text)).map(|product| product_text(&product)).map_err(|fault| fault.code().as_str())
+        product(&Cell::text(text)).map(|product| product_text(&product)).map_err(|error| error.code().as_str())
     }
 
     #[test]
@@ -158,19 +157,19 @@ mod tests {
 
     #[test]
     fn a_code_that_lost_digits_is_refused() {
-        let code = |cell| code_text(&cell).map_err(|fault| fault.code().as_str());
+        let code = |cell| code_text(&cell).map_err(|error| error.code().as_str());
         assert_eq!(code(Cell::text("1E10")), Ok("1E10".into()));
         assert_eq!(code(Cell::text("1.00E+10")), Err("list.rounded"));
         assert_eq!(code(Cell::Number(123.0)), Ok("123".into()));
         assert_eq!(code(Cell::Number(1.5)), Err("list.rounded"));
         assert_eq!(code(Cell::Number(81_234_567_890_123_400_000.0)), Err("list.rounded"));
-        assert_eq!(code(Cell::Broken("#N/A".into())), Err("list.broken"));
+        assert_eq!(code(Cell::Invalid("#N/A".into())), Err("list.broken"));
     }
 
     #[test]
     fn a_pzn_gets_its_zero_back() {
         let read =
-            |text| pzn(&Cell::text(text)).map(|product| product_text(&product)).map_err(|fault| fault.code().as_str());
+            |text| pzn(&Cell::text(text)).map(|product| product_text(&product)).map_err(|error| error.code().as_str());
         assert_eq!(read("3752864"), Ok("2:03752864".into()));
         assert_eq!(read("PZN-03752864"), Ok("2:03752864".into()));
         assert_eq!(read("03752863"), Err("list.pzn"));

@@ -4,7 +4,7 @@ use crate::{
     budget::Budget,
     cell::{Cell, Record, Table},
     date::end_of_month,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
     heading,
     limits::{MAX_CELL_BYTES, MAX_COLUMNS},
     package,
@@ -25,12 +25,13 @@ pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
     let visible = visible.filter(|sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible);
     let names: Vec<String> = visible.map(|sheet| sheet.name.clone()).collect();
     if names.iter().collect::<HashSet<_>>().len() < names.len() {
-        return Err(Fault::new(Code::Damaged).with("cause", "two sheets have one name"));
+        return Err(ListError::new(Code::Damaged).with("cause", "two sheets have one name"));
     }
     if let Some(name) = sheet {
         let all = workbook.sheet_names();
         let known = all.iter().find(|known| known.trim() == name.trim());
-        let known = known.ok_or_else(|| Fault::new(Code::Sheet).with("found", name).with("sheets", all.join(", ")))?;
+        let known =
+            known.ok_or_else(|| ListError::new(Code::Sheet).with("found", name).with("sheets", all.join(", ")))?;
         let records = records(&mut workbook, known, &mut budget)?;
         return Ok(Table { records, is_typed: true, ..Table::default() });
     }
@@ -41,8 +42,8 @@ pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
             continue;
         }
         filled += 1;
-        let headings = records.iter().take(FIRST_ROWS).map(known_headings).max().unwrap_or_default();
-        if best.as_ref().is_none_or(|(most, _, _)| headings > *most) {
+        let headings = records.iter().take(HEADING_SEARCH_ROWS).map(known_headings).max().unwrap_or_default();
+        if best.as_ref().is_none_or(|(best_count, _, _)| headings > *best_count) {
             best = Some((headings, name, records));
         }
     }
@@ -50,10 +51,10 @@ pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
     Ok(Table { records, is_typed: true, sheet: Some((name, filled - 1)), ..Table::default() })
 }
 
-fn damaged(cause: XlsxError) -> Fault {
+fn damaged(cause: XlsxError) -> ListError {
     match cause {
-        XlsxError::Password => Fault::new(Code::Old),
-        cause => Fault::new(Code::Damaged).with("cause", cause),
+        XlsxError::Password => ListError::new(Code::Old),
+        cause => ListError::new(Code::Damaged).with("cause", cause),
     }
 }
 
@@ -63,7 +64,7 @@ fn known_headings(record: &Record) -> usize {
 }
 
 fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Result<Vec<Record>> {
-    let mut merged = Merged::new(workbook.merge_cells_by_sheet_name(sheet).unwrap_or_default());
+    let mut merged = MergedCells::new(workbook.merge_cells_by_sheet_name(sheet).unwrap_or_default());
     let mut reader = workbook.worksheet_cells_reader(sheet).map_err(damaged)?;
     let (mut records, mut open) = (Vec::new(), Record { number: 0, cells: Vec::new() });
     while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
@@ -80,7 +81,7 @@ fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Res
             finish(&mut records, mem::replace(&mut open, next), &mut merged, budget)?;
         }
         if column as usize >= MAX_COLUMNS {
-            return Err(Fault::new(Code::Wide).with("most", MAX_COLUMNS).in_row(row + 1));
+            return Err(ListError::new(Code::Wide).with("most", MAX_COLUMNS).in_row(row + 1));
         }
         put(&mut open.cells, column as usize, value, budget)?;
     }
@@ -88,7 +89,7 @@ fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Res
     Ok(records)
 }
 
-fn finish(records: &mut Vec<Record>, mut record: Record, merged: &mut Merged, budget: &mut Budget) -> Result {
+fn finish(records: &mut Vec<Record>, mut record: Record, merged: &mut MergedCells, budget: &mut Budget) -> Result {
     if record.number > 0 {
         merged.fill(&mut record, budget)?;
         record.cells.shrink_to_fit();
@@ -109,13 +110,13 @@ fn put(cells: &mut Vec<Cell>, column: usize, value: Cell, budget: &mut Budget) -
 }
 
 /// Cells merged across rows. The first row's value applies to all of them.
-struct Merged {
+struct MergedCells {
     /// The regions not yet reached, in reverse order.
     regions: Vec<Dimensions>,
     values: Vec<(Dimensions, Cell)>,
 }
 
-impl Merged {
+impl MergedCells {
     fn new(mut regions: Vec<Dimensions>) -> Self {
         regions.retain(|region| region.start.0 < region.end.0);
         regions.sort_by_key(|region| std::cmp::Reverse(region.start));
@@ -155,25 +156,25 @@ fn number_format(style: Option<&Style>) -> &str {
 fn value(data: &DataRef<'_>, format: &str) -> Cell {
     match data {
         DataRef::Empty => Cell::text(""),
-        DataRef::String(text) => long(text),
-        DataRef::SharedString(text) => long(text),
+        DataRef::String(text) => text_cell(text),
+        DataRef::SharedString(text) => text_cell(text),
         DataRef::DateTimeIso(text) | DataRef::DurationIso(text) => Cell::text(text),
-        DataRef::Int(number) => numbered(*number as f64, format),
-        DataRef::Float(number) => numbered(*number, format),
+        DataRef::Int(number) => number_cell(*number as f64, format),
+        DataRef::Float(number) => number_cell(*number, format),
         DataRef::Bool(is_true) => Cell::text(if *is_true { "TRUE" } else { "FALSE" }),
         DataRef::DateTime(time) => {
-            day(time, format).map_or_else(|| Cell::Broken(time.as_f64().to_string().into()), Cell::Day)
+            day(time, format).map_or_else(|| Cell::Invalid(time.as_f64().to_string().into()), Cell::Day)
         }
-        DataRef::Error(error) => Cell::Broken(error.to_string().into()),
+        DataRef::Error(error) => Cell::Invalid(error.to_string().into()),
     }
 }
 
-fn long(text: &str) -> Cell {
-    if text.len() > MAX_CELL_BYTES { Cell::Broken(text.into()) } else { Cell::text(text) }
+fn text_cell(text: &str) -> Cell {
+    if text.len() > MAX_CELL_BYTES { Cell::Invalid(text.into()) } else { Cell::text(text) }
 }
 
 /// Converts a number, adding the leading zeros shown by a format such as `00000`.
-fn numbered(number: f64, format: &str) -> Cell {
+fn number_cell(number: f64, format: &str) -> Cell {
     let digits = padded_digits(format);
     if digits > 1 && number >= 0.0 && number.fract() == 0.0 && number < MAX_EXACT {
         return Cell::Text(format!("{number:0digits$.0}").into());
@@ -206,4 +207,4 @@ const CHINESE_MONTH_FORMATS: [u32; 5] = [27, 36, 50, 52, 57];
 pub(crate) const MAX_EXACT: f64 = 1e15;
 
 /// Number of rows searched for headings.
-const FIRST_ROWS: usize = 30;
+const HEADING_SEARCH_ROWS: usize = 30;

@@ -1,9 +1,9 @@
 //! Writes lists for spreadsheets, protecting formula-like text and, in workbooks, leading zeros.
 
 use crate::{
-    cell::guarded,
+    cell::escape_formula,
     date::written,
-    fault::{Code, Fault, Result},
+    error::{Code, ListError, Result},
 };
 use csv::{Terminator, WriterBuilder};
 use medproof_core::identity::Day;
@@ -46,8 +46,8 @@ impl Format {
 /// Encodes headings and rows as a file.
 pub fn write(format: Format, headings: &[&str], rows: &[Vec<Value>]) -> Result<Vec<u8>> {
     match format {
-        Format::Csv => separated(headings, rows).map_err(|cause| Fault::new(Code::Write).with("cause", cause)),
-        Format::Xlsx => workbook(headings, rows).map_err(|cause| Fault::new(Code::Write).with("cause", cause)),
+        Format::Csv => separated(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause)),
+        Format::Xlsx => workbook(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause)),
     }
 }
 
@@ -57,7 +57,7 @@ fn separated(headings: &[&str], rows: &[Vec<Value>]) -> csv::Result<Vec<u8>> {
     writer.write_record(headings)?;
     for row in rows {
         writer.write_record(row.iter().map(|value| match value {
-            Value::Text(text) => guarded(text),
+            Value::Text(text) => escape_formula(text),
             Value::Number(number) => number.to_string(),
             Value::Day(day) => written(*day),
         }))?;

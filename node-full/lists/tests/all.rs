@@ -10,9 +10,9 @@
 )]
 
 mod cases;
+mod documentation;
 mod encodings;
 mod months;
 mod office;
-mod page;
 mod spellings;
 mod workbooks;

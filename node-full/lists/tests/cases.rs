@@ -3,12 +3,12 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_core::identity::{Lot, ProductCode};
-use medproof_lists::{DateOrder, Fault, List, Options, codes, product_text, read, written_day};
+use medproof_lists::{DateOrder, List, ListError, Options, codes, product_text, read, written_day};
 use medproof_tests::{report, suites};
 use std::fs;
 
 /// Returns options with the default product and lot for a file of serials.
-fn beside() -> Options {
+fn serial_options() -> Options {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     Options { product: Some(product), lot: Some(Lot::new("L1").expect("a lot")), ..Options::default() }
 }
@@ -16,7 +16,7 @@ fn beside() -> Options {
 /// Formats packs as `product lot expiry serial`, with a dash for missing values.
 fn packs(list: &List) -> Vec<String> {
     let pack = |pack: &medproof_lists::ListedPack| {
-        let lot = pack.lot.map(|place| &list.lots[place]);
+        let lot = pack.lot.map(|index| &list.lots[index]);
         let expiry = lot.and_then(|lot| lot.expiry).map_or_else(|| "-".into(), written_day);
         let lot = lot.map_or("-", |lot| lot.lot.as_str());
         format!("{} {lot} {expiry} {}", product_text(&list.products[pack.product].code), pack.serial.as_str())
@@ -25,15 +25,15 @@ fn packs(list: &List) -> Vec<String> {
     list.packs.iter().map(pack).collect()
 }
 
-fn refused(text: &str, options: &Options) -> Fault {
+fn first_error(text: &str, options: &Options) -> ListError {
     match read(text.as_bytes(), options) {
         Ok(list) => list.faults.into_iter().next().unwrap_or_else(|| panic!("{text} is read")),
-        Err(fault) => fault,
+        Err(error) => error,
     }
 }
 
 #[test]
-fn serials_are_found_among_what_stands_beside_them() {
+fn finds_serials_in_various_layouts() {
     for text in [
         "HX1\r\nHX2",
         "Serial\r\nHX1\r\nHX2\r\n",
@@ -49,7 +49,7 @@ fn serials_are_found_among_what_stands_beside_them() {
         "Packs of May\nSerial number\nHX1\nHX2\nSerial number\n",
         "sep=|\nSN|Note\nHX1|\nHX2|a \"b\" c",
     ] {
-        let list = read(text.as_bytes(), &beside()).unwrap_or_else(|fault| panic!("{text}: {fault}"));
+        let list = read(text.as_bytes(), &serial_options()).unwrap_or_else(|error| panic!("{text}: {error}"));
         let serials: Vec<_> =
             packs(&list).iter().map(|pack| pack.split(' ').next_back().unwrap_or_default().to_owned()).collect();
         assert_eq!(serials, ["HX1", "HX2"], "{text}");
@@ -67,12 +67,12 @@ fn one_row_may_name_medicine_lot_and_pack() {
 }
 
 #[test]
-fn refusals_name_row_column_and_what_was_found() {
+fn errors_include_row_column_and_value() {
     let none = Options::default();
     let row = |text: &str| {
-        let fault = refused(text, &none);
-        let value = |name| fault.value(name).unwrap_or("-").to_owned();
-        format!("{} {} {} {}", fault.code().as_str(), value("row"), value("column"), value("found"))
+        let error = first_error(text, &none);
+        let value = |name| error.value(name).unwrap_or("-").to_owned();
+        format!("{} {} {} {}", error.code().as_str(), value("row"), value("column"), value("found"))
     };
     let with = |cells: &str| format!("GTIN;Lot;EXP;SN\n09504000059101;L1;2030-05-31;A1\n{cells}\n");
     for (cells, expected) in [
@@ -104,7 +104,7 @@ fn refusals_name_row_column_and_what_was_found() {
 }
 
 #[test]
-fn a_date_that_may_be_two_days_is_settled_by_another_row_or_by_the_user() {
+fn ambiguous_date_is_resolved_by_another_row_or_the_user() {
     let text = "GTIN;Lot;EXP\n09504000059101;L1;05/06/2030\n09504000059101;L2;31/07/2030\n";
     let expiry = |text: &str, dates| {
         let list = read(text.as_bytes(), &Options { dates, ..Options::default() }).expect("a list");
@@ -112,15 +112,15 @@ fn a_date_that_may_be_two_days_is_settled_by_another_row_or_by_the_user() {
     };
     assert_eq!(expiry(text, None), "2030-06-05");
     let open = text.replace("31/07", "01/07");
-    let fault = refused(&open, &Options::default());
-    assert_eq!((fault.value("first"), fault.value("second")), (Some("2030-05-06"), Some("2030-06-05")));
+    let error = first_error(&open, &Options::default());
+    assert_eq!((error.value("first"), error.value("second")), (Some("2030-05-06"), Some("2030-06-05")));
     assert_eq!(expiry(&open, Some(DateOrder::Dmy)), "2030-06-05");
     assert_eq!(expiry(&open, Some(DateOrder::Mdy)), "2030-05-06");
     assert_eq!(expiry(&open.replace("EXP", "EXP (MM/DD/YYYY)"), None), "2030-05-06");
 }
 
 #[test]
-fn a_file_of_codes_gives_what_a_scanner_reads() {
+fn code_list_yields_scanner_format() {
     let scans = |text: &str| -> Vec<String> {
         let codes = codes(text.as_bytes(), &Options::default()).expect("codes");
         codes.into_iter().map(|(_, code)| code).collect()
@@ -150,8 +150,8 @@ fn lists_of_bug_reports_come_out_right() {
         let mut files = fs::read_dir(&folder).expect("the folder").filter_map(Result::ok);
         let file = files.find(|file| file.file_name().to_string_lossy().starts_with(start)).expect(start);
         let bytes = fs::read(file.path()).expect(start);
-        let options = if start == "h10" { Options::default() } else { beside() };
-        let list = read(&bytes, &options).unwrap_or_else(|fault| panic!("{start}: {fault}"));
+        let options = if start == "h10" { Options::default() } else { serial_options() };
+        let list = read(&bytes, &options).unwrap_or_else(|error| panic!("{start}: {error}"));
         let expected: Vec<String> = expected.iter().map(|pack| format!("09504000059101 L1 {pack}")).collect();
         assert_eq!(packs(&list), expected, "{start}");
         if start == "h10" {

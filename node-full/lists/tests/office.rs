@@ -35,11 +35,11 @@ fn convert(folder: &Path, name: &str) -> Option<()> {
         office.arg("--infilter=CSV:44,34,76,1");
     }
     office.args(["--convert-to", "csv:Text - txt - csv (StarCalc):44,34,76,1,,0,false,true,false"]);
-    let Ok(answer) = office.args(["--outdir", "out", name]).current_dir(folder).output() else {
+    let Ok(output) = office.args(["--outdir", "out", name]).current_dir(folder).output() else {
         report::absent("LibreOffice");
         return None;
     };
-    assert!(answer.status.success(), "{}", String::from_utf8_lossy(&answer.stderr));
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     Some(())
 }
 

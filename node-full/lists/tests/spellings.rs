@@ -23,14 +23,14 @@ const ENCODINGS: [&str; 8] =
 /// The settings used to save a table as text.
 #[derive(Clone, Copy, Debug)]
 #[allow(dead_code, reason = "printed when a test fails")]
-struct Way {
+struct TextLayout {
     encoding: &'static str,
     separator: char,
     line_end: &'static str,
     headings: usize,
     date: usize,
     gtin: usize,
-    turned: usize,
+    column_rotation: usize,
     is_quoted: bool,
     titles: usize,
     has_gaps: bool,
@@ -89,30 +89,30 @@ pub(crate) fn date(day: Day, spelling: usize) -> String {
     }
 }
 
-fn text(packs: &[Pack], way: Way) -> String {
-    let headings = HEADINGS[way.headings].map(String::from);
+fn text(packs: &[Pack], layout: TextLayout) -> String {
+    let headings = HEADINGS[layout.headings].map(String::from);
     let rows = packs.iter().map(|pack| {
-        let gtin = match way.gtin {
+        let gtin = match layout.gtin {
             0 => pack.gtin.clone(),
             1 => pack.gtin.trim_start_matches('0').to_owned(),
             2 => format!("{}.0", pack.gtin.trim_start_matches('0')),
             _ => format!("=\"{}\"", pack.gtin),
         };
-        [gtin, pack.name.clone(), pack.lot.clone(), date(pack.expiry, way.date), pack.serial.clone()]
+        [gtin, pack.name.clone(), pack.lot.clone(), date(pack.expiry, layout.date), pack.serial.clone()]
     });
-    let mut lines: Vec<String> = TITLES[..way.titles].iter().map(|title| (*title).to_owned()).collect();
+    let mut lines: Vec<String> = TITLES[..layout.titles].iter().map(|title| (*title).to_owned()).collect();
     for (mut cells, number) in std::iter::once(headings).chain(rows).zip(0..) {
-        cells.rotate_left(way.turned);
+        cells.rotate_left(layout.column_rotation);
         let quoted = |cell: &String| {
-            let needs = way.is_quoted || cell.contains([way.separator, '"']);
+            let needs = layout.is_quoted || cell.contains([layout.separator, '"']);
             if needs { format!("\"{}\"", cell.replace('"', "\"\"")) } else { cell.clone() }
         };
-        lines.push(cells.iter().map(quoted).collect::<Vec<_>>().join(&way.separator.to_string()));
-        if way.has_gaps && number % 3 == 1 {
-            lines.push(way.separator.to_string().repeat(4));
+        lines.push(cells.iter().map(quoted).collect::<Vec<_>>().join(&layout.separator.to_string()));
+        if layout.has_gaps && number % 3 == 1 {
+            lines.push(layout.separator.to_string().repeat(4));
         }
     }
-    lines.join(way.line_end)
+    lines.join(layout.line_end)
 }
 
 fn encoded(text: &str, encoding: usize) -> Vec<u8> {
@@ -145,19 +145,19 @@ pub(crate) fn found(list: &List) -> Vec<Pack> {
 }
 
 /// Asserts that a file parses to `packs` or is rejected for an ambiguous date. Returns true if it parsed.
-fn check(bytes: &[u8], packs: &[Pack], way: &dyn std::fmt::Debug) -> bool {
+fn check(bytes: &[u8], packs: &[Pack], layout: &dyn std::fmt::Debug) -> bool {
     // A product takes its name from its first row.
     let name = |gtin: &str| packs.iter().find(|pack| pack.gtin == gtin).expect("a pack").name.clone();
     let packs: Vec<Pack> = packs.iter().map(|pack| Pack { name: name(&pack.gtin), ..pack.clone() }).collect();
     match read(bytes, &Options::default()) {
         Ok(list) => {
-            assert_eq!(list.faults, [], "{way:?}");
-            assert_eq!(found(&list), packs, "{way:?}");
+            assert_eq!(list.faults, [], "{layout:?}");
+            assert_eq!(found(&list), packs, "{layout:?}");
             true
         }
-        Err(fault) => {
-            assert_eq!(fault.code().as_str(), "list.dates", "{way:?}: {fault}");
-            assert!(fault.row().is_some() && fault.value("first") != fault.value("second"), "{fault}");
+        Err(error) => {
+            assert_eq!(error.code().as_str(), "list.dates", "{layout:?}: {error}");
+            assert!(error.row().is_some() && error.value("first") != error.value("second"), "{error}");
             false
         }
     }
@@ -173,26 +173,26 @@ fn text_is_read_the_same_however_it_was_saved() {
         let is_western = encoding == 7;
         let (names, headings) =
             if is_western { (&NAMES[..3], [0, 2, 4].as_slice()) } else { (&NAMES[..], [0, 1, 2, 3, 4].as_slice()) };
-        let way = Way {
+        let layout = TextLayout {
             encoding: ENCODINGS[encoding],
             separator: pick(&mut rng, &[',', ';', '\t', '|']),
             line_end: pick(&mut rng, &["\r\n", "\n", "\r"]),
             headings: pick(&mut rng, headings),
             date: pick(&mut rng, &[0, 1, 2, 3, 4, 5, 6, 7, 8, 9].as_slice()[if is_western { 3 } else { 0 }..]),
             gtin: rng.below(4) as usize,
-            turned: rng.below(5) as usize,
+            column_rotation: rng.below(5) as usize,
             is_quoted: rng.below(2) == 0,
             titles: rng.below(4) as usize,
             has_gaps: rng.below(2) == 0,
         };
         let packs = table(&mut rng, names);
-        read += usize::from(check(&encoded(&text(&packs, way), encoding), &packs, &way));
+        read += usize::from(check(&encoded(&text(&packs, layout), encoding), &packs, &layout));
     }
     assert!(read > 750, "{read} of 1,000 were read");
 }
 
 #[test]
-fn what_goes_out_comes_in_again() {
+fn exported_lists_round_trip() {
     let mut rng = Rng(17);
     for round in 0..200 {
         let packs = table(&mut rng, &NAMES);

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// The representation of a code with leading zeros in its cell.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Code {
+enum CodeStyle {
     Text,
     /// A number, which loses the leading zeros.
     Number,
@@ -22,7 +22,7 @@ enum Code {
 
 /// The representation of a date in its cell.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Date {
+enum DateStyle {
     /// An Excel date with this display format.
     Shown(&'static str),
     /// An Excel date whose format shows only the month and year.
@@ -34,33 +34,33 @@ enum Date {
     Hour,
 }
 
-const DATES: [Date; 16] = [
-    Date::Shown("yyyy-mm-dd"),
-    Date::Shown("dd/mm/yyyy"),
-    Date::Shown("m/d/yy"),
-    Date::Shown("[$-804]yyyy\"年\"m\"月\"d\"日\""),
-    Date::Shown("d-mmm-yy"),
-    Date::Month("mmm-yy"),
-    Date::Month("mm/yyyy"),
-    Date::Number,
-    Date::Text(0),
-    Date::Text(1),
-    Date::Text(2),
-    Date::Text(3),
-    Date::Text(4),
-    Date::Text(6),
-    Date::Text(7),
-    Date::Hour,
+const DATES: [DateStyle; 16] = [
+    DateStyle::Shown("yyyy-mm-dd"),
+    DateStyle::Shown("dd/mm/yyyy"),
+    DateStyle::Shown("m/d/yy"),
+    DateStyle::Shown("[$-804]yyyy\"年\"m\"月\"d\"日\""),
+    DateStyle::Shown("d-mmm-yy"),
+    DateStyle::Month("mmm-yy"),
+    DateStyle::Month("mm/yyyy"),
+    DateStyle::Number,
+    DateStyle::Text(0),
+    DateStyle::Text(1),
+    DateStyle::Text(2),
+    DateStyle::Text(3),
+    DateStyle::Text(4),
+    DateStyle::Text(6),
+    DateStyle::Text(7),
+    DateStyle::Hour,
 ];
 
 #[derive(Clone, Copy, Debug)]
-struct Way {
-    code: Code,
-    date: Date,
+struct WorkbookLayout {
+    code: CodeStyle,
+    date: DateStyle,
     headings: usize,
     /// Whether headings and names are typed in capitals.
-    is_loud: bool,
-    turned: usize,
+    is_uppercase: bool,
+    column_rotation: usize,
     /// The table's top-left cell, which need not be A1.
     corner: (u32, u16),
     has_gaps: bool,
@@ -69,14 +69,24 @@ struct Way {
     has_notes: bool,
 }
 
-impl Way {
+impl WorkbookLayout {
     fn any(rng: &mut Rng) -> Self {
         Self {
-            code: pick(rng, &[Code::Text, Code::Number, Code::Padded, Code::Text, Code::Number, Code::Rounded]),
+            code: pick(
+                rng,
+                &[
+                    CodeStyle::Text,
+                    CodeStyle::Number,
+                    CodeStyle::Padded,
+                    CodeStyle::Text,
+                    CodeStyle::Number,
+                    CodeStyle::Rounded,
+                ],
+            ),
             date: pick(rng, &DATES),
             headings: rng.below(HEADINGS.len() as u64) as usize,
-            is_loud: rng.below(3) == 0,
-            turned: rng.below(5) as usize,
+            is_uppercase: rng.below(3) == 0,
+            column_rotation: rng.below(5) as usize,
             corner: (rng.below(4) as u32, rng.below(3) as u16),
             has_gaps: rng.below(2) == 0,
             has_total: rng.below(3) == 0,
@@ -87,8 +97,8 @@ impl Way {
     /// Returns the expected error code if this layout loses information.
     fn refusal(self) -> Option<&'static str> {
         match (self.code, self.date) {
-            (Code::Rounded, _) => Some("list.rounded"),
-            (_, Date::Hour) => Some("list.date"),
+            (CodeStyle::Rounded, _) => Some("list.rounded"),
+            (_, DateStyle::Hour) => Some("list.date"),
             _ => None,
         }
     }
@@ -104,7 +114,7 @@ impl Way {
             sheet.merge_range(0, left, 0, left + 4, "Packs of the maker", &Format::new()).expect("merged");
         }
         for (name, at) in HEADINGS[self.headings].iter().zip(0..) {
-            let name = if self.is_loud { name.to_uppercase() } else { (*name).to_owned() };
+            let name = if self.is_uppercase { name.to_uppercase() } else { (*name).to_owned() };
             sheet.write(top, self.column(at), name).expect("written");
         }
         let mut row = top;
@@ -121,19 +131,19 @@ impl Way {
 
     /// Returns the sheet column for the heading at index `at`.
     fn column(self, at: usize) -> u16 {
-        self.corner.1 + ((at + self.turned) % 5) as u16
+        self.corner.1 + ((at + self.column_rotation) % 5) as u16
     }
 
     fn write_row(self, sheet: &mut Worksheet, row: u32, pack: &Pack) {
         let code = self.column(0);
         let number = || pack.gtin.parse::<f64>().expect("digits");
         match self.code {
-            Code::Text => sheet.write(row, code, &pack.gtin),
-            Code::Number => sheet.write(row, code, number()),
-            Code::Padded => {
+            CodeStyle::Text => sheet.write(row, code, &pack.gtin),
+            CodeStyle::Number => sheet.write(row, code, number()),
+            CodeStyle::Padded => {
                 sheet.write_with_format(row, code, number(), &Format::new().set_num_format("00000000000000"))
             }
-            Code::Rounded => sheet.write(row, code, format!("{}.{}E+12", &pack.gtin[1..2], &pack.gtin[2..5])),
+            CodeStyle::Rounded => sheet.write(row, code, format!("{}.{}E+12", &pack.gtin[1..2], &pack.gtin[2..5])),
         }
         .expect("written");
         sheet.write(row, self.column(1), &pack.name).expect("written");
@@ -142,23 +152,23 @@ impl Way {
         let (column, serial) = (self.column(3), f64::from(pack.expiry.0) + 25_569.0);
         let time = |serial| ExcelDateTime::from_serial_datetime(serial).expect("a date");
         match self.date {
-            Date::Shown(shown) | Date::Month(shown) => {
+            DateStyle::Shown(shown) | DateStyle::Month(shown) => {
                 sheet.write_with_format(row, column, time(serial), &Format::new().set_num_format(shown))
             }
-            Date::Hour => {
+            DateStyle::Hour => {
                 let format = Format::new().set_num_format("yyyy-mm-dd hh:mm");
                 sheet.write_with_format(row, column, time(serial + 0.75), &format)
             }
-            Date::Number => sheet.write(row, column, serial),
-            Date::Text(spelling) => sheet.write(row, column, date(pack.expiry, spelling)),
+            DateStyle::Number => sheet.write(row, column, serial),
+            DateStyle::Text(spelling) => sheet.write(row, column, date(pack.expiry, spelling)),
         }
         .expect("written");
     }
 
     /// Returns the values expected when `pack` is read back.
-    fn meant(self, pack: &Pack, names: &BTreeMap<&str, &str>) -> Pack {
+    fn expected(self, pack: &Pack, names: &BTreeMap<&str, &str>) -> Pack {
         let expiry = match self.date {
-            Date::Month(_) => {
+            DateStyle::Month(_) => {
                 let day = written_day(pack.expiry);
                 let number = |part: &str| part.parse::<u32>().expect("digits");
                 Day::last_of_month(number(&day[..4]), number(&day[5..7])).expect("a day")
@@ -171,31 +181,36 @@ impl Way {
 }
 
 #[test]
-fn a_workbook_is_read_the_same_however_it_was_kept() {
+fn workbook_is_parsed_the_same_in_any_layout() {
     let (mut rng, mut counts) = (Rng(18), BTreeMap::new());
     for _ in 0..600 {
-        let (way, packs) = (Way::any(&mut rng), table(&mut rng, &NAMES));
-        let list = read(&way.write(&packs), &Options::default()).unwrap_or_else(|fault| panic!("{way:?}: {fault}"));
-        *counts.entry(check(&list, &packs, way)).or_insert(0) += 1;
+        let (layout, packs) = (WorkbookLayout::any(&mut rng), table(&mut rng, &NAMES));
+        let list =
+            read(&layout.write(&packs), &Options::default()).unwrap_or_else(|error| panic!("{layout:?}: {error}"));
+        *counts.entry(check(&list, &packs, layout)).or_insert(0) += 1;
     }
     println!("workbooks: {counts:?}");
     assert!(counts["read"] > 400 && counts.len() == 3, "{counts:?}");
     report::ran("workbooks saved in other ways", counts.values().sum());
 }
 
-fn check(list: &List, packs: &[Pack], way: Way) -> &'static str {
-    let Some(code) = way.refusal() else {
+fn check(list: &List, packs: &[Pack], layout: WorkbookLayout) -> &'static str {
+    let Some(code) = layout.refusal() else {
         let mut names = BTreeMap::new();
         packs.iter().for_each(|pack| _ = names.entry(&*pack.gtin).or_insert(&*pack.name));
-        assert_eq!(list.faults, [], "{way:?}");
-        assert_eq!(found(list), packs.iter().map(|pack| way.meant(pack, &names)).collect::<Vec<_>>(), "{way:?}");
+        assert_eq!(list.faults, [], "{layout:?}");
+        assert_eq!(
+            found(list),
+            packs.iter().map(|pack| layout.expected(pack, &names)).collect::<Vec<_>>(),
+            "{layout:?}"
+        );
         return "read";
     };
-    assert_eq!((list.refused_rows, list.packs.len()), (packs.len(), 0), "{way:?}");
-    for fault in &list.faults {
+    assert_eq!((list.refused_rows, list.packs.len()), (packs.len(), 0), "{layout:?}");
+    for error in &list.faults {
         assert!(
-            fault.code().as_str() == code && fault.row().is_some() && fault.value("column").is_some(),
-            "{way:?}: {fault}"
+            error.code().as_str() == code && error.row().is_some() && error.value("column").is_some(),
+            "{layout:?}: {error}"
         );
     }
     code

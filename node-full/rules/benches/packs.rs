@@ -39,7 +39,7 @@ fn main() {
             let started = Instant::now();
             let changes = ledger.execute(&event);
             let seconds = started.elapsed().as_secs_f64();
-            ledger.take(changes);
+            ledger.commit(changes);
             if is_last {
                 let rate = packs as f64 / seconds;
                 println!("{name:<28} {:>12.1} {rate:>16.0}   (body {body_bytes} bytes)", seconds * 1_000.0);

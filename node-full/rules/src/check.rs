@@ -4,12 +4,12 @@
 
 use crate::{
     body::{Capacity, EventSalt, Items, Site},
+    context::ExecutionContext,
     hold,
-    item::{Above, Item, ItemLeaf},
+    item::{Item, ItemLeaf, ParentUnit},
     overlay::ReadError,
-    refusal::{Fault, Level, Rule, refuse, require},
+    refusal::{ExecutionError, Level, Rule, refuse, require},
     table::{Cell, Column, goes_forward},
-    turn::Turn,
 };
 use medproof_core::{
     custody,
@@ -22,7 +22,7 @@ use medproof_core::{
 
 /// The requirements that an event kind places on its items.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Ask {
+pub(crate) struct ItemCheck {
     pub(crate) column: Column,
     pub(crate) capacity: Capacity,
     /// The site, for actions that are only allowed at the site of the last change.
@@ -31,7 +31,7 @@ pub(crate) struct Ask {
     pub(crate) undone: Option<EventKind>,
 }
 
-impl Ask {
+impl ItemCheck {
     pub(crate) const fn new(column: Column, capacity: Capacity) -> Self {
         Self { column, capacity, site: None, undone: None }
     }
@@ -52,9 +52,9 @@ impl Ask {
 
 /// An item's parent unit and effective holder.
 #[derive(Clone, Debug)]
-pub(crate) struct At {
+pub(crate) struct ItemLocation {
     /// The item's direct parent.
-    pub(crate) parent: Option<Above>,
+    pub(crate) parent: Option<ParentUnit>,
     /// The state of an enclosing unit that was stolen or destroyed.
     lost: Option<State>,
     /// The path of the leaf that has the holder commitment.
@@ -62,61 +62,71 @@ pub(crate) struct At {
     holder: Digest,
 }
 
-impl At {
+impl ItemLocation {
     /// Returns true if the item is inside a unit that has not been dissolved.
     pub(crate) fn is_inside(&self) -> bool {
         self.parent.as_ref().is_some_and(|parent| !parent.is_dissolved())
     }
 }
 
-impl Turn<'_, '_> {
+impl ExecutionContext<'_, '_> {
     /// Checks each item, applies `act` to it, appends this event to its chain and writes it.
-    pub(crate) fn each(
+    pub(crate) fn update_items(
         &mut self,
         items: &Items,
-        ask: Ask,
-        mut act: impl FnMut(&mut Self, &mut Item) -> Result<(), Fault>,
-    ) -> Result<(), Fault> {
-        self.each_opened(items, ask, |turn, mut item| {
-            turn.settle(&mut item)?;
-            act(turn, &mut item)?;
-            turn.close(item);
+        check: ItemCheck,
+        mut act: impl FnMut(&mut Self, &mut Item) -> Result<(), ExecutionError>,
+    ) -> Result<(), ExecutionError> {
+        self.for_each_checked(items, check, |context, mut item| {
+            context.leave_dissolved_unit(&mut item)?;
+            act(context, &mut item)?;
+            context.write_item(item);
             Ok(())
         })
     }
 
     /// Checks each item and passes it to `act`.
-    pub(crate) fn each_opened(
+    pub(crate) fn for_each_checked(
         &mut self,
         items: &Items,
-        ask: Ask,
-        mut act: impl FnMut(&mut Self, Item) -> Result<(), Fault>,
-    ) -> Result<(), Fault> {
+        check: ItemCheck,
+        mut act: impl FnMut(&mut Self, Item) -> Result<(), ExecutionError>,
+    ) -> Result<(), ExecutionError> {
         for (index, item) in items.units.iter().enumerate() {
-            let opened = self.open_unit(item.unit, item.salt, &ask);
-            opened.and_then(|item| act(self, item)).map_err(|fault| fault.at(index))?;
+            let opened = self.open_unit(item.unit, item.salt, &check);
+            opened.and_then(|item| act(self, item)).map_err(|error| error.at_item(index))?;
         }
         for (index, item) in (items.units.len()..).zip(&items.packs) {
-            let opened = self.open_pack(&item.pack, item.salt, &ask);
-            opened.and_then(|item| act(self, item)).map_err(|fault| fault.at(index))?;
+            let opened = self.open_pack(&item.pack, item.salt, &check);
+            opened.and_then(|item| act(self, item)).map_err(|error| error.at_item(index))?;
         }
         Ok(())
     }
 
     /// Loads a pack and runs all checks on it.
-    pub(crate) fn open_pack(&mut self, pack: &PackId, salt: Option<EventSalt>, ask: &Ask) -> Result<Item, Fault> {
+    pub(crate) fn open_pack(
+        &mut self,
+        pack: &PackId,
+        salt: Option<EventSalt>,
+        check: &ItemCheck,
+    ) -> Result<Item, ExecutionError> {
         let item = self.find_pack(pack)?;
-        self.check(item, salt, ask)
+        self.check(item, salt, check)
     }
 
     /// Loads a unit and runs all checks on it.
-    pub(crate) fn open_unit(&mut self, unit: Parent, salt: Option<EventSalt>, ask: &Ask) -> Result<Item, Fault> {
+    pub(crate) fn open_unit(
+        &mut self,
+        unit: Parent,
+        salt: Option<EventSalt>,
+        check: &ItemCheck,
+    ) -> Result<Item, ExecutionError> {
         let item = self.find_unit(unit)?;
-        self.check(item, salt, ask)
+        self.check(item, salt, check)
     }
 
     /// Loads a registered pack by its canonical identity.
-    pub(crate) fn find_pack(&mut self, pack: &PackId) -> Result<Item, Fault> {
+    pub(crate) fn find_pack(&mut self, pack: &PackId) -> Result<Item, ExecutionError> {
         let path = self.paths.pack(pack);
         let leaf = match self.leaves.leaf(&path)? {
             Some(Leaf::Pack(leaf)) => leaf.clone(),
@@ -136,59 +146,59 @@ impl Turn<'_, '_> {
     }
 
     /// Loads a unit, which must be the current generation and not dissolved.
-    pub(crate) fn find_unit(&mut self, unit: Parent) -> Result<Item, Fault> {
+    pub(crate) fn find_unit(&mut self, unit: Parent) -> Result<Item, ExecutionError> {
         let Some(generation) = self.unit_head(unit.sscc)? else { return refuse(Rule::UnitAbsent) };
         require(generation == unit.generation, Rule::UnitGeneration)?;
-        let (path, leaf) = self.named_unit(unit)?;
+        let (path, leaf) = self.referenced_unit(unit)?;
         require(!matches!(leaf.place, UnitPlace::Dissolved(_)), Rule::UnitDissolved)?;
         Ok(Item::of_unit(unit, path, leaf.clone(), Some(leaf)))
     }
 
     /// Walks up the enclosing units until it finds the holder.
-    pub(crate) fn locate(&mut self, item: &Item) -> Result<At, Fault> {
+    pub(crate) fn locate(&mut self, item: &Item) -> Result<ItemLocation, ExecutionError> {
         let (mut parent, mut lost, mut holder_path, mut place) = (None, None, item.path, item.place);
         for _ in 0..=MAX_UNIT_DEPTH {
             let unit = match place {
                 UnitPlace::Holder(holder) | UnitPlace::Dissolved(holder) => {
-                    return Ok(At { parent, lost, holder_path, holder });
+                    return Ok(ItemLocation { parent, lost, holder_path, holder });
                 }
                 UnitPlace::Inside(unit) => unit,
             };
-            let (path, leaf) = self.named_unit(unit)?;
+            let (path, leaf) = self.referenced_unit(unit)?;
             lost = lost.max(leaf.state.known().filter(|state| matches!(state, State::Stolen | State::Destroyed)));
             (holder_path, place) = (path, leaf.place);
-            parent.get_or_insert(Above { unit, path, leaf });
+            parent.get_or_insert(ParentUnit { unit, path, leaf });
         }
         Err(ReadError::Tree(item.path).into())
     }
 
     /// Runs checks 2 to 5 of section 4.
-    fn check(&mut self, mut item: Item, salt: Option<EventSalt>, ask: &Ask) -> Result<Item, Fault> {
-        let at = self.locate(&item)?;
+    fn check(&mut self, mut item: Item, salt: Option<EventSalt>, check: &ItemCheck) -> Result<Item, ExecutionError> {
+        let location = self.locate(&item)?;
         let inside = match item.level() {
             Level::Unit => Rule::UnitInsideUnit,
             _ => Rule::PackInsideUnit,
         };
-        require(!at.is_inside() || ask.acts_in_place(), inside)?;
-        if ask.capacity == Capacity::Holder && !at.is_inside() {
-            item.settling = at.parent.clone();
+        require(!location.is_inside() || check.acts_in_place(), inside)?;
+        if check.capacity == Capacity::Holder && !location.is_inside() {
+            item.dissolved_parent = location.parent.clone();
         }
-        if let Some(above) = &item.settling {
+        if let Some(above) = &item.dissolved_parent {
             item.inherit_holds(above.leaf.prior, self.today);
         }
-        item.check_state(ask.column)?;
-        if let Some(lost) = at.lost {
+        item.check_state(check.column)?;
+        if let Some(lost) = location.lost {
             return refuse(Rule::State(lost, Level::Unit));
         }
         self.check_authorities(&item)?;
-        self.check_undo(&item, ask)?;
-        self.check_market(&item, ask.column)?;
-        self.check_capacity(&item, &at, salt, ask)?;
+        self.check_undo(&item, check)?;
+        self.check_market(&item, check.column)?;
+        self.check_capacity(&item, &location, salt, check)?;
         Ok(item)
     }
 
     /// Rejects actions that would bypass a lock by the issuer or a regulator.
-    fn check_authorities(&self, item: &Item) -> Result<(), Fault> {
+    fn check_authorities(&self, item: &Item) -> Result<(), ExecutionError> {
         let is_free = hold::bits(item.prior) & hold::AUTHORITIES == 0 || self.is_regulator();
         match item.cell {
             Cell::StaysByAuthority | Cell::BecomesByAuthority(_) => require(is_free, Rule::HoldAuthority),
@@ -196,22 +206,22 @@ impl Turn<'_, '_> {
         }
     }
 
-    fn check_undo(&mut self, item: &Item, ask: &Ask) -> Result<(), Fault> {
-        let (Cell::Prior, Some(undone)) = (item.cell, ask.undone) else { return Ok(()) };
+    fn check_undo(&mut self, item: &Item, check: &ItemCheck) -> Result<(), ExecutionError> {
+        let (Cell::Prior, Some(undone)) = (item.cell, check.undone) else { return Ok(()) };
         require(matches!(item.prior, Some(Prior::Undo { .. })), Rule::UndoNothing)?;
         require(kind_that_made(item.known_state()?) == Some(undone.0), Rule::UndoKind)?;
         self.require_undo_days(item)
     }
 
     /// Rejects the event if the item's last change is older than the chain's undo period.
-    pub(crate) fn require_undo_days(&mut self, item: &Item) -> Result<(), Fault> {
+    pub(crate) fn require_undo_days(&mut self, item: &Item) -> Result<(), ExecutionError> {
         let last = item.since.0.saturating_add(self.parameters()?.undo_days.into());
         require(self.today.0 <= last, Rule::UndoDays)
     }
 
     /// Blocks forward movement of restricted or expired goods (section 6.5). They may still be returned, counted and
     /// destroyed.
-    fn check_market(&mut self, item: &Item, column: Column) -> Result<(), Fault> {
+    fn check_market(&mut self, item: &Item, column: Column) -> Result<(), ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else { return Ok(()) };
         if !goes_forward(column) {
             return Ok(());
@@ -224,36 +234,43 @@ impl Turn<'_, '_> {
         require(self.now.0 < lot.expiry.end_ms(), Rule::Expired)
     }
 
-    fn check_capacity(&mut self, item: &Item, at: &At, salt: Option<EventSalt>, ask: &Ask) -> Result<(), Fault> {
-        match ask.capacity {
-            Capacity::Holder => require(self.opens_holder(at, salt), Rule::HolderOther),
+    fn check_capacity(
+        &mut self,
+        item: &Item,
+        location: &ItemLocation,
+        salt: Option<EventSalt>,
+        check: &ItemCheck,
+    ) -> Result<(), ExecutionError> {
+        match check.capacity {
+            Capacity::Holder => require(self.opens_holder(location, salt), Rule::HolderOther),
             Capacity::Issuer => {
                 let issuers = self.issuers(item)?;
                 self.require_issuer(&issuers)
             }
             Capacity::Regulator => require(self.is_regulator(), Rule::RegulatorOnly),
-            Capacity::Shipper => require(self.opens_place(item, salt, ask), Rule::UndoPlace),
+            Capacity::Shipper => require(self.opens_place(item, salt, check), Rule::UndoPlace),
         }
     }
 
-    fn opens_holder(&self, at: &At, salt: Option<EventSalt>) -> bool {
+    fn opens_holder(&self, location: &ItemLocation, salt: Option<EventSalt>) -> bool {
         let opens = |EventSalt(salt)| {
-            custody::holder(&custody::holder_salt(&salt, &at.holder_path), self.sender()) == at.holder
+            custody::holder(&custody::holder_salt(&salt, &location.holder_path), self.sender()) == location.holder
         };
         salt.is_some_and(opens)
     }
 
-    fn opens_place(&self, item: &Item, salt: Option<EventSalt>, ask: &Ask) -> bool {
-        let (Some(Prior::Undo { place, .. }), Some(EventSalt(salt)), Some(site)) = (item.prior, salt, ask.site) else {
+    fn opens_place(&self, item: &Item, salt: Option<EventSalt>, check: &ItemCheck) -> bool {
+        let (Some(Prior::Undo { place, .. }), Some(EventSalt(salt)), Some(site)) = (item.prior, salt, check.site)
+        else {
             return false;
         };
         // A shipper may report only goods in transit as stolen. A dispense, sample or export must be undone instead.
-        let is_meant = ask.column != Column::Stolen || item.state == State::InTransit.into();
-        is_meant && custody::place(&custody::holder_salt(&salt, &item.path), self.sender(), site.0) == place
+        let is_applicable = check.column != Column::Stolen || item.state == State::InTransit.into();
+        is_applicable && custody::place(&custody::holder_salt(&salt, &item.path), self.sender(), site.0) == place
     }
 
     /// Returns the issuers of a pack's lot and product.
-    pub(crate) fn issuers(&mut self, item: &Item) -> Result<Vec<MemberId>, Fault> {
+    pub(crate) fn issuers(&mut self, item: &Item) -> Result<Vec<MemberId>, ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else {
             return Ok(Vec::new());
         };
@@ -274,7 +291,7 @@ const fn kind_that_made(state: State) -> Option<u16> {
     }
 }
 
-fn refuse_unless_active(state: StateCode, level: Level) -> Result<(), Fault> {
+fn refuse_unless_active(state: StateCode, level: Level) -> Result<(), ExecutionError> {
     match state.known() {
         Some(State::Active) => Ok(()),
         Some(state) => refuse(Rule::State(state, level)),

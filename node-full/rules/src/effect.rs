@@ -1,6 +1,8 @@
 //! The effects of an event, with everything that projections (indexes, timelines, streams) need.
 
 use crate::body::EventSalt;
+#[doc(hidden)]
+pub use crate::compat::in_effect::*;
 use medproof_core::{
     custody::Step,
     hash::Digest,
@@ -109,7 +111,7 @@ pub enum ItemName {
 /// An item's new holder and the salt that opens the holder commitment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a holder is these two things")]
-pub struct Held {
+pub struct NewHolder {
     /// The holder.
     pub member: MemberId,
     /// The event's salt, which the holder needs for its next action.
@@ -134,7 +136,7 @@ pub struct PackEffect {
     /// The leaf now.
     pub after: leaf::Pack,
     /// The new holder, if the event set one.
-    pub held: Option<Held>,
+    pub held: Option<NewHolder>,
     /// The salt that opens the place commitment, if this event can be undone.
     pub undo: Option<EventSalt>,
     /// The steps appended to its custody chain. There are two if it moved from one unit to another.
@@ -154,7 +156,7 @@ pub struct UnitEffect {
     /// The leaf now.
     pub after: leaf::Unit,
     /// The new holder of the unit or, if it is dissolved, of its contents, if the event set one.
-    pub held: Option<Held>,
+    pub held: Option<NewHolder>,
     /// The salt that opens the place commitment, if this event can be undone.
     pub undo: Option<EventSalt>,
     /// The steps appended to its custody chain.

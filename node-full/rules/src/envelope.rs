@@ -2,9 +2,9 @@
 
 use crate::{
     body::{Body, Capacity, approval_of},
-    kind, numbers,
-    refusal::{Fault, Rule, refuse, require},
-    turn::Turn,
+    context::ExecutionContext,
+    event_numbers, kind,
+    refusal::{ExecutionError, Rule, refuse, require},
 };
 use medproof_core::{
     event::Event,
@@ -21,12 +21,12 @@ const WEEK_DAYS: u32 = 7;
 ///
 /// A key number always refers to the same key, but the rules still compare the key with the leaf.
 #[derive(Clone, Copy, Debug)]
-pub struct Signed<'e> {
+pub struct VerifiedEvent<'e> {
     event: &'e Event,
     key: PublicKey,
 }
 
-impl<'e> Signed<'e> {
+impl<'e> VerifiedEvent<'e> {
     /// Checks that `key` signed the event.
     pub fn check(event: &'e Event, key: PublicKey) -> Option<Self> {
         event.is_signed_by(&key).then_some(Self { event, key })
@@ -43,20 +43,25 @@ impl<'e> Signed<'e> {
 }
 
 /// Checks the envelope, marks the event number as used and decodes the body.
-pub(crate) fn open(turn: &mut Turn<'_, '_>, event: &Event, signed: Option<PublicKey>) -> Result<Body, Fault> {
-    let head = turn.head;
-    require(head.chain_id == *turn.chain_id, Rule::EventChain)?;
-    let member = acting_member(turn)?;
-    let key = acting_key(turn)?;
+pub(crate) fn open(
+    context: &mut ExecutionContext<'_, '_>,
+    event: &Event,
+    signed: Option<PublicKey>,
+) -> Result<Body, ExecutionError> {
+    let head = context.head;
+    require(head.chain_id == *context.chain_id, Rule::EventChain)?;
+    let member = acting_member(context)?;
+    let key = acting_key(context)?;
     require(signed == Some(key) || event.is_signed_by(&key), Rule::EventSignature)?;
     require(member.has_role(head.role), Rule::EventRole)?;
-    require(turn.now <= head.not_after, Rule::EventLate)?;
-    require(head.not_after.0 <= turn.now.0.saturating_add(WEEK_MS), Rule::EventEarly)?;
-    let is_near = head.day.0 <= turn.today.0.saturating_add(1) && head.day.0 >= turn.today.0.saturating_sub(WEEK_DAYS);
+    require(context.now <= head.not_after, Rule::EventLate)?;
+    require(head.not_after.0 <= context.now.0.saturating_add(WEEK_MS), Rule::EventEarly)?;
+    let is_near =
+        head.day.0 <= context.today.0.saturating_add(1) && head.day.0 >= context.today.0.saturating_sub(WEEK_DAYS);
     require(is_near, Rule::EventDay)?;
-    take_number(turn)?;
+    take_number(context)?;
     let Some(kind) = kind::find(head.kind) else { return refuse(Rule::EventKind) };
-    require(kind.rules_version <= turn.rules_version()?, Rule::EventKind)?;
+    require(kind.rules_version <= context.rules_version()?, Rule::EventKind)?;
     require(!kind.senders_of(head.role).is_empty(), Rule::EventSender)?;
     let mut body = Body::decode(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
     // A stolen regulator key could suspend every other member, so suspended members may still submit events that the
@@ -70,24 +75,24 @@ pub(crate) fn open(turn: &mut Turn<'_, '_>, event: &Event, signed: Option<Public
 }
 
 /// Returns the sender's leaf, which must be admitted or suspended.
-fn acting_member(turn: &mut Turn<'_, '_>) -> Result<leaf::Member, Fault> {
-    let member = turn.member_at(&turn.paths.member(turn.sender()))?;
+fn acting_member(context: &mut ExecutionContext<'_, '_>) -> Result<leaf::Member, ExecutionError> {
+    let member = context.member_at(&context.paths.member(context.sender()))?;
     let acting =
         |member: &leaf::Member| matches!(member.known_state(), Some(MemberState::Admitted | MemberState::Suspended));
     member.filter(acting).map_or_else(|| refuse(Rule::EventMember), Ok)
 }
 
-fn acting_key(turn: &mut Turn<'_, '_>) -> Result<PublicKey, Fault> {
-    let key = turn.key_at(&turn.paths.key(turn.sender(), turn.head.key_number))?;
-    let valid = key.filter(|key| key.valid_from <= turn.now && !key.is_revoked_at(turn.now));
+fn acting_key(context: &mut ExecutionContext<'_, '_>) -> Result<PublicKey, ExecutionError> {
+    let key = context.key_at(&context.paths.key(context.sender(), context.head.key_number))?;
+    let valid = key.filter(|key| key.valid_from <= context.now && !key.is_revoked_at(context.now));
     valid.map_or_else(|| refuse(Rule::EventKey), |key| Ok(key.key))
 }
 
-fn take_number(turn: &mut Turn<'_, '_>) -> Result<(), Fault> {
-    let path: Path = turn.paths.counter(turn.sender(), turn.head.key_number, turn.head.lane);
-    let counter = turn.counter_at(&path)?;
-    let counter = numbers::take(counter, turn.head.counter)?;
-    turn.put(path, Leaf::Counter(counter));
+fn take_number(context: &mut ExecutionContext<'_, '_>) -> Result<(), ExecutionError> {
+    let path: Path = context.paths.counter(context.sender(), context.head.key_number, context.head.lane);
+    let counter = context.counter_at(&path)?;
+    let counter = event_numbers::mark_used(counter, context.head.counter)?;
+    context.put(path, Leaf::Counter(counter));
     Ok(())
 }
 

@@ -2,16 +2,16 @@
 
 use crate::{
     body::{Act, Body},
+    context::ExecutionContext,
     effect::Effect,
-    envelope::{self, Signed},
+    envelope::{self, VerifiedEvent},
     kinds::{
         cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, records, returns,
         trade, units,
     },
     overlay::{Overlay, ReadError, State},
-    refusal::Fault,
+    refusal::ExecutionError,
     table::LotColumn,
-    turn::Turn,
 };
 use medproof_core::{
     event::{Event, LogEntry},
@@ -46,7 +46,7 @@ pub struct Executor<'s> {
 /// The result of an accepted event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Applied {
+pub struct AppliedEvent {
     /// The event's entry in the log.
     pub entry: LogEntry,
     /// The decoded body.
@@ -70,42 +70,42 @@ impl<'s> Executor<'s> {
     }
 
     /// Applies an event atomically.
-    pub fn apply(&mut self, event: &Event) -> Result<Applied, Fault> {
+    pub fn apply(&mut self, event: &Event) -> Result<AppliedEvent, ExecutionError> {
         self.apply_with(event, None)
     }
 
     /// Like [`Self::apply`], but skips signature verification.
-    pub fn apply_signed(&mut self, signed: &Signed<'_>) -> Result<Applied, Fault> {
+    pub fn apply_signed(&mut self, signed: &VerifiedEvent<'_>) -> Result<AppliedEvent, ExecutionError> {
         self.apply_with(signed.event(), Some(signed.key()))
     }
 
     /// Applies a group of events atomically. On failure, returns the index of the failing event and the error.
-    pub fn apply_all(&mut self, events: &[Event]) -> Result<Vec<Applied>, (usize, Fault)> {
+    pub fn apply_all(&mut self, events: &[Event]) -> Result<Vec<AppliedEvent>, (usize, ExecutionError)> {
         self.apply_all_while(events, || true).map(Option::unwrap_or_default)
     }
 
-    /// Like [`Self::apply_all`], but calls `may_go_on` before each event. If that returns false, rolls back and returns
+    /// Like [`Self::apply_all`], but calls `should_continue` before each event. If that returns false, rolls back and returns
     /// `None`.
     pub fn apply_all_while(
         &mut self,
         events: &[Event],
-        may_go_on: impl Fn() -> bool,
-    ) -> Result<Option<Vec<Applied>>, (usize, Fault)> {
+        should_continue: impl Fn() -> bool,
+    ) -> Result<Option<Vec<AppliedEvent>>, (usize, ExecutionError)> {
         let mut applied = Vec::with_capacity(events.len());
-        for (place, event) in events.iter().enumerate() {
-            if !may_go_on() {
-                self.leaves.take_back();
+        for (index, event) in events.iter().enumerate() {
+            if !should_continue() {
+                self.leaves.rollback();
                 return Ok(None);
             }
             match self.run_one(event, None) {
                 Ok(effects) => applied.push(effects),
-                Err(fault) => {
-                    self.leaves.take_back();
-                    return Err((place, fault));
+                Err(error) => {
+                    self.leaves.rollback();
+                    return Err((index, error));
                 }
             }
         }
-        self.leaves.keep();
+        self.leaves.commit();
         Ok(Some(applied))
     }
 
@@ -124,90 +124,90 @@ impl<'s> Executor<'s> {
         Changes { leaves: self.leaves.into_changes() }
     }
 
-    fn apply_with(&mut self, event: &Event, key: Option<PublicKey>) -> Result<Applied, Fault> {
+    fn apply_with(&mut self, event: &Event, key: Option<PublicKey>) -> Result<AppliedEvent, ExecutionError> {
         let done = self.run_one(event, key);
         if done.is_ok() {
-            self.leaves.keep();
+            self.leaves.commit();
         } else {
-            self.leaves.take_back();
+            self.leaves.rollback();
         }
         done
     }
 
     /// Runs one event. The caller must commit or roll back its writes.
-    fn run_one(&mut self, event: &Event, key: Option<PublicKey>) -> Result<Applied, Fault> {
+    fn run_one(&mut self, event: &Event, key: Option<PublicKey>) -> Result<AppliedEvent, ExecutionError> {
         let entry = event.log_entry();
-        let mut turn = Turn::new(&self.chain_id, self.now, event.head(), entry, &mut self.leaves);
-        let body = envelope::open(&mut turn, event, key)?;
-        run(&mut turn, &body)?;
-        Ok(Applied { entry, body, effects: std::mem::take(&mut turn.effects) })
+        let mut context = ExecutionContext::new(&self.chain_id, self.now, event.head(), entry, &mut self.leaves);
+        let body = envelope::open(&mut context, event, key)?;
+        run(&mut context, &body)?;
+        Ok(AppliedEvent { entry, body, effects: std::mem::take(&mut context.effects) })
     }
 }
 
 /// Dispatches the event to the rules for its kind.
-fn run(turn: &mut Turn<'_, '_>, body: &Body) -> Result<(), Fault> {
+fn run(context: &mut ExecutionContext<'_, '_>, body: &Body) -> Result<(), ExecutionError> {
     match &body.act {
-        Act::MemberAdmit(fields) => members::admit(turn, body, fields),
-        Act::MemberChange(fields) => members::change(turn, fields),
-        Act::MemberRoles(fields) => members::set_roles(turn, body, fields),
-        Act::MemberSuspend(fields) => members::suspend(turn, body, fields),
-        Act::MemberResume(fields) => members::resume(turn, body, fields),
-        Act::MemberExclude(fields) => members::exclude(turn, body, fields),
-        Act::KeyRegister(fields) => keys::register(turn, body, fields),
-        Act::KeyRotate(fields) => keys::rotate(turn, fields),
-        Act::KeyRevoke(fields) => keys::revoke(turn, body, fields),
-        Act::KeyCompromised(fields) => keys::mark_compromised(turn, body, fields),
-        Act::Validators(fields) => governance::set_validators(turn, body, fields),
-        Act::Parameters(fields) => governance::set_parameters(turn, body, fields),
-        Act::RulesVersion(fields) => governance::set_rules_version(turn, body, fields),
-        Act::ProductRegister(fields) => products::register(turn, fields),
-        Act::ProductChange(fields) => products::change(turn, fields),
-        Act::ProductWithdraw(fields) => products::withdraw(turn, fields),
-        Act::ProductRecall(fields) => products::recall(turn, fields),
-        Act::ProductRecallReason(fields) => products::recall(turn, &fields.measure),
-        Act::ProductLift(fields) => products::lift(turn, fields),
-        Act::ProductAlias(fields) => products::name_alias(turn, fields),
-        Act::LotRelease(fields) => lots::release(turn, fields),
-        Act::LotQuarantine(fields) => lots::hold(turn, fields, LotColumn::Quarantine),
-        Act::LotReleaseQuarantine(fields) => lots::hold(turn, fields, LotColumn::Release),
-        Act::LotLock(fields) => lots::hold(turn, fields, LotColumn::Lock),
-        Act::LotUnlock(fields) => lots::hold(turn, fields, LotColumn::Unlock),
-        Act::LotLift(fields) => lots::hold(turn, fields, LotColumn::Lift),
-        Act::LotWithdraw(fields) => lots::measure(turn, fields, LotColumn::Withdraw),
-        Act::LotRecall(fields) => lots::measure(turn, fields, LotColumn::Recall),
-        Act::LotRecallReason(fields) => lots::measure(turn, &fields.measure, LotColumn::Recall),
-        Act::PackRegister(fields) => packs::register(turn, fields),
-        Act::PackAlias(fields) => packs::name_aliases(turn, fields),
-        Act::Aggregate(fields) => units::aggregate(turn, fields),
-        Act::Disaggregate(fields) => units::disaggregate(turn, fields),
-        Act::Dissolve(fields) => units::dissolve(turn, fields),
+        Act::MemberAdmit(fields) => members::admit(context, body, fields),
+        Act::MemberChange(fields) => members::change(context, fields),
+        Act::MemberRoles(fields) => members::set_roles(context, body, fields),
+        Act::MemberSuspend(fields) => members::suspend(context, body, fields),
+        Act::MemberResume(fields) => members::resume(context, body, fields),
+        Act::MemberExclude(fields) => members::exclude(context, body, fields),
+        Act::KeyRegister(fields) => keys::register(context, body, fields),
+        Act::KeyRotate(fields) => keys::rotate(context, fields),
+        Act::KeyRevoke(fields) => keys::revoke(context, body, fields),
+        Act::KeyCompromised(fields) => keys::mark_compromised(context, body, fields),
+        Act::Validators(fields) => governance::set_validators(context, body, fields),
+        Act::Parameters(fields) => governance::set_parameters(context, body, fields),
+        Act::RulesVersion(fields) => governance::set_rules_version(context, body, fields),
+        Act::ProductRegister(fields) => products::register(context, fields),
+        Act::ProductChange(fields) => products::change(context, fields),
+        Act::ProductWithdraw(fields) => products::withdraw(context, fields),
+        Act::ProductRecall(fields) => products::recall(context, fields),
+        Act::ProductRecallReason(fields) => products::recall(context, &fields.measure),
+        Act::ProductLift(fields) => products::lift(context, fields),
+        Act::ProductAlias(fields) => products::add_alias(context, fields),
+        Act::LotRelease(fields) => lots::release(context, fields),
+        Act::LotQuarantine(fields) => lots::hold(context, fields, LotColumn::Quarantine),
+        Act::LotReleaseQuarantine(fields) => lots::hold(context, fields, LotColumn::Release),
+        Act::LotLock(fields) => lots::hold(context, fields, LotColumn::Lock),
+        Act::LotUnlock(fields) => lots::hold(context, fields, LotColumn::Unlock),
+        Act::LotLift(fields) => lots::hold(context, fields, LotColumn::Lift),
+        Act::LotWithdraw(fields) => lots::restrict(context, fields, LotColumn::Withdraw),
+        Act::LotRecall(fields) => lots::restrict(context, fields, LotColumn::Recall),
+        Act::LotRecallReason(fields) => lots::restrict(context, &fields.measure, LotColumn::Recall),
+        Act::PackRegister(fields) => packs::register(context, fields),
+        Act::PackAlias(fields) => packs::add_aliases(context, fields),
+        Act::Aggregate(fields) => units::aggregate(context, fields),
+        Act::Disaggregate(fields) => units::disaggregate(context, fields),
+        Act::Dissolve(fields) => units::dissolve(context, fields),
         Act::Order(fields)
         | Act::Confirmation(fields)
         | Act::Sale(fields)
         | Act::DespatchAdvice(fields)
         | Act::Delivery(fields)
-        | Act::Discrepancy(fields) => trade::check(turn, body, fields),
-        Act::Ship(fields) => movement::ship(turn, fields),
-        Act::ShipCancel(fields) => movement::cancel_shipment(turn, fields),
-        Act::Return(fields) => movement::send_back(turn, fields),
-        Act::Receive(fields) => movement::receive(turn, fields),
-        Act::PutAway(fields) => movement::put_away(turn, fields),
-        Act::WardIssue(fields) => movement::issue_to_ward(turn, fields),
-        Act::Dispense(fields) => outcome::dispense(turn, fields),
-        Act::DispensePartly(fields) => outcome::dispense_partly(turn, fields),
-        Act::Sample(fields) => outcome::sample(turn, fields),
-        Act::Export(fields) => outcome::export(turn, fields),
-        Act::Destroy(fields) => outcome::destroy(turn, fields),
-        Act::Stolen(fields) => outcome::report_stolen(turn, fields),
-        Act::Undo(fields) => outcome::undo(turn, fields),
-        Act::TakeBack(fields) => outcome::take_back(turn, fields),
-        Act::DispenseReturn(fields) => returns::put_back(turn, fields),
-        Act::Lock(fields) => holds::lock(turn, fields),
-        Act::Unlock(fields) => holds::unlock(turn, fields),
-        Act::Quarantine(fields) => holds::quarantine(turn, fields),
-        Act::Release(fields) => holds::release(turn, fields),
-        Act::Reading(fields) => cold_chain::read(turn, fields),
-        Act::RecordCommit(fields) => records::commit(turn, body, fields),
+        | Act::Discrepancy(fields) => trade::check(context, body, fields),
+        Act::Ship(fields) => movement::ship(context, fields),
+        Act::ShipCancel(fields) => movement::cancel_shipment(context, fields),
+        Act::Return(fields) => movement::return_goods(context, fields),
+        Act::Receive(fields) => movement::receive(context, fields),
+        Act::PutAway(fields) => movement::put_away(context, fields),
+        Act::WardIssue(fields) => movement::issue_to_ward(context, fields),
+        Act::Dispense(fields) => outcome::dispense(context, fields),
+        Act::DispensePartly(fields) => outcome::dispense_partly(context, fields),
+        Act::Sample(fields) => outcome::sample(context, fields),
+        Act::Export(fields) => outcome::export(context, fields),
+        Act::Destroy(fields) => outcome::destroy(context, fields),
+        Act::Stolen(fields) => outcome::report_stolen(context, fields),
+        Act::Undo(fields) => outcome::undo(context, fields),
+        Act::TakeBack(fields) => outcome::take_back(context, fields),
+        Act::DispenseReturn(fields) => returns::return_units(context, fields),
+        Act::Lock(fields) => holds::lock(context, fields),
+        Act::Unlock(fields) => holds::unlock(context, fields),
+        Act::Quarantine(fields) => holds::quarantine(context, fields),
+        Act::Release(fields) => holds::release(context, fields),
+        Act::Reading(fields) => cold_chain::apply_reading(context, fields),
+        Act::RecordCommit(fields) => records::commit(context, body, fields),
         // These are only logged. No leaf changes except the sender's counter.
         Act::DocumentStore(_) | Act::AuditAnchor(_) | Act::Suspicion(_) => Ok(()),
     }

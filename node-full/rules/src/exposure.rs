@@ -17,8 +17,8 @@ pub(crate) fn merge(left: Option<&Exposure>, right: Option<&Exposure>) -> Option
 pub(crate) fn joined(unit: Option<&Exposure>, child: Option<&Exposure>, is_first: bool) -> Option<Exposure> {
     let merged = merge(unit, child)?;
     let accepted = |of: Option<&Exposure>| of.map_or(0, Exposure::accepted_minutes);
-    let least = if is_first { accepted(child) } else { accepted(unit).min(accepted(child)) };
-    from_intervals(least, merged.intervals().to_vec())
+    let accepted_min = if is_first { accepted(child) } else { accepted(unit).min(accepted(child)) };
+    from_intervals(accepted_min, merged.intervals().to_vec())
 }
 
 /// Merges out-of-range `readings` into an exposure. Returns `None` if the item was never out of range.
@@ -69,11 +69,11 @@ fn from_intervals(accepted_minutes: u32, mut intervals: Vec<Interval>) -> Option
             _ => merged.push(interval),
         }
     }
-    Exposure::new(accepted_minutes, at_most(MAX_INTERVALS, merged)).ok()
+    Exposure::new(accepted_minutes, merge_down_to(MAX_INTERVALS, merged)).ok()
 }
 
 /// Merges neighbours across the smallest gaps, earliest first, until `count` are left. This never understates exposure.
-fn at_most(count: usize, intervals: Vec<Interval>) -> Vec<Interval> {
+fn merge_down_to(count: usize, intervals: Vec<Interval>) -> Vec<Interval> {
     let surplus = intervals.len().saturating_sub(count);
     if surplus == 0 {
         return intervals;
@@ -81,11 +81,11 @@ fn at_most(count: usize, intervals: Vec<Interval>) -> Vec<Interval> {
     let gaps = intervals.iter().zip(intervals.iter().skip(1)).map(|(left, right)| right.start.0 - left.end.0);
     let mut by_gap: Vec<(u64, usize)> = gaps.zip(1..).collect();
     by_gap.sort_unstable();
-    let joined: BTreeSet<usize> = by_gap.into_iter().take(surplus).map(|(_, place)| place).collect();
+    let joined: BTreeSet<usize> = by_gap.into_iter().take(surplus).map(|(_, index)| index).collect();
     let mut left: Vec<Interval> = Vec::with_capacity(count);
-    for (place, interval) in intervals.into_iter().enumerate() {
+    for (index, interval) in intervals.into_iter().enumerate() {
         match left.last_mut() {
-            Some(last) if joined.contains(&place) => last.end = interval.end,
+            Some(last) if joined.contains(&index) => last.end = interval.end,
             _ => left.push(interval),
         }
     }
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn of_too_many_the_nearest_are_joined_and_nothing_is_understated() {
+    fn excess_intervals_are_merged_conservatively() {
         let many: Vec<(u64, u64)> = (0..70).map(|n| (n * 100, n * 100 + 10 + n)).collect();
         let joined = exposure(0, &many);
         assert_eq!(joined.as_ref().map(|joined| joined.intervals().len()), Some(MAX_INTERVALS));
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn joining_at_once_is_joining_one_by_one() {
+    fn batch_merge_matches_incremental_merge() {
         let mut seed = 1_u64;
         for count in 1..150 {
             let mut end = 0;
@@ -134,15 +134,15 @@ mod tests {
             let mut one_by_one = intervals.clone();
             while one_by_one.len() > MAX_INTERVALS {
                 let gaps = one_by_one.windows(2).map(|pair| pair[1].start.0 - pair[0].end.0);
-                let (place, _) = gaps.enumerate().min_by_key(|(_, gap)| *gap).expect("two intervals");
-                one_by_one[place].end = one_by_one.remove(place + 1).end;
+                let (index, _) = gaps.enumerate().min_by_key(|(_, gap)| *gap).expect("two intervals");
+                one_by_one[index].end = one_by_one.remove(index + 1).end;
             }
-            assert_eq!(at_most(MAX_INTERVALS, intervals), one_by_one);
+            assert_eq!(merge_down_to(MAX_INTERVALS, intervals), one_by_one);
         }
     }
 
     #[test]
-    fn ten_hours_stay_and_a_millisecond_more_does_not() {
+    fn limit_is_exact_to_the_millisecond() {
         let limits = StorageLimits { min_decicelsius: 20, max_decicelsius: 80, cumulative_minutes: 600 };
         let over =
             |ms: u64, accepted| exposure(accepted, &[(5, 5 + ms)]).is_some_and(|exposure| is_over(&exposure, &limits));
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn the_narrowest_limits_of_all_count() {
+    fn narrow_intersects_limits() {
         let limits = |min, max, minutes| StorageLimits {
             min_decicelsius: min,
             max_decicelsius: max,

@@ -22,7 +22,7 @@ pub(crate) const fn bits(prior: Option<Prior>) -> u8 {
 }
 
 /// Returns the state without holds: the one saved in `prior`, or `state` if there are no holds.
-pub(crate) const fn under(state: StateCode, prior: Option<Prior>) -> StateCode {
+pub(crate) const fn underlying_state(state: StateCode, prior: Option<Prior>) -> StateCode {
     match prior {
         Some(Prior::Held { state, .. }) => state,
         _ => state,
@@ -30,8 +30,8 @@ pub(crate) const fn under(state: StateCode, prior: Option<Prior>) -> StateCode {
 }
 
 /// Returns the new state and prior after setting the item's holds to exactly `bits`.
-pub(crate) fn with(state: StateCode, prior: Option<Prior>, bits: u8) -> (StateCode, Option<Prior>) {
-    let under = under(state, prior);
+pub(crate) fn apply_holds(state: StateCode, prior: Option<Prior>, bits: u8) -> (StateCode, Option<Prior>) {
+    let under = underlying_state(state, prior);
     let Ok(holds) = Holds::new(bits) else { return (under, None) };
     let held = if bits & QUARANTINES != 0 { State::Quarantined } else { State::Locked };
     (held.into(), Some(Prior::Held { state: under, holds }))

@@ -2,10 +2,10 @@
 
 use crate::{
     body::EventSalt,
-    effect::{Held, ItemName},
+    effect::{ItemName, NewHolder},
     hold,
     overlay::ReadError,
-    refusal::{Fault, Level, Rule, refuse},
+    refusal::{ExecutionError, Level, Rule, refuse},
     table::{Cell, Column, pack_cell, unit_cell},
 };
 use medproof_core::{
@@ -17,13 +17,13 @@ use medproof_core::{
 
 /// An item's parent unit.
 #[derive(Clone, Debug)]
-pub(crate) struct Above {
+pub(crate) struct ParentUnit {
     pub(crate) unit: Parent,
     pub(crate) path: Path,
     pub(crate) leaf: Unit,
 }
 
-impl Above {
+impl ParentUnit {
     pub(crate) const fn is_dissolved(&self) -> bool {
         matches!(self.leaf.place, UnitPlace::Dissolved(_))
     }
@@ -71,8 +71,8 @@ pub(crate) struct Item {
     /// The state table's cell for this item and event.
     pub(crate) cell: Cell,
     /// The dissolved unit that the item has yet to leave.
-    pub(crate) settling: Option<Above>,
-    pub(crate) held: Option<Held>,
+    pub(crate) dissolved_parent: Option<ParentUnit>,
+    pub(crate) held: Option<NewHolder>,
     pub(crate) undo: Option<EventSalt>,
     pub(crate) steps: Vec<Step>,
 }
@@ -91,7 +91,7 @@ impl Item {
             place,
             custody: Custody { events: leaf.events, hash: leaf.custody },
             cell: Cell::Refused,
-            settling: None,
+            dissolved_parent: None,
             held: None,
             undo: None,
             steps: Vec::new(),
@@ -109,7 +109,7 @@ impl Item {
             place: leaf.place,
             custody: Custody { events: leaf.events, hash: leaf.custody },
             cell: Cell::Refused,
-            settling: None,
+            dissolved_parent: None,
             held: None,
             undo: None,
             steps: Vec::new(),
@@ -140,17 +140,17 @@ impl Item {
     }
 
     /// Returns the state. Fails if these rules do not know it.
-    pub(crate) fn known_state(&self) -> Result<State, Fault> {
-        self.state.known().ok_or(Fault::Read(ReadError::State(self.state)))
+    pub(crate) fn known_state(&self) -> Result<State, ExecutionError> {
+        self.state.known().ok_or(ExecutionError::Read(ReadError::State(self.state)))
     }
 
     /// Returns a refusal because of `state`.
-    pub(crate) fn refuse_state<T>(&self, state: State) -> Result<T, Fault> {
+    pub(crate) fn refuse_state<T>(&self, state: State) -> Result<T, ExecutionError> {
         refuse(Rule::State(state, self.level()))
     }
 
     /// Changes the state and, if it differs, the day it began.
-    pub(crate) fn become_state(&mut self, state: impl Into<StateCode>, today: Day) {
+    pub(crate) fn set_state(&mut self, state: impl Into<StateCode>, today: Day) {
         let state = state.into();
         if self.state != state {
             (self.state, self.since) = (state, today);
@@ -159,9 +159,9 @@ impl Item {
 
     /// Sets the item's holds to exactly `bits`.
     pub(crate) fn set_holds(&mut self, bits: u8, today: Day) {
-        let (state, prior) = hold::with(self.state, self.prior, bits);
+        let (state, prior) = hold::apply_holds(self.state, self.prior, bits);
         self.prior = prior;
-        self.become_state(state, today);
+        self.set_state(state, today);
     }
 
     /// Inherits the holds of the unit that the item is leaving.
@@ -174,7 +174,7 @@ impl Item {
     }
 
     /// Discards the pending undo, as happens when the item changes hands.
-    pub(crate) const fn end_undo(&mut self) {
+    pub(crate) const fn clear_undo(&mut self) {
         if matches!(self.prior, Some(Prior::Undo { .. })) {
             self.prior = None;
         }
@@ -210,7 +210,7 @@ impl Item {
         }
     }
 
-    pub(crate) fn check_state(&mut self, column: Column) -> Result<(), Fault> {
+    pub(crate) fn check_state(&mut self, column: Column) -> Result<(), ExecutionError> {
         let state = self.known_state()?;
         self.cell = match self.level() {
             Level::Unit => unit_cell(state, column),
@@ -220,7 +220,7 @@ impl Item {
             Cell::Refused => self.refuse_state(state),
             Cell::NothingToUndo => refuse(Rule::UndoNothing),
             Cell::NoHold => refuse(Rule::HoldNone),
-            Cell::StaysUnlessInTransit if hold::under(self.state, self.prior) == State::InTransit.into() => {
+            Cell::StaysUnlessInTransit if hold::underlying_state(self.state, self.prior) == State::InTransit.into() => {
                 self.refuse_state(State::InTransit)
             }
             _ => Ok(()),

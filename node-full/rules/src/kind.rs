@@ -25,8 +25,8 @@ pub struct Kind {
 impl Kind {
     /// Returns the letters of the capacities in which `role` may send this kind. Empty means never.
     pub fn senders_of(&self, role: MemberRole) -> &'static str {
-        let place = usize::from(role.0).checked_sub(1);
-        place.and_then(|place| self.senders.get(place)).copied().unwrap_or("")
+        let index = usize::from(role.0).checked_sub(1);
+        index.and_then(|index| self.senders.get(index)).copied().unwrap_or("")
     }
 
     /// Sets the rules version that introduced the kind.
@@ -42,15 +42,15 @@ impl Kind {
 
 /// Looks up a kind by number.
 pub fn find(number: EventKind) -> Option<&'static Kind> {
-    let place = KINDS.binary_search_by_key(&number, |kind| kind.number).ok()?;
-    KINDS.get(place)
+    let index = KINDS.binary_search_by_key(&number, |kind| kind.number).ok()?;
+    KINDS.get(index)
 }
 
-const OFFICE: [&str; 5] = ["r", "v", "v", "v", "v"];
-const SELF_OR_OFFICE: [&str; 5] = ["r m", "m", "m", "m", "m"];
+const REGULATOR_OR_APPROVED: [&str; 5] = ["r", "v", "v", "v", "v"];
+const SELF_OR_REGULATOR: [&str; 5] = ["r m", "m", "m", "m", "m"];
 const SELF_OR_APPROVED: [&str; 5] = ["m v"; 5];
 const APPROVED: [&str; 5] = ["v"; 5];
-const ISSUER_OR_OFFICE: [&str; 5] = ["r i", "i", "i", "i", ""];
+const ANY_ISSUER_OR_REGULATOR: [&str; 5] = ["r i", "i", "i", "i", ""];
 const ISSUER_OR_REGULATOR: [&str; 5] = ["r", "i", "i", "i", ""];
 const ISSUER: [&str; 5] = ["", "i", "i", "i", ""];
 const REGULATOR: [&str; 5] = ["r", "", "", "", ""];
@@ -80,11 +80,11 @@ const fn packs(number: u16, name: &'static str, senders: [&'static str; 5], capa
 
 /// All kinds, by number.
 pub const KINDS: &[Kind] = &[
-    plain(100, "member-admit", OFFICE),
-    plain(101, "member-change", SELF_OR_OFFICE),
-    plain(102, "member-roles", OFFICE),
-    plain(103, "member-suspend", OFFICE),
-    plain(104, "member-resume", OFFICE),
+    plain(100, "member-admit", REGULATOR_OR_APPROVED),
+    plain(101, "member-change", SELF_OR_REGULATOR),
+    plain(102, "member-roles", REGULATOR_OR_APPROVED),
+    plain(103, "member-suspend", REGULATOR_OR_APPROVED),
+    plain(104, "member-resume", REGULATOR_OR_APPROVED),
     plain(105, "member-exclude", APPROVED),
     plain(200, "key-register", SELF_OR_APPROVED),
     plain(201, "key-rotate", ["m"; 5]),
@@ -94,12 +94,12 @@ pub const KINDS: &[Kind] = &[
     plain(301, "parameters", APPROVED),
     plain(302, "rules-version", APPROVED),
     plain(400, "product-register", ["•", "•", "•", "•", ""]),
-    plain(401, "product-change", ISSUER_OR_OFFICE),
-    plain(402, "product-withdraw", ISSUER_OR_OFFICE),
-    plain(403, "product-recall", ISSUER_OR_OFFICE),
+    plain(401, "product-change", ANY_ISSUER_OR_REGULATOR),
+    plain(402, "product-withdraw", ANY_ISSUER_OR_REGULATOR),
+    plain(403, "product-recall", ANY_ISSUER_OR_REGULATOR),
     plain(404, "product-lift", REGULATOR),
-    plain(405, "product-alias", ISSUER_OR_OFFICE),
-    plain(406, "product-recall-reason", ISSUER_OR_OFFICE).since(2),
+    plain(405, "product-alias", ANY_ISSUER_OR_REGULATOR),
+    plain(406, "product-recall-reason", ANY_ISSUER_OR_REGULATOR).since(2),
     plain(500, "lot-release", ISSUER),
     plain(501, "lot-quarantine", ISSUER),
     plain(502, "lot-release-quarantine", ISSUER_OR_REGULATOR),

@@ -14,28 +14,31 @@
 
 pub mod body;
 mod check;
+mod compat;
+mod context;
 pub mod effect;
 mod envelope;
+mod event_numbers;
 mod executor;
 mod exposure;
 mod hold;
 mod item;
+mod item_updates;
 pub mod kind;
 mod kinds;
 pub mod nmvs;
-mod numbers;
 mod overlay;
 mod refusal;
 pub mod table;
-mod touch;
-mod turn;
 
-pub use effect::{Effect, Held, ItemName, PackEffect, UnitEffect};
-pub use envelope::Signed;
-pub use executor::{Applied, Changes, Executor};
+#[doc(hidden)]
+pub use compat::*;
+pub use effect::{Effect, ItemName, NewHolder, PackEffect, UnitEffect};
+pub use envelope::VerifiedEvent;
+pub use executor::{AppliedEvent, Changes, Executor};
 pub use kinds::packs::was_taken_back;
 pub use overlay::{ReadError, State};
-pub use refusal::{CODES, Fault, Level, Refusal, Rule};
+pub use refusal::{CODES, ExecutionError, Level, Refusal, Rule};
 
 /// The newest rules version that this program implements. New chains start with it.
 pub const RULES_VERSION: u32 = 3;

@@ -2,13 +2,15 @@
 //!
 //! An alert means "potential suspect falsification", never "falsified". Refused events leave no trace on the ledger.
 
+#[doc(hidden)]
+pub use crate::compat::in_nmvs::*;
 use crate::{Level, Rule, body::number};
 use medproof_core::{event::EventKind, leaf::State};
 
 /// The EMVS alert and NMVS return code for a group of refusals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Row {
+pub struct AlertMapping {
     /// The rules that this mapping applies to.
     pub rules: &'static [Rule],
     /// The event kinds that it applies to. Empty means all.
@@ -22,20 +24,20 @@ pub struct Row {
 }
 
 /// Returns the mapping for a refused event of `kind`, if there is one.
-pub fn find(rule: Rule, kind: EventKind) -> Option<&'static Row> {
-    let fits = |row: &&Row| row.rules.contains(&rule) && (row.kinds.is_empty() || row.kinds.contains(&kind));
+pub fn find(rule: Rule, kind: EventKind) -> Option<&'static AlertMapping> {
+    let fits = |row: &&AlertMapping| row.rules.contains(&rule) && (row.kinds.is_empty() || row.kinds.contains(&kind));
     ROWS.iter().find(fits)
 }
 
-const fn row(rules: &'static [Rule], kinds: &'static [EventKind], alert: &'static str) -> Row {
-    Row { rules, kinds, alert: Some(alert), own_alert: None, return_code: None }
+const fn row(rules: &'static [Rule], kinds: &'static [EventKind], alert: &'static str) -> AlertMapping {
+    AlertMapping { rules, kinds, alert: Some(alert), own_alert: None, return_code: None }
 }
 
-const fn quiet(rules: &'static [Rule], kinds: &'static [EventKind]) -> Row {
-    Row { rules, kinds, alert: None, own_alert: None, return_code: None }
+const fn quiet(rules: &'static [Rule], kinds: &'static [EventKind]) -> AlertMapping {
+    AlertMapping { rules, kinds, alert: None, own_alert: None, return_code: None }
 }
 
-impl Row {
+impl AlertMapping {
     const fn returns(self, code: &'static str) -> Self {
         Self { return_code: Some(code), ..self }
     }
@@ -75,13 +77,13 @@ const FORWARD: &[EventKind] =
 const ALREADY_SET: &str = "NMVS_NC_PCK_19";
 
 /// The mappings, in the order of `docs/EVENTS.md`. The first match applies.
-pub const ROWS: [Row; 17] = [
+pub const ROWS: [AlertMapping; 17] = [
     row(&[Rule::ProductAbsent], ALL, "A1"),
     row(&[Rule::LotAbsent], LOTS, "A2").returns("NMVS_FE_LOT_03"),
     row(&[Rule::PackAbsent], ALL, "A3").returns("NMVS_NC_PC_02"),
     row(&[Rule::ExpiryMismatch], OUTCOMES, "A52").returns("NMVS_FE_LOT_12"),
     row(&[Rule::LotMismatch], OUTCOMES, "A68").returns("NMVS_FE_LOT_13"),
-    Row {
+    AlertMapping {
         own_alert: Some("A10"),
         ..row(&[pack(State::Dispensed)], &[number::DISPENSE, number::DISPENSE_PARTLY], "A7").returns(ALREADY_SET)
     },

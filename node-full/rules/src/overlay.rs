@@ -31,14 +31,14 @@ pub enum ReadError {
 
 impl core::fmt::Display for ReadError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        let (path, what) = match self {
+        let (path, problem) = match self {
             Self::Store(error) => return write!(f, "the store could not be read: {error}"),
             Self::State(StateCode(state)) => return write!(f, "state {state} needs newer rules"),
             Self::Leaf(path, LeafError::Newer) => (path, "needs newer rules"),
             Self::Leaf(path, _) => (path, "does not decode"),
             Self::Tree(path) => (path, "does not fit the leaves around it"),
         };
-        write!(f, "the leaf at {} {what}", hex::encode(path.as_bytes()))
+        write!(f, "the leaf at {} {problem}", hex::encode(path.as_bytes()))
     }
 }
 
@@ -91,12 +91,12 @@ impl<'s> Overlay<'s> {
     }
 
     /// Commits the current event's writes.
-    pub(crate) fn keep(&mut self) {
+    pub(crate) fn commit(&mut self) {
         self.overwritten.clear();
     }
 
     /// Rolls back the current event's writes.
-    pub(crate) fn take_back(&mut self) {
+    pub(crate) fn rollback(&mut self) {
         for (path, before) in mem::take(&mut self.overwritten).into_iter().rev() {
             match before {
                 Some(before) => self.slots.insert(path, before),
@@ -131,16 +131,16 @@ mod tests {
     }
 
     #[test]
-    fn what_is_taken_back_was_never_written() {
+    fn rollback_restores_committed_values() {
         let (path, other) = (Path::new([1; 32]), Path::new([2; 32]));
         let mut leaves = Overlay::new(&Empty);
         leaves.put(path, Leaf::Rules(1));
-        leaves.keep();
+        leaves.commit();
         for number in 2..5 {
             leaves.put(path, Leaf::Rules(number));
             leaves.put(other, Leaf::Rules(number));
         }
-        leaves.take_back();
+        leaves.rollback();
         assert_eq!(leaves.leaf(&path).expect("readable"), Some(&Leaf::Rules(1)));
         assert_eq!(leaves.leaf(&other).expect("readable"), None);
         assert_eq!(leaves.into_changes(), BTreeMap::from([(path, Some(Leaf::Rules(1).to_value()))]));

@@ -16,7 +16,7 @@ pub struct Refusal {
 /// An error in applying an event.
 #[derive(Debug)]
 #[expect(clippy::exhaustive_enums, reason = "either the rules or the store say no")]
-pub enum Fault {
+pub enum ExecutionError {
     /// The rules refused the event. Every node reaches the same result.
     Refused(Refusal),
     /// The state could not be read. This is a local failure and says nothing about the event.
@@ -46,10 +46,10 @@ impl core::fmt::Display for Refusal {
 
 impl core::error::Error for Refusal {}
 
-impl Fault {
+impl ExecutionError {
     /// Attributes a refusal to the item at `index`.
     #[must_use]
-    pub(crate) fn at(self, index: usize) -> Self {
+    pub(crate) fn at_item(self, index: usize) -> Self {
         match self {
             Self::Refused(refusal) => Self::Refused(Refusal { item: u32::try_from(index).ok(), ..refusal }),
             Self::Read(error) => Self::Read(error),
@@ -57,13 +57,13 @@ impl Fault {
     }
 }
 
-impl From<ReadError> for Fault {
+impl From<ReadError> for ExecutionError {
     fn from(error: ReadError) -> Self {
         Self::Read(error)
     }
 }
 
-impl core::fmt::Display for Fault {
+impl core::fmt::Display for ExecutionError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         match self {
             Self::Refused(refusal) => refusal.fmt(f),
@@ -72,15 +72,15 @@ impl core::fmt::Display for Fault {
     }
 }
 
-impl core::error::Error for Fault {}
+impl core::error::Error for ExecutionError {}
 
 /// Returns a refusal for `rule`.
-pub(crate) const fn refuse<T>(rule: Rule) -> Result<T, Fault> {
-    Err(Fault::Refused(Refusal::new(rule)))
+pub(crate) const fn refuse<T>(rule: Rule) -> Result<T, ExecutionError> {
+    Err(ExecutionError::Refused(Refusal::new(rule)))
 }
 
 /// Returns a refusal for `rule` unless `is_met`.
-pub(crate) const fn require(is_met: bool, rule: Rule) -> Result<(), Fault> {
+pub(crate) const fn require(is_met: bool, rule: Rule) -> Result<(), ExecutionError> {
     if is_met { Ok(()) } else { refuse(rule) }
 }
 

@@ -10,13 +10,13 @@
 )]
 
 mod bodies;
-mod events_page;
 mod invariants;
 mod ledger;
 mod packs;
-mod page;
 mod proofs;
 mod refusals;
 mod returns;
+mod spec;
+mod spec_conformance;
 mod state_tables;
 mod units;

@@ -16,14 +16,15 @@ use medproof_core::{
 };
 use medproof_rules::{
     body::{
-        Act, Aggregate, AliasPair, Approval, AtSite, AuditAnchor, Body, Capacity, Country, Depth, Destroy,
-        DestroyReason, Disaggregate, DispensePartly, DispenseReturn, Dissolve, DocumentStore, EventSalt, Export,
-        HoldReason, Items, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, Lock, LotHold, LotMeasure,
-        LotRecallReason, LotRelease, MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStanding, NewKey,
-        PackAlias, PackHoldReason, PackRegister, Packs, ParametersSet, Portion, ProductAlias, ProductChange,
-        ProductLift, ProductMeasure, ProductRecallReason, ProductRegister, Quarantine, Reading, RecallReason, Receive,
-        RecordCommit, Release, Return, ReturnReason, RulesVersion, Severity, Ship, Site, Suspicion, SuspicionReason,
-        TakeBack, Temperature, TradeId, TradeStep, Undo, Unlock, ValidatorsChange, idempotency, number,
+        Act, Aggregate, AliasPair, Approval, AuditAnchor, Body, Capacity, Country, Destroy, DestroyReason,
+        Disaggregate, DispensePartly, DispenseReturn, Dissolve, DocumentStore, EventSalt, Export, HoldReason, Items,
+        ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, Lock, LotHold, LotRecallReason, LotRelease,
+        LotRestriction, MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange, NewKey, PackAlias,
+        PackHoldReason, PackRegister, Packs, ParametersChange, Portion, ProductAlias, ProductChange, ProductLift,
+        ProductRecallReason, ProductRegister, ProductRestriction, Quarantine, Reading, RecallDepth, RecallReason,
+        Receive, RecordCommit, Release, Return, ReturnReason, RulesVersion, Severity, Ship, Site, Suspicion,
+        SuspicionReason, TakeBack, Temperature, TradeId, TradeStep, Undo, Unlock, ValidatorsChange, idempotency,
+        number,
     },
     kind::KINDS,
 };
@@ -42,7 +43,7 @@ fn long_code() -> ProductCode {
     ProductCode::new(Scheme::National, "DE123").expect("a code")
 }
 
-fn of(product: &ProductCode, serial: &str) -> PackId {
+fn pack_of(product: &ProductCode, serial: &str) -> PackId {
     PackId { product: product.clone(), serial: Serial::new(serial).expect("a serial") }
 }
 
@@ -58,11 +59,11 @@ fn packs(capacity: Capacity) -> Items {
     let salts = matches!(capacity, Capacity::Holder | Capacity::Shipper);
     let (a, b) = (salts.then_some(salt(7)), salts.then_some(salt(3)));
     Items::new(capacity)
-        .pack(of(&long_code(), "1"), a)
+        .pack(pack_of(&long_code(), "1"), a)
         .pack(pack(1, "ZZ"), b)
         .pack(pack(1, "100"), a)
         .pack(pack(1, "A1"), b)
-        .pack(of(&short_code(), "9"), a)
+        .pack(pack_of(&short_code(), "9"), a)
 }
 
 fn approval() -> Option<Approval> {
@@ -82,7 +83,7 @@ fn new_key() -> NewKey {
 /// Returns at least one body of every kind.
 fn samples() -> Vec<Body> {
     let member = MemberId(7);
-    let standing = |approval| MemberStanding { member, reason: MemberReason::KeyIncident, approval };
+    let standing = |approval| MemberStatusChange { member, reason: MemberReason::KeyIncident, approval };
     let admit = |approval| MemberAdmit {
         member,
         roles: 9,
@@ -97,17 +98,17 @@ fn samples() -> Vec<Body> {
     keys.sort_by_key(public_key);
     let validators =
         ValidatorsChange { set: set_of(&keys), approval: approval(), signatures: vec![Signature([6; 64])] };
-    let measure = ProductMeasure { product: product(1), severity: Severity::Two, depth: Depth::Dispensers };
+    let measure = ProductRestriction { product: product(1), severity: Severity::Two, depth: RecallDepth::Dispensers };
     let (lot, lot_product) = (lot_name("L/1"), product(1));
     let lot_hold = LotHold { product: product(1), lot: lot.clone(), reason: HoldReason::Cleared };
     let lot_measure =
-        LotMeasure { product: product(1), lot: lot.clone(), severity: Severity::One, depth: Depth::Patients };
+        LotRestriction { product: product(1), lot: lot.clone(), severity: Severity::One, depth: RecallDepth::Patients };
     let serials = ["9", "10", "A", "a"].map(|serial| Serial::new(serial).expect("a serial")).into();
     let quantity = NonZeroU16::new(30).expect("not 0");
     let aliases = ["2", "1"].map(|serial| AliasPair { alias: pack(5, serial), canonical: pack(1, serial) }).into();
     let trade = TradeStep { trade: TradeId([1; 32]), follows: Some(TradeId([2; 32])), counterparty: member };
     let (site, consignee) = (SITE, MemberId(HOSPITAL));
-    let at = |items| AtSite { site: Site(u64::MAX), items };
+    let at = |items| ItemsAtSite { site: Site(u64::MAX), items };
     let portion = |serial, byte, amount| Portion {
         pack: pack(1, serial),
         salt: salt(byte),
@@ -137,7 +138,7 @@ fn samples() -> Vec<Body> {
         Act::KeyCompromised(KeyCompromised { member, number: KeyNumber(2), since: UnixMillis(5), approval: None }),
         Act::Validators(validators.clone()),
         Act::Validators(ValidatorsChange { approval: None, signatures: Vec::new(), ..validators }),
-        Act::Parameters(ParametersSet { parameters, approval: approval() }),
+        Act::Parameters(ParametersChange { parameters, approval: approval() }),
         Act::RulesVersion(RulesVersion { version: 2, approval: approval() }),
         Act::ProductRegister(ProductRegister {
             product: product(1),
@@ -220,7 +221,7 @@ fn samples() -> Vec<Body> {
 }
 
 #[test]
-fn what_is_written_is_read() {
+fn every_body_round_trips() {
     let mut kinds = BTreeSet::new();
     for body in samples() {
         let bytes = body.to_bytes();
@@ -234,7 +235,7 @@ fn what_is_written_is_read() {
 }
 
 #[test]
-fn every_cut_and_every_extra_byte_is_refused() {
+fn rejects_truncated_and_trailing_bytes() {
     for body in samples() {
         let (kind, bytes) = (body.kind(), body.to_bytes());
         assert!((0..bytes.len()).all(|len| Body::decode(kind, &bytes[..len]).is_err()), "{kind:?}");
@@ -244,7 +245,7 @@ fn every_cut_and_every_extra_byte_is_refused() {
 }
 
 #[test]
-fn a_changed_byte_is_another_value_or_none() {
+fn encoding_is_canonical_under_byte_flips() {
     let (mut refused, mut other) = (0, 0);
     for body in samples() {
         let (kind, bytes) = (body.kind(), body.to_bytes());
@@ -266,12 +267,12 @@ fn a_changed_byte_is_another_value_or_none() {
 }
 
 #[test]
-fn items_keep_the_bounds_of_the_page() {
+fn enforces_documented_item_limits() {
     let refuses = |act: Act| {
         let body = Body::new(Digest::ZERO, act);
         Body::decode(body.kind(), &body.to_bytes()).is_err()
     };
-    let at = |items| AtSite { site: SITE, items };
+    let at = |items| ItemsAtSite { site: SITE, items };
     let held = |serial: &str| Items::new(Capacity::Holder).pack(pack(1, serial), salt(1));
     assert!(!refuses(Act::Dispense(at(held("1")))));
     let no_items = Items::new(Capacity::Holder);
@@ -309,7 +310,7 @@ fn ten_thousand_packs_fit_an_event() {
         items.pack(PackId { product, serial: serial(n) }, salt(n))
     });
     for (items, limit) in [(of_one, 560_000), (of_many, 820_000)] {
-        let body = Body::new(Digest::ZERO, Act::Dispense(AtSite { site: SITE, items }));
+        let body = Body::new(Digest::ZERO, Act::Dispense(ItemsAtSite { site: SITE, items }));
         let bytes = body.to_bytes();
         assert!(bytes.len() <= limit, "{}", bytes.len());
         assert!(Body::decode(number::DISPENSE, &bytes).is_ok());
@@ -318,7 +319,7 @@ fn ten_thousand_packs_fit_an_event() {
 
 proptest! {
     #[test]
-    fn no_bytes_do_harm(kind in 0..KINDS.len(), bytes in proptest::collection::vec(any::<u8>(), 0..400)) {
+    fn decoding_arbitrary_bytes_is_safe(kind in 0..KINDS.len(), bytes in proptest::collection::vec(any::<u8>(), 0..400)) {
         let kind = KINDS[kind].number;
         if let Ok(body) = Body::decode(kind, &bytes) {
             prop_assert_eq!(body.to_bytes(), bytes);
@@ -326,14 +327,14 @@ proptest! {
     }
 
     #[test]
-    fn items_come_back_in_any_order(serials in proptest::collection::btree_set("[A-Za-z0-9]{1,20}", 1..40), turn in 0_usize..40) {
+    fn item_order_does_not_affect_encoding(serials in proptest::collection::btree_set("[A-Za-z0-9]{1,20}", 1..40), rotation in 0_usize..40) {
         let mut serials: Vec<String> = serials.into_iter().collect();
-        let middle = turn % serials.len();
+        let middle = rotation % serials.len();
         serials.rotate_left(middle);
         let build = |serials: &[String]| serials.iter().fold(Items::new(Capacity::Holder), |items, serial| {
             items.pack(pack(1, serial), EventSalt([serial.len() as u8; 32]))
         });
-        let body = |items| Body::new(Digest::ZERO, Act::PutAway(AtSite { site: SITE, items }));
+        let body = |items| Body::new(Digest::ZERO, Act::PutAway(ItemsAtSite { site: SITE, items }));
         let bytes = body(build(&serials)).to_bytes();
         serials.reverse();
         prop_assert_eq!(&body(build(&serials)).to_bytes(), &bytes);

@@ -44,7 +44,7 @@ impl Rng {
         (mixed ^ mixed >> 31) % bound
     }
 
-    fn one<T: Copy>(&mut self, of: &[T]) -> T {
+    fn choose<T: Copy>(&mut self, of: &[T]) -> T {
         of[self.below(of.len() as u64) as usize]
     }
 }
@@ -117,8 +117,8 @@ fn was_emptied(leaf: &Pack) -> bool {
 
 fn check_holds(state: StateCode, prior: Option<Prior>) {
     let is_held = matches!(prior, Some(Prior::Held { .. }));
-    let is_back = [State::Locked, State::Quarantined].map(StateCode::from).contains(&state);
-    assert_eq!(is_held, is_back, "{state:?} {prior:?}");
+    let has_held_state = [State::Locked, State::Quarantined].map(StateCode::from).contains(&state);
+    assert_eq!(is_held, has_held_state, "{state:?} {prior:?}");
 }
 
 /// Checks that the holders and salts reported in effects open the commitments in the leaves.
@@ -162,14 +162,14 @@ fn holder_of(ledger: &Ledger, item: &ItemName) -> Option<u32> {
 fn any_item(ledger: &Ledger, rng: &mut Rng, capacity: Capacity, packs_only: bool) -> (ItemName, Items) {
     let units: Vec<Parent> = ledger.index.units.keys().copied().collect();
     let name = if packs_only || units.is_empty() || rng.below(3) > 0 {
-        ItemName::Pack(pack(1, rng.one(&SERIALS)))
+        ItemName::Pack(pack(1, rng.choose(&SERIALS)))
     } else {
-        ItemName::Unit(rng.one(&units))
+        ItemName::Unit(rng.choose(&units))
     };
     // For a shipper, prefer an item with a pending undo.
     let undoable: Vec<&ItemName> = ledger.index.undo.keys().filter(|name| can_be_undone(ledger, name)).collect();
     let name = match (capacity, undoable.is_empty()) {
-        (Capacity::Shipper, false) => rng.one(&undoable).clone(),
+        (Capacity::Shipper, false) => rng.choose(&undoable).clone(),
         _ => name,
     };
     let salt = match capacity {
@@ -196,34 +196,35 @@ fn can_be_undone(ledger: &Ledger, name: &ItemName) -> bool {
 /// Generates a random action with its sender and role.
 fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
     // The choices are weighted so that the walks reach every state.
-    let what =
-        rng.one(&[0, 1, 2, 3, 2, 3, 4, 5, 6, 6, 6, 7, 7, 7, 8, 8, 8, 9, 10, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
-    let capacity = match what {
+    let choice =
+        rng.choose(&[0, 1, 2, 3, 2, 3, 4, 5, 6, 6, 6, 7, 7, 7, 8, 8, 8, 9, 10, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
+    let capacity = match choice {
         5 | 6 => Capacity::Shipper,
-        13 | 14 => rng.one(&[Capacity::Holder, Capacity::Issuer, Capacity::Regulator]),
-        10 => rng.one(&[Capacity::Holder, Capacity::Regulator]),
+        13 | 14 => rng.choose(&[Capacity::Holder, Capacity::Issuer, Capacity::Regulator]),
+        10 => rng.choose(&[Capacity::Holder, Capacity::Regulator]),
         _ => Capacity::Holder,
     };
-    let packs_only = matches!(what, 6..=9) || capacity == Capacity::Issuer;
+    let packs_only = matches!(choice, 6..=9) || capacity == Capacity::Issuer;
     let (name, items) = any_item(ledger, rng, capacity, packs_only);
     let honest = match capacity {
         Capacity::Issuer => Some(MANUFACTURER),
         Capacity::Regulator => Some(REGULATOR),
         Capacity::Holder => holder_of(ledger, &name),
-        Capacity::Shipper if what == 6 => Some(rng.one(&[HOSPITAL, HOSPITAL, CLINIC])),
-        Capacity::Shipper => Some(rng.one(&MEMBERS)),
+        Capacity::Shipper if choice == 6 => Some(rng.choose(&[HOSPITAL, HOSPITAL, CLINIC])),
+        Capacity::Shipper => Some(rng.choose(&MEMBERS)),
     };
-    let sender = honest.filter(|_| rng.below(10) > 0).unwrap_or_else(|| rng.one(&MEMBERS));
+    let sender = honest.filter(|_| rng.below(10) > 0).unwrap_or_else(|| rng.choose(&MEMBERS));
     let role = if sender == CLINIC { 4 } else { sender as u8 };
-    let (site, consignee) = (SITE, MemberId(rng.one(&[HOSPITAL, HOSPITAL, CLINIC, WHOLESALER, MANUFACTURER])));
+    let (site, consignee) = (SITE, MemberId(rng.choose(&[HOSPITAL, HOSPITAL, CLINIC, WHOLESALER, MANUFACTURER])));
     let (reason, hold) = (ReturnReason::Quality, PackHoldReason::Quality);
-    let act = match what {
+    let act = match choice {
         0 | 1 => ship_to(consignee.0, items),
         2 | 3 => receive(items),
         4 => Act::Return(Return { reason, consignee, site, trade: None, items }),
         5 => Act::ShipCancel(at_site(items)),
         6 => {
-            let undone = rng.one(&[number::DISPENSE, number::DISPENSE_PARTLY, number::DISPENSE_PARTLY, number::SAMPLE]);
+            let undone =
+                rng.choose(&[number::DISPENSE, number::DISPENSE_PARTLY, number::DISPENSE_PARTLY, number::SAMPLE]);
             Act::Undo(Undo { undone, site, items })
         }
         7 => Act::Dispense(at_site(items)),
@@ -272,7 +273,7 @@ fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
         }
         _ => {
             let units: Vec<Parent> = ledger.index.units.keys().copied().collect();
-            let unit = if units.is_empty() { unit(1, 1) } else { rng.one(&units) };
+            let unit = if units.is_empty() { unit(1, 1) } else { rng.choose(&units) };
             Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemName::Unit(unit)) })
         }
     };
@@ -347,14 +348,14 @@ fn invariants_hold_on_random_walks_and_replay_gives_the_same_root() {
 }
 
 /// Returns all permutations of `items`.
-fn orders<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
+fn permutations<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
     if items.is_empty() {
         return vec![Vec::new()];
     }
     let with_first = |place: usize| {
         let mut rest = items.to_vec();
         let first = rest.remove(place);
-        orders(&rest).into_iter().map(move |mut order| {
+        permutations(&rest).into_iter().map(move |mut order| {
             order.insert(0, first.clone());
             order
         })
@@ -383,7 +384,7 @@ fn no_order_of_concurrent_events_dispenses_a_pack_twice() {
     add(&mut ledger, HOSPITAL, Act::PutAway(at_site(items)));
     let items = ledger.held(&["P0"]);
     add(&mut ledger, HOSPITAL, Act::Sample(at_site(items)));
-    let orders = orders(&events);
+    let orders = permutations(&events);
     assert_eq!(orders.len(), 720);
     for order in orders {
         let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
@@ -401,27 +402,27 @@ fn an_undo_lets_a_pack_be_dispensed_once_more_and_not_twice() {
         let items = ledger.held(&["P0"]);
         ledger.ok(HOSPITAL, Act::Dispense(at_site(items.clone())));
         assert_eq!(ledger.refused(HOSPITAL, Act::Dispense(at_site(items))), "rules.state.dispensed-pack");
-        let items = ledger.done(&["P0"]);
+        let items = ledger.undoable(&["P0"]);
         ledger.ok(HOSPITAL, Act::Undo(Undo { undone: number::DISPENSE, site: SITE, items }));
     }
 }
 
 #[test]
-fn an_event_counts_once() {
+fn rejects_duplicate_event() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["P0"]);
     let act = Act::PutAway(at_site(ledger.held(&["P0"])));
     let head = ledger.head(HOSPITAL, 4, &act);
     let event = sign(head, Body::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4"));
     let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
     assert!(executor.apply(&event).is_ok());
-    assert!(executor.apply(&event).is_err_and(|fault| fault.to_string() == "rules.event.number-used"));
+    assert!(executor.apply(&event).is_err_and(|error| error.to_string() == "rules.event.number-used"));
     drop(executor);
     ledger.apply(&event).expect("once");
     assert_eq!(ledger.apply(&event).err().map(|refusal| refusal.code()), Some("rules.event.number-used"));
 }
 
 #[test]
-fn what_is_not_gone_on_with_changes_nothing() {
+fn interrupted_batch_changes_nothing() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["P0", "P1"]);
     let mut events = Vec::new();
     for serial in ["P0", "P1"] {
@@ -429,13 +430,13 @@ fn what_is_not_gone_on_with_changes_nothing() {
         let head = ledger.head(HOSPITAL, 4, &act);
         events.push(sign(head, Body::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4")));
     }
-    let asked = Cell::new(0);
-    let may_go_on = || {
-        asked.set(asked.get() + 1);
-        asked.get() < 2
+    let calls = Cell::new(0);
+    let should_continue = || {
+        calls.set(calls.get() + 1);
+        calls.get() < 2
     };
     let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
-    assert!(executor.apply_all_while(&events, may_go_on).is_ok_and(|applied| applied.is_none()));
+    assert!(executor.apply_all_while(&events, should_continue).is_ok_and(|applied| applied.is_none()));
     assert!(executor.finish().leaves.is_empty());
     let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
     assert!(executor.apply_all(&events).is_ok_and(|applied| applied.len() == 2));

@@ -11,7 +11,7 @@ use medproof_core::{
     leaf::{Leaf, Place, Prior, State},
 };
 use medproof_rules::{
-    Executor, ItemName, Signed,
+    Executor, ItemName, VerifiedEvent,
     body::{Act, Body, Capacity, Destroy, DestroyReason, DispensePartly, Portion, TakeBack, Undo, number},
 };
 use std::num::NonZeroU16;
@@ -43,13 +43,13 @@ fn only_the_consignee_receives_and_the_sender_may_cancel() {
     assert_eq!(ledger.pack("S1").state, State::InTransit.into());
     let items = ledger.held(&["S1", "S2"]);
     assert_eq!(ledger.refused(HOSPITAL, receive(items.clone())), "rules.holder.other");
-    let undo = ledger.done(&["S2"]);
+    let undo = ledger.undoable(&["S2"]);
     assert_eq!(ledger.refused(WHOLESALER, Act::ShipCancel(at_site(undo.clone()))), "rules.undo.place");
     ledger.ok(MANUFACTURER, Act::ShipCancel(at_site(undo)));
     assert_eq!((ledger.pack("S2").state, ledger.pack("S2").prior), (State::Active.into(), None));
     let items = ledger.held(&["S1"]);
     ledger.ok(WHOLESALER, receive(items));
-    let late = ledger.done(&["S1"]);
+    let late = ledger.undoable(&["S1"]);
     assert_eq!(ledger.refused(MANUFACTURER, Act::ShipCancel(at_site(late))), "rules.state.active-pack");
     let back = ledger.held(&["S2"]);
     ledger.ok(MANUFACTURER, ship_to(WHOLESALER, back));
@@ -57,16 +57,17 @@ fn only_the_consignee_receives_and_the_sender_may_cancel() {
 }
 
 #[test]
-fn a_slip_is_undone_where_it_was_made_within_the_days() {
+fn undo_requires_same_site_and_undo_period() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
     let items = ledger.held(&["S1"]);
     ledger.ok(HOSPITAL, Act::Dispense(at_site(items)));
-    let undo = |ledger: &Ledger, site| Act::Undo(Undo { undone: number::DISPENSE, site, items: ledger.done(&["S1"]) });
+    let undo =
+        |ledger: &Ledger, site| Act::Undo(Undo { undone: number::DISPENSE, site, items: ledger.undoable(&["S1"]) });
     let elsewhere = undo(&ledger, medproof_rules::body::Site(1));
     assert_eq!(ledger.refused(HOSPITAL, elsewhere), "rules.undo.place");
     let by_other = undo(&ledger, SITE);
     assert_eq!(ledger.refused(CLINIC, by_other), "rules.undo.place");
-    let items = ledger.done(&["S1"]);
+    let items = ledger.undoable(&["S1"]);
     let wrong = Act::Undo(Undo { undone: number::SAMPLE, site: SITE, items });
     assert_eq!(ledger.refused(HOSPITAL, wrong), "rules.undo.kind");
     let mut late = ledger.clone();
@@ -84,7 +85,7 @@ fn a_slip_is_undone_where_it_was_made_within_the_days() {
 }
 
 #[test]
-fn packs_that_were_registered_by_mistake_are_registered_anew() {
+fn taken_back_serials_can_be_registered_again() {
     let mut ledger = Ledger::stocked(&["S1", "S2", "S3"]);
     let take_back = |ledger: &Ledger, serials| Act::TakeBack(TakeBack { items: ledger.held(serials) });
     let act = take_back(&ledger, &["S1", "S2"]);
@@ -104,7 +105,7 @@ fn packs_that_were_registered_by_mistake_are_registered_anew() {
     assert_eq!(ledger.refused(MANUFACTURER, register_packs(1, "L2", &["S1"])), "rules.pack.present");
     let act = take_back(&ledger, &["S1"]);
     ledger.clone().ok(MANUFACTURER, act);
-    ledger.bring(HOSPITAL, &["S1"]);
+    ledger.deliver(HOSPITAL, &["S1"]);
     ledger.check_chains();
 
     // Take-back does not apply to packs that have moved, are held or recalled, or were really destroyed.
@@ -122,18 +123,18 @@ fn packs_that_were_registered_by_mistake_are_registered_anew() {
     assert_eq!(ledger.refused(MANUFACTURER, act), "rules.state.recalled-lot");
 }
 
-fn take(ledger: &Ledger, amount: u16) -> Act {
+fn dispense_portion(ledger: &Ledger, amount: u16) -> Act {
     let (pack, amount) = (pack(1, "S1"), NonZeroU16::new(amount).expect("not 0"));
     let salt = ledger.salt(&ItemName::Pack(pack.clone()));
     Act::DispensePartly(DispensePartly { site: SITE, portions: vec![Portion { pack, salt, amount }] })
 }
 
 #[test]
-fn what_the_regulator_took_as_a_sample_it_gives_back() {
+fn regulator_can_undo_its_sample() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
-    let items = ledger.named(Capacity::Regulator, &["S1"]);
+    let items = ledger.unsalted(Capacity::Regulator, &["S1"]);
     ledger.ok(REGULATOR, Act::Sample(at_site(items)));
-    let items = ledger.done(&["S1"]);
+    let items = ledger.undoable(&["S1"]);
     let undo = Act::Undo(Undo { undone: number::SAMPLE, site: SITE, items });
     assert_eq!(ledger.refused(HOSPITAL, undo.clone()), "rules.undo.place");
     ledger.ok(REGULATOR, undo);
@@ -142,57 +143,57 @@ fn what_the_regulator_took_as_a_sample_it_gives_back() {
 }
 
 #[test]
-fn each_portion_has_undo_days_of_its_own() {
+fn each_portion_restarts_the_undo_period() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
     for _ in 0..2 {
         ledger.pass_days(20);
-        let act = take(&ledger, 10);
+        let act = dispense_portion(&ledger, 10);
         ledger.ok(HOSPITAL, act);
         assert_eq!(ledger.pack("S1").since, ledger.today());
     }
     ledger.pass_days(10);
-    let items = ledger.done(&["S1"]);
+    let items = ledger.undoable(&["S1"]);
     ledger.ok(HOSPITAL, Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items }));
     assert_eq!(ledger.pack("S1").quantity_left, 20);
 }
 
 #[test]
-fn a_signature_checked_before_counts_under_the_ledgers_key_only() {
+fn preverified_signature_must_use_the_registered_key() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
     let act = Act::PutAway(at_site(ledger.held(&["S1"])));
     let head = ledger.head(HOSPITAL, 4, &act);
     let body = Body::new(Digest::ZERO, act).to_bytes();
     let [own, other] = ["member 4", "member 6"].map(signing_key);
     let (signed, forged) = (sign(head.clone(), body.clone(), &own), sign(head, body, &other));
-    let apply = |signed: &Signed<'_>| {
+    let apply = |signed: &VerifiedEvent<'_>| {
         let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
-        executor.apply_signed(signed).map(|applied| applied.effects.len()).map_err(|fault| fault.to_string())
+        executor.apply_signed(signed).map(|applied| applied.effects.len()).map_err(|error| error.to_string())
     };
-    assert!(Signed::check(&forged, public_key(&own)).is_none());
-    assert_eq!(Signed::check(&signed, public_key(&own)).map(|signed| apply(&signed)), Some(Ok(1)));
-    let forged = Signed::check(&forged, public_key(&other)).expect("it is that key's");
+    assert!(VerifiedEvent::check(&forged, public_key(&own)).is_none());
+    assert_eq!(VerifiedEvent::check(&signed, public_key(&own)).map(|signed| apply(&signed)), Some(Ok(1)));
+    let forged = VerifiedEvent::check(&forged, public_key(&other)).expect("it is that key's");
     assert_eq!(apply(&forged), Err("rules.event.signature".to_string()));
 }
 
 #[test]
-fn portions_come_out_until_all_is_one_dispense() {
+fn partial_dispense_must_leave_a_remainder() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2"]);
-    let act = take(&ledger, 10);
+    let act = dispense_portion(&ledger, 10);
     ledger.ok(HOSPITAL, act);
-    let act = take(&ledger, 20);
+    let act = dispense_portion(&ledger, 20);
     assert_eq!(ledger.refused(HOSPITAL, act), "rules.quantity.short");
-    let act = take(&ledger, 19);
+    let act = dispense_portion(&ledger, 19);
     ledger.ok(HOSPITAL, act);
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 1));
     // Only the last portion is undone.
-    let items = ledger.done(&["S1"]);
+    let items = ledger.undoable(&["S1"]);
     ledger.ok(HOSPITAL, Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items }));
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 20));
     ledger.check_chains();
 }
 
 #[test]
-fn an_event_names_the_item_that_it_stumbled_over() {
+fn refusal_reports_the_item_index() {
     let mut ledger = Ledger::stocked(&["S1", "S2", "S3"]);
     let items = ledger.held(&["S3"]);
     ledger.ok(MANUFACTURER, ship_to(WHOLESALER, items));

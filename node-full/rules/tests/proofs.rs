@@ -21,7 +21,7 @@ use medproof_core::{
 };
 use medproof_rules::{
     ItemName,
-    body::{Act, Aggregate, Depth, Dissolve, LotMeasure, ProductMeasure, Severity},
+    body::{Act, Aggregate, Dissolve, LotRestriction, ProductRestriction, RecallDepth, Severity},
 };
 
 /// Builds a state tree from the ledger's leaves.
@@ -64,7 +64,7 @@ fn seal(ledger: &Ledger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
 }
 
 /// Proves a scan and verifies it with a fresh client for the given purpose.
-fn ask(ledger: &Ledger, scan: &str, purpose: Purpose) -> Verdict {
+fn verify_scan(ledger: &Ledger, scan: &str, purpose: Purpose) -> Verdict {
     let scan = parse(scan, Reading::Tolerant);
     let Scan::Read(reading) = &scan else { panic!("{scan:?}") };
     let tree = tree(ledger);
@@ -77,7 +77,7 @@ fn ask(ledger: &Ledger, scan: &str, purpose: Purpose) -> Verdict {
 }
 
 fn dispensing(ledger: &Ledger, serial: &str) -> Verdict {
-    ask(ledger, &format!("]d201{}21{serial}", product(1).code()), Purpose::Dispenser)
+    verify_scan(ledger, &format!("]d201{}21{serial}", product(1).code()), Purpose::Dispenser)
 }
 
 /// Creates packs `D0` to `D4`, where `D{n}` is nested n units deep. Its unit numbers start at `10 n`.
@@ -109,12 +109,12 @@ fn packs_nested_up_to_four_deep_have_proofs() {
     }
     let absent = dispensing(&ledger, "D9");
     assert_eq!(absent.overall, Overall::DoNotUse);
-    let unknown = ask(&ledger, &format!("]d201{}21D0", product(2).code()), Purpose::Dispenser);
+    let unknown = verify_scan(&ledger, &format!("]d201{}21D0", product(2).code()), Purpose::Dispenser);
     assert_eq!(unknown.overall, Overall::Unknown);
 }
 
 #[test]
-fn what_happens_to_the_topmost_unit_shows_at_the_pack() {
+fn outermost_unit_state_appears_in_pack_verdict() {
     let mut ledger = nested();
     for depth in 1..=4_u64 {
         let top = unit(depth * 10 + depth - 1, 1);
@@ -133,10 +133,10 @@ fn what_happens_to_the_topmost_unit_shows_at_the_pack() {
 #[test]
 fn a_recall_reaches_every_pack_of_the_lot_or_product() {
     let mut ledger = nested();
-    let (severity, depth) = (Severity::One, Depth::Patients);
-    let lot = LotMeasure { product: product(1), lot: ledger::lot_name("L1"), severity, depth };
+    let (severity, depth) = (Severity::One, RecallDepth::Patients);
+    let lot = LotRestriction { product: product(1), lot: ledger::lot_name("L1"), severity, depth };
     let mut by_product = ledger.clone();
-    by_product.ok(MANUFACTURER, Act::ProductRecall(ProductMeasure { product: product(1), severity, depth }));
+    by_product.ok(MANUFACTURER, Act::ProductRecall(ProductRestriction { product: product(1), severity, depth }));
     ledger.ok(MANUFACTURER, Act::LotRecall(lot));
     for depth in 0..=4 {
         for (ledger, reason) in [(&ledger, "state.recalled-lot"), (&by_product, "state.recalled-product")] {
@@ -148,14 +148,14 @@ fn a_recall_reaches_every_pack_of_the_lot_or_product() {
 }
 
 #[test]
-fn a_dispensed_pack_is_the_holders_and_nobody_elses() {
+fn dispensed_pack_is_ok_only_for_its_holder() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
     let items = ledger.held(&["S1"]);
     ledger.ok(HOSPITAL, Act::Dispense(at_site(items)));
     let scan = format!("]d201{}21S1", product(1).code());
-    assert_eq!(ask(&ledger, &scan, Purpose::Holder).overall, Overall::Ok);
+    assert_eq!(verify_scan(&ledger, &scan, Purpose::Holder).overall, Overall::Ok);
     for purpose in [Purpose::Dispenser, Purpose::Buyer, Purpose::Receiver] {
-        assert_eq!(ask(&ledger, &scan, purpose).overall, Overall::DoNotUse);
+        assert_eq!(verify_scan(&ledger, &scan, purpose).overall, Overall::DoNotUse);
     }
 }
 
@@ -170,7 +170,7 @@ fn packs_of_a_dissolved_unit_and_the_unit_itself_have_proofs() {
     ledger.ok(MANUFACTURER, Act::Aggregate(Aggregate { unit: unit(10, 2), unit_salt: None, items }));
     assert_eq!(dispensing(&ledger, "D1").overall, Overall::Ok);
     let scan = format!("]C100{}", unit(43, 1).sscc.digits());
-    assert_eq!(ask(&ledger, &scan, Purpose::Receiver).overall, Overall::Ok);
+    assert_eq!(verify_scan(&ledger, &scan, Purpose::Receiver).overall, Overall::Ok);
     let head = ledger.leaf(ledger.paths().unit_head(case.sscc));
     assert_eq!(head, Some(Leaf::UnitHead(2)));
 }

@@ -45,7 +45,7 @@ fn an_earlier_dispensing_is_returned_and_the_later_one_stays() {
     let mut ledger = stocked();
     dispense(&mut ledger, 2);
     dispense(&mut ledger, 5);
-    let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.done(&["S1"]) });
+    let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.undoable(&["S1"]) });
     ledger.ok(HOSPITAL, put_back(&ledger, 2));
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 25));
     assert_eq!(ledger.refused(HOSPITAL, undo), "rules.undo.nothing", "an undo would drop the return");

@@ -6,7 +6,7 @@ use crate::ledger::{
     ALL_ROLES, DAY_MS, GENESIS_MS, HOSPITAL, LIMITS, Ledger, SITE, at_site, lot_name, pack, product, product_info,
     receive, register_packs, register_product, release_lot, ship_to, unit,
 };
-use crate::page::{column, states, tables, under};
+use crate::spec::{column, section_text, states, tables};
 use medproof_core::{
     custody::{holder, holder_salt, place},
     header::UnixMillis,
@@ -17,10 +17,10 @@ use medproof_core::{
 use medproof_rules::{
     CODES,
     body::{
-        Act, Aggregate, AliasPair, Capacity, Country, Depth, Destroy, DestroyReason, Disaggregate, DispensePartly,
-        Dissolve, EventSalt, Export, HoldReason, Items, Lock, LotHold, LotMeasure, PackAlias, PackHoldReason, Portion,
-        ProductAlias, ProductChange, ProductLift, ProductMeasure, Quarantine, Reading, Release, Return, ReturnReason,
-        Severity, Temperature, Undo, Unlock, number,
+        Act, Aggregate, AliasPair, Capacity, Country, Destroy, DestroyReason, Disaggregate, DispensePartly, Dissolve,
+        EventSalt, Export, HoldReason, Items, Lock, LotHold, LotRestriction, PackAlias, PackHoldReason, Portion,
+        ProductAlias, ProductChange, ProductLift, ProductRestriction, Quarantine, Reading, RecallDepth, Release,
+        Return, ReturnReason, Severity, Temperature, Undo, Unlock, number,
     },
     table::Column,
 };
@@ -34,16 +34,16 @@ const PALLET: u64 = 2;
 
 /// The outcome of an event, as specified by a cell or as observed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Promise {
+enum Outcome {
     Becomes(State),
     Refuses(String),
 }
 
 /// A test case for a cell: the leaf's prior state, whether a regulator acts, and the expected outcome.
-struct Trial {
+struct CellCase {
     prior: Option<Prior>,
     as_regulator: bool,
-    promise: Promise,
+    expected: Outcome,
 }
 
 fn held(state: State, bits: u8) -> Option<Prior> {
@@ -55,7 +55,7 @@ fn undoable(place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> 
 }
 
 /// Returns the usual `prior` of a leaf in `state`.
-fn natural(state: State, column: Column, place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
+fn default_prior(state: State, column: Column, place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
     match (state, column) {
         (State::InTransit | State::PartlyDispensed | State::Dispensed | State::Sample | State::Exported, _) => {
             undoable(place, quantity)
@@ -71,13 +71,19 @@ fn natural(state: State, column: Column, place: medproof_core::hash::Digest, qua
 }
 
 /// Builds the test cases for a table cell.
-fn trials(cell: &str, state: State, column: Column, level: &str, place: medproof_core::hash::Digest) -> Vec<Trial> {
+fn cell_cases(
+    cell: &str,
+    state: State,
+    column: Column,
+    level: &str,
+    place: medproof_core::hash::Digest,
+) -> Vec<CellCase> {
     let quantity = if level == "pack" { 30 } else { 0 };
-    let prior = natural(state, column, place, quantity);
-    let refuses = |code: &str| Promise::Refuses(code.to_string());
+    let prior = default_prior(state, column, place, quantity);
+    let refuses = |code: &str| Outcome::Refuses(code.to_string());
     let in_state = |name: &str| refuses(&format!("rules.state.{name}-{level}"));
     let as_regulator = matches!(column, Column::Unlock);
-    let one = |promise| vec![Trial { prior, as_regulator, promise }];
+    let one = |expected| vec![CellCase { prior, as_regulator, expected }];
     let next = |text: &str| match text {
         "" => state,
         "p" => State::Active,
@@ -87,46 +93,46 @@ fn trials(cell: &str, state: State, column: Column, level: &str, place: medproof
         ("×", _) => one(in_state(state.name())),
         ("=", "t") => {
             let holds = if state == State::Locked { Holds::HOLDER } else { Holds::QUARANTINE };
-            let on_the_way =
-                Trial { prior: held(State::InTransit, holds), as_regulator, promise: in_state("in-transit") };
-            one(Promise::Becomes(state)).into_iter().chain([on_the_way]).collect()
+            let in_transit =
+                CellCase { prior: held(State::InTransit, holds), as_regulator, expected: in_state("in-transit") };
+            one(Outcome::Becomes(state)).into_iter().chain([in_transit]).collect()
         }
         ("=", "a") | ("12", "a") => {
             let to = if cell.starts_with('=') { state } else { State::Destroyed };
             let others = if state == State::Locked { 0 } else { Holds::EXCURSION };
-            let authority = |bit| Trial {
+            let authority = |bit| CellCase {
                 prior: held(State::Active, others | bit),
                 as_regulator: false,
-                promise: refuses("rules.hold.authority"),
+                expected: refuses("rules.hold.authority"),
             };
-            let mut trials = one(Promise::Becomes(to));
+            let mut trials = one(Outcome::Becomes(to));
             trials.extend([authority(Holds::ISSUER), authority(Holds::REGULATOR)]);
             if column == Column::Destroy {
-                let promise = Promise::Becomes(to);
+                let expected = Outcome::Becomes(to);
                 let prior = held(State::Active, others | Holds::REGULATOR);
-                trials.push(Trial { prior, as_regulator: true, promise });
+                trials.push(CellCase { prior, as_regulator: true, expected });
             }
             trials
         }
-        ("=", "") => one(Promise::Becomes(state)),
-        ("p", "") => one(Promise::Becomes(State::Active)),
+        ("=", "") => one(Outcome::Becomes(state)),
+        ("p", "") => one(Outcome::Becomes(State::Active)),
         ("u", "") => one(refuses("rules.undo.nothing")),
         ("h", "") => one(refuses("rules.hold.none")),
-        ("H", to) => one(Promise::Becomes(next(to))),
-        (number, "") => one(Promise::Becomes(next(number))),
+        ("H", to) => one(Outcome::Becomes(next(to))),
+        (number, "") => one(Outcome::Becomes(next(number))),
         _ => panic!("{cell} is no cell"),
     }
 }
 
 /// The item that a test case acts on, with the column and capacity to use.
-struct Named<'a> {
+struct Target<'a> {
     serial: Option<&'a str>,
     unit: Parent,
     column: Column,
     as_regulator: bool,
 }
 
-impl Named<'_> {
+impl Target<'_> {
     fn items(&self) -> Items {
         let (capacity, salt) = match self.column {
             _ if self.as_regulator => (Capacity::Regulator, None),
@@ -140,7 +146,7 @@ impl Named<'_> {
         }
     }
 
-    fn bare(&self) -> Items {
+    fn items_without_salt(&self) -> Items {
         match self.serial {
             Some(serial) => Items::new(Capacity::Holder).pack(pack(1, serial), None),
             None => Items::new(Capacity::Holder).unit(self.unit, None),
@@ -149,8 +155,8 @@ impl Named<'_> {
 }
 
 /// Builds the column's event for the target and returns it with the sender's role.
-fn event(ledger: &Ledger, named: &Named<'_>, state: State) -> (u8, Act) {
-    let items = named.items();
+fn event(ledger: &Ledger, target: &Target<'_>, state: State) -> (u8, Act) {
+    let items = target.items();
     let reason = PackHoldReason::NotStated;
     let undone = match state {
         State::PartlyDispensed => number::DISPENSE_PARTLY,
@@ -159,26 +165,26 @@ fn event(ledger: &Ledger, named: &Named<'_>, state: State) -> (u8, Act) {
         _ => number::DISPENSE,
     };
     let (site, consignee) = (SITE, MemberId(HOSPITAL));
-    let act = match named.column {
+    let act = match target.column {
         Column::Alias => {
-            let pair = AliasPair { alias: pack(5, "ALIAS"), canonical: pack(1, named.serial.expect("a pack")) };
+            let pair = AliasPair { alias: pack(5, "ALIAS"), canonical: pack(1, target.serial.expect("a pack")) };
             Act::PackAlias(PackAlias { aliases: vec![pair] })
         }
         Column::AggregateParent => {
             let items = ledger.held(&["LOOSE"]);
-            Act::Aggregate(Aggregate { unit: named.unit, unit_salt: Some(HOLDER_SALT), items })
+            Act::Aggregate(Aggregate { unit: target.unit, unit_salt: Some(HOLDER_SALT), items })
         }
         Column::AggregateChild => Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items }),
         Column::DisaggregateParent => {
             let items = Items::new(Capacity::Holder).pack(pack(1, "INNER"), None);
-            Act::Disaggregate(Disaggregate { unit: named.unit, unit_salt: HOLDER_SALT, items })
+            Act::Disaggregate(Disaggregate { unit: target.unit, unit_salt: HOLDER_SALT, items })
         }
         Column::DisaggregateChild => {
-            let around = if named.serial.is_some() { unit(CASE, 1) } else { unit(PALLET, 1) };
-            let unit_salt = ledger.salt(&medproof_rules::ItemName::Unit(around));
-            Act::Disaggregate(Disaggregate { unit: around, unit_salt, items: named.bare() })
+            let parent = if target.serial.is_some() { unit(CASE, 1) } else { unit(PALLET, 1) };
+            let unit_salt = ledger.salt(&medproof_rules::ItemName::Unit(parent));
+            Act::Disaggregate(Disaggregate { unit: parent, unit_salt, items: target.items_without_salt() })
         }
-        Column::Dissolve => Act::Dissolve(Dissolve { unit: named.unit, salt: HOLDER_SALT }),
+        Column::Dissolve => Act::Dissolve(Dissolve { unit: target.unit, salt: HOLDER_SALT }),
         Column::Ship => ship_to(HOSPITAL, items),
         Column::ShipCancel => Act::ShipCancel(at_site(items)),
         Column::Return => Act::Return(Return { reason: ReturnReason::Recall, consignee, site, trade: None, items }),
@@ -187,7 +193,7 @@ fn event(ledger: &Ledger, named: &Named<'_>, state: State) -> (u8, Act) {
         Column::WardIssue => Act::WardIssue(at_site(items)),
         Column::Dispense => Act::Dispense(at_site(items)),
         Column::DispensePartly => {
-            let (pack, amount) = (pack(1, named.serial.expect("a pack")), NonZeroU16::MIN);
+            let (pack, amount) = (pack(1, target.serial.expect("a pack")), NonZeroU16::MIN);
             Act::DispensePartly(DispensePartly { site, portions: vec![Portion { pack, salt: HOLDER_SALT, amount }] })
         }
         Column::Sample => Act::Sample(at_site(items)),
@@ -205,8 +211,8 @@ fn event(ledger: &Ledger, named: &Named<'_>, state: State) -> (u8, Act) {
             Act::Reading(Reading { items, temperatures: vec![span] })
         }
     };
-    let role = match named.column {
-        _ if named.as_regulator => 1,
+    let role = match target.column {
+        _ if target.as_regulator => 1,
         Column::Alias => 2,
         Column::Export => 3,
         _ => 4,
@@ -232,10 +238,13 @@ fn stock() -> Ledger {
     ledger
 }
 
-fn found(result: Result<medproof_rules::Applied, medproof_rules::Refusal>, state: impl Fn() -> State) -> Promise {
+fn outcome_of(
+    result: Result<medproof_rules::AppliedEvent, medproof_rules::Refusal>,
+    state: impl Fn() -> State,
+) -> Outcome {
     match result {
-        Ok(_) => Promise::Becomes(state()),
-        Err(refusal) => Promise::Refuses(refusal.code().to_string()),
+        Ok(_) => Outcome::Becomes(state()),
+        Err(refusal) => Outcome::Refuses(refusal.code().to_string()),
     }
 }
 
@@ -248,10 +257,10 @@ fn commitments(path: &Path) -> (medproof_core::hash::Digest, medproof_core::hash
 fn try_all(
     section: &str,
     cells: usize,
-    try_one: &dyn Fn(&str, State, Column) -> Vec<(Promise, Promise)>,
+    try_one: &dyn Fn(&str, State, Column) -> Vec<(Outcome, Outcome)>,
 ) -> BTreeSet<String> {
     let (mut codes, mut tried) = (BTreeSet::new(), 0);
-    for table in tables(&under(section)) {
+    for table in tables(&section_text(section)) {
         for row in &table[1..] {
             for state in
                 states(&row[0]).into_iter().filter(|state| !matches!(state, State::Withdrawn | State::Recalled))
@@ -259,9 +268,9 @@ fn try_all(
                 for (heading, cell) in table[0].iter().zip(row).skip(1) {
                     let Some(column) = column(heading) else { continue };
                     tried += 1;
-                    for (promised, found) in try_one(cell, state, column) {
-                        assert_eq!(found, promised, "{section}: {state:?} × {heading}: {cell}");
-                        if let Promise::Refuses(code) = found {
+                    for (expected, found) in try_one(cell, state, column) {
+                        assert_eq!(found, expected, "{section}: {state:?} × {heading}: {cell}");
+                        if let Outcome::Refuses(code) = found {
                             codes.insert(code);
                         }
                     }
@@ -274,7 +283,7 @@ fn try_all(
 }
 
 /// Returns the `rules.state.*` codes for the given level.
-fn of_level(level: &str) -> BTreeSet<String> {
+fn state_codes(level: &str) -> BTreeSet<String> {
     let suffix = format!("-{level}");
     CODES
         .iter()
@@ -284,37 +293,38 @@ fn of_level(level: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_cell_for_packs_holds() {
+fn pack_transitions_match_the_table() {
     let stock = stock();
     let path = stock.paths().pack(&pack(1, "TRIED"));
     let (holder, place) = commitments(&path);
-    let met = try_all("### 6.1", 10 * 21, &|cell, state, column| {
-        let attempt = |trial: Trial| {
+    let seen_codes = try_all("### 6.1", 10 * 21, &|cell, state, column| {
+        let attempt = |cell_case: CellCase| {
             let mut ledger = stock.clone();
             let is_inside = column == Column::DisaggregateChild;
             ledger.force_pack("TRIED", |leaf| {
-                (leaf.state, leaf.prior) = (state.into(), trial.prior);
+                (leaf.state, leaf.prior) = (state.into(), cell_case.prior);
                 leaf.place = if is_inside { Place::Inside(unit(CASE, 1)) } else { Place::Holder(holder) };
             });
             ledger.force_unit(unit(CASE, 1), |leaf| leaf.children = 2);
-            let named = Named { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator: trial.as_regulator };
-            let (role, act) = event(&ledger, &named, state);
+            let target =
+                Target { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator: cell_case.as_regulator };
+            let (role, act) = event(&ledger, &target, state);
             let result = ledger.act_as(ALL_ROLES, role, act);
-            (trial.promise, found(result, || ledger.pack("TRIED").state.known().expect("a state")))
+            (cell_case.expected, outcome_of(result, || ledger.pack("TRIED").state.known().expect("a state")))
         };
-        trials(cell, state, column, "pack", place).into_iter().map(attempt).collect()
+        cell_cases(cell, state, column, "pack", place).into_iter().map(attempt).collect()
     });
-    let missing: Vec<_> = of_level("pack").difference(&met).cloned().collect();
+    let missing: Vec<_> = state_codes("pack").difference(&seen_codes).cloned().collect();
     assert_eq!(missing, Vec::<String>::new());
 }
 
 #[test]
-fn every_cell_for_units_holds() {
+fn unit_transitions_match_the_table() {
     let stock = stock();
     let case = unit(CASE, 1);
     let (holder, place) = commitments(&stock.paths().unit(case));
-    let met = try_all("### 6.2", 7 * 20, &|cell, state, column| {
-        let attempt = |trial: Trial| {
+    let seen_codes = try_all("### 6.2", 7 * 20, &|cell, state, column| {
+        let attempt = |cell_case: CellCase| {
             let mut ledger = stock.clone();
             if column == Column::DisaggregateChild {
                 let items = ledger.held_unit(case);
@@ -323,25 +333,25 @@ fn every_cell_for_units_holds() {
             }
             let is_inside = column == Column::DisaggregateChild;
             ledger.force_unit(case, |leaf| {
-                (leaf.state, leaf.prior) = (state.into(), trial.prior);
+                (leaf.state, leaf.prior) = (state.into(), cell_case.prior);
                 leaf.place = if is_inside { UnitPlace::Inside(unit(PALLET, 1)) } else { UnitPlace::Holder(holder) };
             });
-            let named = Named { serial: None, unit: case, column, as_regulator: trial.as_regulator };
-            let (role, act) = event(&ledger, &named, state);
+            let target = Target { serial: None, unit: case, column, as_regulator: cell_case.as_regulator };
+            let (role, act) = event(&ledger, &target, state);
             let result = ledger.act_as(ALL_ROLES, role, act);
-            (trial.promise, found(result, || ledger.unit(case).state.known().expect("a state")))
+            (cell_case.expected, outcome_of(result, || ledger.unit(case).state.known().expect("a state")))
         };
-        trials(cell, state, column, "unit", place).into_iter().map(attempt).collect()
+        cell_cases(cell, state, column, "unit", place).into_iter().map(attempt).collect()
     });
-    let missing: Vec<_> = of_level("unit").difference(&met).cloned().collect();
+    let missing: Vec<_> = state_codes("unit").difference(&seen_codes).cloned().collect();
     assert_eq!(missing, Vec::<String>::new());
 }
 
 #[test]
-fn every_cell_for_lots_holds() {
+fn lot_transitions_match_the_table() {
     let stock = stock();
-    let mut met = BTreeSet::new();
-    let table = &tables(&under("### 6.3"))[0];
+    let mut seen_codes = BTreeSet::new();
+    let table = &tables(&section_text("### 6.3"))[0];
     for row in &table[1..] {
         for state in states(&row[0]) {
             for (heading, cell) in table[0].iter().zip(row).skip(1) {
@@ -352,33 +362,33 @@ fn every_cell_for_lots_holds() {
                     Some(medproof_core::leaf::Leaf::Lot(leaf)) => leaf.state.known().expect("a state"),
                     other => panic!("{other:?}"),
                 };
-                let promised = match cell.as_str() {
-                    "×" => Promise::Refuses(format!("rules.state.{}-lot", state.name())),
-                    "yes" => Promise::Becomes(state),
-                    number => Promise::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
+                let expected = match cell.as_str() {
+                    "×" => Outcome::Refuses(format!("rules.state.{}-lot", state.name())),
+                    "yes" => Outcome::Becomes(state),
+                    number => Outcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
                 };
-                let found = found(result, state_after);
-                assert_eq!(found, promised, "{state:?} × {heading}");
-                if let Promise::Refuses(code) = found {
-                    met.insert(code);
+                let found = outcome_of(result, state_after);
+                assert_eq!(found, expected, "{state:?} × {heading}");
+                if let Outcome::Refuses(code) = found {
+                    seen_codes.insert(code);
                 }
             }
         }
     }
-    assert_eq!(met, of_level("lot"));
+    assert_eq!(seen_codes, state_codes("lot"));
 }
 
 fn lot_act(heading: &str) -> Act {
     let hold = LotHold { product: product(1), lot: lot_name("L1"), reason: HoldReason::NotStated };
-    let (severity, depth) = (Severity::NotStated, Depth::Patients);
-    let measure = LotMeasure { product: product(1), lot: lot_name("L1"), severity, depth };
+    let (severity, depth) = (Severity::NotStated, RecallDepth::Patients);
+    let restriction = LotRestriction { product: product(1), lot: lot_name("L1"), severity, depth };
     match &heading[..3] {
         "501" => Act::LotQuarantine(hold),
         "502" => Act::LotReleaseQuarantine(hold),
         "503" => Act::LotLock(hold),
         "504" => Act::LotUnlock(hold),
-        "505" => Act::LotWithdraw(measure),
-        "506" => Act::LotRecall(measure),
+        "505" => Act::LotWithdraw(restriction),
+        "506" => Act::LotRecall(restriction),
         "507" => Act::LotLift(hold),
         _ => register_packs(1, "L1", &["NEW"]),
     }
@@ -389,12 +399,12 @@ fn lot_role(heading: &str) -> u8 {
 }
 
 #[test]
-fn every_cell_for_products_holds() {
+fn product_transitions_match_the_table() {
     let stock = stock();
-    let mut met = BTreeSet::new();
-    let table = &tables(&under("### 6.4"))[0];
-    let (severity, depth) = (Severity::NotStated, Depth::Patients);
-    let measure = ProductMeasure { product: product(1), severity, depth };
+    let mut seen_codes = BTreeSet::new();
+    let table = &tables(&section_text("### 6.4"))[0];
+    let (severity, depth) = (Severity::NotStated, RecallDepth::Patients);
+    let restriction = ProductRestriction { product: product(1), severity, depth };
     for row in &table[1..] {
         for state in states(&row[0]) {
             for (heading, cell) in table[0].iter().zip(row).skip(1) {
@@ -406,8 +416,8 @@ fn every_cell_for_products_holds() {
                         let random_serials = true;
                         (2, Act::ProductChange(ProductChange { product, info, random_serials, new_issuer: None }))
                     }
-                    "402" => (2, Act::ProductWithdraw(measure.clone())),
-                    "403" => (2, Act::ProductRecall(measure.clone())),
+                    "402" => (2, Act::ProductWithdraw(restriction.clone())),
+                    "403" => (2, Act::ProductRecall(restriction.clone())),
                     "404" => (1, Act::ProductLift(ProductLift { product: product(1), reason: HoldReason::Cleared })),
                     "405" => (2, Act::ProductAlias(ProductAlias { alias: product(6), canonical: product(1) })),
                     "500" => (2, release_lot(1, "L2", 30_000)),
@@ -418,25 +428,25 @@ fn every_cell_for_products_holds() {
                     Some(medproof_core::leaf::Leaf::Product(leaf)) => leaf.state.known().expect("a state"),
                     other => panic!("{other:?}"),
                 };
-                let promised = match cell.as_str() {
-                    "×" => Promise::Refuses(format!("rules.state.{}-product", state.name())),
-                    "yes" | "=" => Promise::Becomes(state),
-                    number => Promise::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
+                let expected = match cell.as_str() {
+                    "×" => Outcome::Refuses(format!("rules.state.{}-product", state.name())),
+                    "yes" | "=" => Outcome::Becomes(state),
+                    number => Outcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
                 };
-                let found = found(result, state_after);
-                assert_eq!(found, promised, "{state:?} × {heading}");
-                if let Promise::Refuses(code) = found {
-                    met.insert(code);
+                let found = outcome_of(result, state_after);
+                assert_eq!(found, expected, "{state:?} × {heading}");
+                if let Outcome::Refuses(code) = found {
+                    seen_codes.insert(code);
                 }
             }
         }
     }
-    assert_eq!(met, of_level("product"));
+    assert_eq!(seen_codes, state_codes("product"));
 }
 
 /// Tests section 6.5, putting the pack in a state that allows each event kind.
 #[test]
-fn goods_go_forward_only_while_lot_and_product_let_them() {
+fn lot_and_product_state_block_forward_movement() {
     let stock = stock();
     let path = stock.paths().pack(&pack(1, "TRIED"));
     let (holder, place) = commitments(&path);
@@ -467,14 +477,14 @@ fn goods_go_forward_only_while_lot_and_product_let_them() {
                 let mut ledger = stock.clone();
                 let is_inside = column == Column::DisaggregateChild;
                 ledger.force_pack("TRIED", |leaf| {
-                    (leaf.state, leaf.prior) = (state.into(), natural(state, column, place, 30));
+                    (leaf.state, leaf.prior) = (state.into(), default_prior(state, column, place, 30));
                     leaf.place = if is_inside { Place::Inside(unit(CASE, 1)) } else { Place::Holder(holder) };
                 });
                 ledger.force_unit(unit(CASE, 1), |leaf| leaf.children = 2);
                 change(&mut ledger);
                 let as_regulator = column == Column::Unlock;
-                let named = Named { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator };
-                let (role, act) = event(&ledger, &named, state);
+                let target = Target { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator };
+                let (role, act) = event(&ledger, &target, state);
                 let refused = ledger.act_as(ALL_ROLES, role, act).err().map(|refusal| refusal.code());
                 assert_eq!(refused, row.is_forward.then_some(code), "{column:?}");
             }

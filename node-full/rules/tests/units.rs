@@ -26,7 +26,7 @@ fn pack_into(ledger: &mut Ledger, member: u32, unit: Parent, items: Items) {
 
 fn take_out(ledger: &Ledger, unit: Parent, serials: &[&str]) -> Act {
     let unit_salt = ledger.salt(&ItemName::Unit(unit));
-    Act::Disaggregate(Disaggregate { unit, unit_salt, items: ledger.named(Capacity::Holder, serials) })
+    Act::Disaggregate(Disaggregate { unit, unit_salt, items: ledger.unsalted(Capacity::Holder, serials) })
 }
 
 fn dissolve(ledger: &Ledger, unit: Parent) -> Act {
@@ -73,7 +73,7 @@ fn a_pallet_is_packed_shipped_and_unpacked() {
 }
 
 #[test]
-fn packs_of_a_dissolved_case_are_the_holders_and_settle_at_the_first_touch() {
+fn packs_of_a_dissolved_case_settle_with_the_holder_on_first_use() {
     let (mut ledger, pallet, cases) = pallet();
     // The case leaves the pallet first.
     let act = dissolve(&ledger, cases[1]);
@@ -101,7 +101,7 @@ fn packs_of_a_dissolved_case_are_the_holders_and_settle_at_the_first_touch() {
 }
 
 #[test]
-fn a_unit_inside_a_unit_inside_a_unit_is_not_reached() {
+fn rejects_unpacking_a_deeply_nested_unit() {
     let (mut ledger, pallet, cases) = pallet();
     let items = ledger.held_unit(pallet);
     pack_into(&mut ledger, HOSPITAL, unit(20, 1), items);
@@ -168,7 +168,7 @@ fn holds(prior: Option<Prior>) -> u8 {
 }
 
 #[test]
-fn what_leaves_a_held_unit_takes_the_holds_along() {
+fn items_leaving_a_unit_inherit_its_holds() {
     let (mut ledger, pallet, cases) = pallet();
     let items = ledger.held_unit(pallet);
     ledger.ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Temperature, items }));
@@ -190,7 +190,7 @@ fn what_leaves_a_held_unit_takes_the_holds_along() {
     assert_eq!(ledger.pack("A2").state, State::Active.into());
     assert_eq!(ledger.refused(HOSPITAL, Act::Dispense(at_site(items))), "rules.state.quarantined-pack");
     // The regulator acts in place, without settling anything.
-    let items = ledger.named(Capacity::Regulator, &["A2"]);
+    let items = ledger.unsalted(Capacity::Regulator, &["A2"]);
     ledger.ok(REGULATOR, Act::Lock(Lock { reason: PackHoldReason::Inspection, items }));
     assert_eq!(ledger.pack("A2").place, Place::Inside(cases[0]));
     ledger.check_chains();
@@ -199,7 +199,7 @@ fn what_leaves_a_held_unit_takes_the_holds_along() {
 #[test]
 fn a_lock_reaches_a_pack_in_a_closed_pallet() {
     let (mut ledger, _, cases) = pallet();
-    let items = ledger.named(Capacity::Issuer, &["A1"]);
+    let items = ledger.unsalted(Capacity::Issuer, &["A1"]);
     ledger.ok(MANUFACTURER, Act::Lock(Lock { reason: PackHoldReason::RecallExpected, items }));
     assert_eq!((ledger.pack("A1").state, ledger.pack("A1").place), (State::Locked.into(), Place::Inside(cases[0])));
     // The holder's own hold needs the salt of the topmost unit.
@@ -213,11 +213,11 @@ fn a_lock_reaches_a_pack_in_a_closed_pallet() {
 }
 
 #[test]
-fn nothing_in_a_stolen_pallet_is_reached() {
+fn rejects_events_on_a_stolen_pallet_and_its_contents() {
     let (mut ledger, pallet, _) = pallet();
     let items = ledger.held_unit(pallet);
     ledger.ok(HOSPITAL, Act::Stolen(at_site(items)));
-    let items = ledger.named(Capacity::Regulator, &["A1"]);
+    let items = ledger.unsalted(Capacity::Regulator, &["A1"]);
     let act = Act::Lock(Lock { reason: PackHoldReason::Inspection, items });
     assert_eq!(ledger.refused(REGULATOR, act), "rules.state.stolen-unit");
     let act = dissolve(&ledger, pallet);
@@ -273,7 +273,7 @@ fn readings_in_any_order_and_number_give_one_exposure() {
 }
 
 #[test]
-fn a_millisecond_beyond_the_limit_quarantines_until_quality_assurance_lets_go() {
+fn exceeding_the_limit_by_a_millisecond_quarantines_until_released() {
     let (mut ledger, pallet, cases) = pallet();
     ledger.now = UnixMillis(GENESIS_MS + 2 * DAY_MS);
     let read =
@@ -315,7 +315,7 @@ fn a_millisecond_beyond_the_limit_quarantines_until_quality_assurance_lets_go() 
 
 /// Checks the holds and exposure of an item after each way of leaving a quarantined, overheated pallet.
 #[test]
-fn every_way_out_of_a_unit_takes_holds_and_exposure_along() {
+fn every_way_out_of_a_unit_inherits_holds_and_exposure() {
     let (mut ledger, pallet, cases) = pallet();
     ledger.now = UnixMillis(GENESIS_MS + 2 * DAY_MS);
     let own = ledger.held_unit(pallet);
@@ -324,11 +324,11 @@ fn every_way_out_of_a_unit_takes_holds_and_exposure_along() {
     let all = Holds::QUARANTINE | Holds::EXCURSION;
     assert_eq!(holds(ledger.unit(pallet).prior), all, "an excursion keeps what is there");
     // One pack already has its own hold, placed by its issuer.
-    let items = ledger.named(Capacity::Issuer, &["A1"]);
+    let items = ledger.unsalted(Capacity::Issuer, &["A1"]);
     ledger.ok(MANUFACTURER, Act::Lock(Lock { reason: PackHoldReason::RecallExpected, items }));
     let of = |ledger: &Ledger, item| exposure(ledger, &item);
-    let warmth = of(&ledger, ItemName::Unit(pallet));
-    assert!(warmth.is_some());
+    let pallet_exposure = of(&ledger, ItemName::Unit(pallet));
+    assert!(pallet_exposure.is_some());
     // Disaggregated.
     let mut out = ledger.clone();
     let unit_salt = out.salt(&ItemName::Unit(pallet));
@@ -348,18 +348,18 @@ fn every_way_out_of_a_unit_takes_holds_and_exposure_along() {
             ledger.ok(HOSPITAL, act);
         }
         assert_eq!(holds(ledger.unit(cases[0]).prior), all);
-        assert_eq!(of(ledger, ItemName::Unit(cases[0])), warmth);
+        assert_eq!(of(ledger, ItemName::Unit(cases[0])), pallet_exposure);
         let items = ledger.held(&["A1", "A2"]);
         ledger.ok(HOSPITAL, Act::PutAway(at_site(items)));
         assert_eq!(holds(ledger.pack("A1").prior), all | Holds::ISSUER);
         assert_eq!(holds(ledger.pack("A2").prior), all);
-        assert_eq!(of(ledger, ItemName::Pack(pack(1, "A2"))), warmth);
+        assert_eq!(of(ledger, ItemName::Pack(pack(1, "A2"))), pallet_exposure);
         ledger.check_chains();
     }
 }
 
 #[test]
-fn whoever_takes_an_item_over_ends_its_undo() {
+fn receiving_or_returning_an_item_prevents_undo() {
     let portion = |ledger: &Ledger| {
         let (pack, amount) = (pack(1, "S1"), std::num::NonZeroU16::MIN);
         let salt = ledger.salt(&ItemName::Pack(pack.clone()));
@@ -368,10 +368,10 @@ fn whoever_takes_an_item_over_ends_its_undo() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
     let act = portion(&ledger);
     ledger.ok(HOSPITAL, act);
-    let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.done(&["S1"]) });
+    let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.undoable(&["S1"]) });
     ledger.clone().ok(HOSPITAL, undo.clone());
     // The place salt of a partial dispense cannot be used to report the remainder as stolen.
-    let by_place = ledger.done(&["S1"]);
+    let by_place = ledger.undoable(&["S1"]);
     assert_eq!(ledger.refused(HOSPITAL, Act::Stolen(at_site(by_place))), "rules.undo.place");
     let items = ledger.held(&["S1"]);
     let (reason, consignee) = (ReturnReason::Surplus, MemberId(HOSPITAL));
@@ -387,12 +387,12 @@ fn whoever_takes_an_item_over_ends_its_undo() {
 
 /// Otherwise an active unit could carry the item where it may not go on its own.
 #[test]
-fn what_is_held_or_opened_joins_no_unit() {
+fn rejects_packing_held_or_opened_items() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2", "S3"]);
     let wrap = |ledger: &Ledger, serial| {
         Act::Aggregate(Aggregate { unit: unit(7, 1), unit_salt: None, items: ledger.held(&[serial]) })
     };
-    let locked = ledger.named(Capacity::Regulator, &["S1"]);
+    let locked = ledger.unsalted(Capacity::Regulator, &["S1"]);
     ledger.ok(REGULATOR, Act::Lock(Lock { reason: PackHoldReason::Inspection, items: locked }));
     let items = ledger.held(&["S2"]);
     ledger.ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Quality, items }));
@@ -416,7 +416,7 @@ fn what_is_held_or_opened_joins_no_unit() {
 
 /// An excursion accepted for one pack must not apply to other packs in the same unit.
 #[test]
-fn an_acceptance_does_not_reach_what_is_packed_beside_it() {
+fn accepted_excursion_does_not_extend_to_other_packs() {
     let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2"]);
     ledger.now = UnixMillis(GENESIS_MS + 2 * DAY_MS);
     let items = ledger.held(&["S1"]);
@@ -454,19 +454,19 @@ fn a_reading_within_the_range_leaves_a_settling_pack_where_it_is() {
 }
 
 #[test]
-fn a_hold_on_the_way_ends_the_cancelling_and_stays_after_arrival() {
+fn hold_in_transit_prevents_cancelling_and_persists_after_arrival() {
     let mut ledger = Ledger::stocked(&["S1"]);
     let items = ledger.held(&["S1"]);
     ledger.ok(MANUFACTURER, ship_to(HOSPITAL, items));
-    let undo = ledger.done(&["S1"]);
-    let items = ledger.named(Capacity::Regulator, &["S1"]);
+    let undo = ledger.undoable(&["S1"]);
+    let items = ledger.unsalted(Capacity::Regulator, &["S1"]);
     ledger.ok(REGULATOR, Act::Lock(Lock { reason: PackHoldReason::Inspection, items }));
     assert_eq!(ledger.refused(MANUFACTURER, Act::ShipCancel(at_site(undo.clone()))), "rules.state.locked-pack");
     let items = ledger.held(&["S1"]);
     assert_eq!(ledger.refused(HOSPITAL, Act::PutAway(at_site(items.clone()))), "rules.state.in-transit-pack");
     ledger.ok(HOSPITAL, receive(items));
     assert_eq!(ledger.pack("S1").state, State::Locked.into());
-    let items = ledger.named(Capacity::Regulator, &["S1"]);
+    let items = ledger.unsalted(Capacity::Regulator, &["S1"]);
     ledger.ok(REGULATOR, Act::Unlock(medproof_rules::body::Unlock { items }));
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").prior), (State::Active.into(), None));
     assert_eq!(ledger.refused(MANUFACTURER, Act::ShipCancel(at_site(undo))), "rules.state.active-pack");

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 /// The optional login methods that the node offers.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct LoginWays {
+pub struct LoginMethods {
     /// Whether login through the member's OpenID provider is available.
     pub openid: bool,
 }
@@ -14,14 +14,14 @@ pub struct LoginWays {
 /// A request to start a login with the member's OpenID provider.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct OpenIdBegin {
+pub struct OpenIdLoginRequest {
     /// The page that the provider redirects to afterwards. Its URL must be registered with the provider.
     pub back: String,
 }
 
 /// The redirect that starts an OpenID login.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct OpenIdBegun {
+pub struct OpenIdRedirect {
     /// The provider's authorization URL for this login.
     pub address: String,
     /// A value that the provider sends back. The page compares it in order to reject a code from another login.
@@ -158,7 +158,7 @@ pub struct AccountUpdate {
 
 /// A created or updated account with any newly generated credentials, which are shown only once.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct MadeAccount {
+pub struct AccountWithCredentials {
     /// The account.
     #[serde(flatten)]
     pub account: Account,

@@ -32,7 +32,7 @@ pub struct Alert {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Outcome {
     /// The kind of outcome.
-    pub what: What,
+    pub what: AlertOutcomeKind,
     /// The user who recorded it.
     pub by: String,
     /// The time at which it was recorded, in Unix ms.
@@ -42,7 +42,7 @@ pub struct Outcome {
 /// The classification of an alert. As in EMVS, an alert is only a potential suspicion until it is classified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum What {
+pub enum AlertOutcomeKind {
     /// A handling error, such as a double scan or wrong data.
     Procedural,
     /// A system error.
@@ -65,7 +65,7 @@ pub struct Alerts {
 /// A request to record an alert's outcome.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct SettledAlert {
+pub struct NewAlertOutcome {
     /// The kind of outcome.
-    pub outcome: What,
+    pub outcome: AlertOutcomeKind,
 }

@@ -98,7 +98,7 @@ impl Staff {
     }
 
     /// Returns the default purpose for tokens with this role.
-    pub const fn usual_purpose(self) -> Purpose {
+    pub const fn default_purpose(self) -> Purpose {
         match self {
             Self::Nurse | Self::Pharmacist => Purpose::Treat,
             Self::Patient => Purpose::Patrqt,

@@ -93,7 +93,7 @@ pub struct ParametersView {
 
 /// The current chain parameters and rules version.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct InForce {
+pub struct CurrentParameters {
     /// The parameters.
     #[serde(flatten)]
     pub parameters: ParametersView,
@@ -121,14 +121,14 @@ pub struct NewParameters {
 
 /// The liveness response: the process is running.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Live {
+pub struct Liveness {
     /// Always `live`.
     pub status: String,
 }
 
 /// The readiness response: the node is serving and its newest header is recent.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Ready {
+pub struct Readiness {
     /// Always `ready`.
     pub status: String,
     /// The height of the newest block.

@@ -5,7 +5,7 @@
 //! codes.
 
 use medproof_core::{client::TrustError, encoding::DecodeError, log::LogError, scan::ScanError};
-use medproof_epcis::{fault, mapping};
+use medproof_epcis::{error, mapping};
 use medproof_lists::Code as ListCode;
 use medproof_rules::Rule;
 use medproof_store::StoreError;
@@ -91,8 +91,8 @@ macro_rules! codes {
             pub const fn kind(self) -> ErrorKind {
                 match self {
                     $(Self::$name => ErrorKind::$kind,)*
-                    Self::Rule(rule) => of_rule(rule),
-                    Self::List(code) => of_list(code),
+                    Self::Rule(rule) => rule_kind(rule),
+                    Self::List(code) => list_kind(code),
                     Self::Epcis(_) | Self::Scan(_) | Self::Trust(_) => ErrorKind::InvalidInput,
                     Self::EpcisLimit(_) => ErrorKind::TooLarge,
                     Self::Store(_) => ErrorKind::Internal,
@@ -326,7 +326,7 @@ codes! {
     TokenSignature = "token.signature" => Unauthenticated,
 }
 
-const fn of_rule(rule: Rule) -> ErrorKind {
+const fn rule_kind(rule: Rule) -> ErrorKind {
     match rule {
         Rule::EventBody | Rule::EventChain | Rule::EventKind | Rule::EventSignature => ErrorKind::InvalidInput,
         Rule::EventKey
@@ -348,7 +348,7 @@ const fn of_rule(rule: Rule) -> ErrorKind {
     }
 }
 
-const fn of_list(code: ListCode) -> ErrorKind {
+const fn list_kind(code: ListCode) -> ErrorKind {
     match code {
         ListCode::Complex | ListCode::Large => ErrorKind::TooLarge,
         ListCode::Refused => ErrorKind::Conflict,
@@ -369,10 +369,10 @@ impl From<ListCode> for Code {
     }
 }
 
-impl From<fault::Rule> for Code {
-    fn from(rule: fault::Rule) -> Self {
+impl From<error::Rule> for Code {
+    fn from(rule: error::Rule) -> Self {
         match rule {
-            fault::Rule::Size | fault::Rule::Count | fault::Rule::Expansion => Self::EpcisLimit(rule.code()),
+            error::Rule::Size | error::Rule::Count | error::Rule::Expansion => Self::EpcisLimit(rule.code()),
             _ => Self::Epcis(rule.code()),
         }
     }

@@ -7,7 +7,7 @@ use serde_json::Value;
 /// The outcome of importing a product, lot or pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum Fate {
+pub enum RowOutcome {
     /// It will be registered.
     New,
     /// It is already registered with the same data.
@@ -37,7 +37,7 @@ pub struct ListPreview {
     /// Pack counts by outcome.
     pub packs: Count,
     /// The outcome for each product and lot.
-    pub fates: Fates,
+    pub fates: RowOutcomes,
     /// The outcomes for the first rows.
     pub rows: Vec<ListRow>,
     /// The number of rows that cannot be registered.
@@ -53,11 +53,11 @@ pub struct ListPreview {
 
 /// The outcome for each product and lot of a list, in list order.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Fates {
+pub struct RowOutcomes {
     /// Product outcomes.
-    pub products: Vec<Fate>,
+    pub products: Vec<RowOutcome>,
     /// Lot outcomes.
-    pub lots: Vec<Fate>,
+    pub lots: Vec<RowOutcome>,
 }
 
 /// One row of a list and its outcome.
@@ -66,7 +66,7 @@ pub struct ListRow {
     /// The row's number.
     pub row: u32,
     /// The row's outcome.
-    pub fate: Fate,
+    pub fate: RowOutcome,
     /// The product's code.
     pub product: String,
     /// The product's name in Chinese.
@@ -83,12 +83,12 @@ pub struct ListRow {
 
 /// The result of importing a list.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct ListRegistered {
+pub struct ListImportResult {
     /// The preview computed before the import.
     #[serde(flatten)]
     pub preview: ListPreview,
     /// The number of items registered.
-    pub done: Registered,
+    pub done: RegisteredCounts,
     /// The height of the last block of the import.
     pub height: u64,
     /// Rows that the ledger refused, as problem documents.
@@ -97,7 +97,7 @@ pub struct ListRegistered {
 
 /// The number of items that an import registered.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Registered {
+pub struct RegisteredCounts {
     /// Products.
     pub products: usize,
     /// Lots.

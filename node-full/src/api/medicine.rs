@@ -42,7 +42,7 @@ pub struct NewMedicine {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub random_serials: Option<bool>,
     /// The storage limits; `null` for none.
-    #[serde(default, deserialize_with = "stated", skip_serializing_if = "Option::is_none")]
+    #[serde(default, deserialize_with = "deserialize_present", skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<Limits>")]
     pub limits: Option<Option<Limits>>,
     /// The new issuer, when an update transfers the product.
@@ -167,10 +167,10 @@ pub struct Names {
 }
 
 impl NewMedicine {
-    /// Converts to the ledger's type, taking omitted fields from `stands`.
-    pub(crate) fn into_info(self, stands: Option<ProductInfo>) -> ProductInfo {
+    /// Converts to the ledger's type, taking omitted fields from `current`.
+    pub(crate) fn into_info(self, current: Option<ProductInfo>) -> ProductInfo {
         let (approval_number, atc, limits) =
-            stands.map(|info| (info.approval_number, info.atc, info.limits)).unwrap_or_default();
+            current.map(|info| (info.approval_number, info.atc, info.limits)).unwrap_or_default();
         ProductInfo {
             name_zh: self.name_zh,
             name_en: self.name_en,
@@ -249,6 +249,6 @@ impl From<Limits> for StorageLimits {
 }
 
 /// Deserializes a present field as `Some`, even if it is `null`.
-fn stated<'de, T: Deserialize<'de>, D: Deserializer<'de>>(from: D) -> Result<Option<Option<T>>, D::Error> {
+fn deserialize_present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(from: D) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(from).map(Some)
 }

@@ -35,7 +35,7 @@ impl Language {
         let mut best = (Self::default(), 0);
         for range in header.split(',') {
             let (tag, weight) = range.split_once(';').unwrap_or((range, "q=1"));
-            let (Some(language), weight) = (Self::of_tag(tag.trim()), thousandths(weight.trim())) else { continue };
+            let (Some(language), weight) = (Self::from_tag(tag.trim()), thousandths(weight.trim())) else { continue };
             if weight > best.1 {
                 best = (language, weight);
             }
@@ -45,7 +45,7 @@ impl Language {
 
     /// Returns the language of a `LANG`-style locale such as `zh_CN.UTF-8`.
     pub fn of_locale(locale: &str) -> Self {
-        Self::of_tag(locale.split(['_', '.', '@']).next().unwrap_or_default()).unwrap_or_default()
+        Self::from_tag(locale.split(['_', '.', '@']).next().unwrap_or_default()).unwrap_or_default()
     }
 
     /// Returns the RFC 5646 language tag.
@@ -56,7 +56,7 @@ impl Language {
         }
     }
 
-    fn of_tag(tag: &str) -> Option<Self> {
+    fn from_tag(tag: &str) -> Option<Self> {
         match tag.split('-').next()?.to_ascii_lowercase().as_str() {
             "zh" => Some(Self::Chinese),
             "en" | "*" => Some(Self::English),
@@ -77,16 +77,16 @@ pub fn find(code: &str, language: Language) -> Option<&'static Message> {
 /// Renders the message for a code, filling its placeholders from `values`.
 ///
 /// A text with an unfilled placeholder is left empty. An unknown code is used as its own title.
-pub fn tell(code: &str, values: &BTreeMap<String, String>, language: Language) -> Message {
+pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language) -> Message {
     let Some(message) = find(code, language) else {
         return Message { title: code.into(), detail: String::new(), next: String::new() };
     };
     let fill = |text: &str| {
         let filled =
             values.iter().fold(text.to_owned(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value));
-        let is_whole =
+        let is_complete =
             text.split('{').skip(1).all(|rest| rest.split('}').next().is_some_and(|name| values.contains_key(name)));
-        if is_whole { filled } else { String::new() }
+        if is_complete { filled } else { String::new() }
     };
     Message { title: fill(&message.title), detail: fill(&message.detail), next: fill(&message.next) }
 }
@@ -113,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_heaviest_language_that_is_there_is_chosen() {
+    fn picks_supported_language_with_highest_weight() {
         let of = |header| Language::of_header(header).tag();
         assert_eq!(of("zh-CN,zh;q=0.9,en;q=0.8"), "zh-Hans");
         assert_eq!(of("en;q=0.7, zh-Hans;q=0.8"), "zh-Hans");
@@ -129,11 +129,11 @@ mod tests {
         assert!(ENGLISH.len() > 200 && ENGLISH.len() == CHINESE.len());
         let values =
             BTreeMap::from([("expiry_ledger".into(), "2030-01".into()), ("expiry_pack".into(), "2031-01".into())]);
-        let told = tell("agreement.expiry-mismatch", &values, Language::English);
-        assert!(told.detail.contains("2030-01"), "{told:?}");
-        assert!(tell("agreement.expiry-mismatch", &BTreeMap::new(), Language::Chinese).detail.is_empty());
+        let rendered = render("agreement.expiry-mismatch", &values, Language::English);
+        assert!(rendered.detail.contains("2030-01"), "{rendered:?}");
+        assert!(render("agreement.expiry-mismatch", &BTreeMap::new(), Language::Chinese).detail.is_empty());
         let markup = BTreeMap::from([("expiry_ledger".to_owned(), "{expiry_pack}".to_owned())]);
-        assert_eq!(tell("agreement.expiry-mismatch", &markup, Language::English).detail, "");
+        assert_eq!(render("agreement.expiry-mismatch", &markup, Language::English).detail, "");
         assert!(
             find("state.recalled-lot", Language::Chinese).expect("a message").title.chars().any(|c| c > '\u{4e00}')
         );

@@ -109,7 +109,7 @@ impl Condition {
     }
 
     /// Returns true if no action is needed.
-    pub const fn is_well(self) -> bool {
+    pub const fn is_healthy(self) -> bool {
         matches!(self, Self::Votes | Self::Follows)
     }
 }

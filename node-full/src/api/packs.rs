@@ -65,7 +65,7 @@ impl<'de> Deserialize<'de> for PackItem {
 
 /// The result of an action on packs and units.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct PacksDone {
+pub struct PacksResult {
     /// The event's id, hexadecimal.
     pub event: String,
     /// The height of its block, once the ledger has it.
@@ -83,12 +83,12 @@ pub struct PacksDone {
     /// The event's kind.
     pub kind: u16,
     /// One result per item, in request order.
-    pub items: Vec<ItemDone>,
+    pub items: Vec<ItemResult>,
 }
 
 /// The result for one item.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct ItemDone {
+pub struct ItemResult {
     /// 200 or 202 on success.
     pub status: u16,
     /// On failure, the fields of a problem document: `type`, `title`, `detail`, `next` and any machine-readable values.
@@ -137,7 +137,7 @@ pub struct WaitingEvent {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Verdicts {
     /// One for each scan.
-    pub verdicts: Vec<GivenVerdict>,
+    pub verdicts: Vec<NodeVerdict>,
     /// For a unit scanned with its packs: whether they match the contents recorded on the ledger.
     pub contents: Value,
     /// The height of the block that the verdicts are based on.
@@ -146,7 +146,7 @@ pub struct Verdicts {
 
 /// A verdict with additional information from this node.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct GivenVerdict {
+pub struct NodeVerdict {
     /// The verdict, with the same fields as in the verifier libraries.
     #[serde(flatten)]
     pub verdict: Map<String, Value>,

@@ -5,7 +5,7 @@
 
 use crate::api::{
     code::{Code, ErrorKind},
-    fault::Fault,
+    error::NodeError,
     messages::{self, Language},
     phrases::{CAUSE_PHRASE, phrase},
 };
@@ -22,7 +22,7 @@ use std::{collections::BTreeMap, fmt::Display};
 /// A refused or failed request.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Problem {
-    code: Said,
+    code: ProblemCode,
     values: BTreeMap<String, String>,
     extra: Map<String, Value>,
     retry_after_s: Option<u64>,
@@ -31,24 +31,24 @@ pub struct Problem {
 /// The code of a problem, which this version may not know.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(from = "String", into = "String")]
-enum Said {
+enum ProblemCode {
     Known(Code),
     /// A code from a response cached by another version of the program, with its status.
-    Kept(Box<str>, StatusCode),
+    Unknown(Box<str>, StatusCode),
 }
 
 impl Problem {
     /// Creates a problem with this code and no values.
     pub fn new(code: impl Into<Code>) -> Self {
-        let code = Said::Known(code.into());
+        let code = ProblemCode::Known(code.into());
         Self { code, values: BTreeMap::new(), extra: Map::new(), retry_after_s: None }
     }
 
     /// Restores a problem from the JSON and `status` of a cached response.
-    pub(crate) fn remembered(json: &str, status: StatusCode) -> Option<Self> {
+    pub(crate) fn from_cached(json: &str, status: StatusCode) -> Option<Self> {
         let mut problem: Self = serde_json::from_str(json).ok()?;
-        if let Said::Kept(_, kept) = &mut problem.code {
-            *kept = status;
+        if let ProblemCode::Unknown(_, stored_status) = &mut problem.code {
+            *stored_status = status;
         }
         Some(problem)
     }
@@ -76,7 +76,7 @@ impl Problem {
     /// Adds the European system's (EMVS) alert and return codes for a refused event of `kind`.
     #[must_use]
     pub fn of_kind(self, kind: EventKind) -> Self {
-        let Some(row) = self.meaning(kind) else { return self };
+        let Some(row) = self.nmvs_row(kind) else { return self };
         let marked = row.alert.into_iter().fold(self, |problem, alert| problem.extra("emvs_alert", alert));
         row.return_code.into_iter().fold(marked, |problem, code| problem.extra("nmvs_code", code))
     }
@@ -84,7 +84,7 @@ impl Problem {
     /// Adds the EMVS alert for an event of `kind` that conflicts with the caller's own last event.
     #[must_use]
     pub fn by_own_event(self, kind: EventKind) -> Self {
-        let alert = self.meaning(kind).and_then(|row| row.own_alert);
+        let alert = self.nmvs_row(kind).and_then(|row| row.own_alert);
         alert.into_iter().fold(self, |problem, alert| problem.extra("emvs_alert", alert))
     }
 
@@ -96,21 +96,21 @@ impl Problem {
     }
 
     /// Looks up the European system's codes for a rule refusal.
-    fn meaning(&self, kind: EventKind) -> Option<&'static nmvs::Row> {
-        if let Said::Known(Code::Rule(rule)) = self.code { nmvs::find(rule, kind) } else { None }
+    fn nmvs_row(&self, kind: EventKind) -> Option<&'static nmvs::AlertMapping> {
+        if let ProblemCode::Known(Code::Rule(rule)) = self.code { nmvs::find(rule, kind) } else { None }
     }
 
     /// Returns the stable code, for programs and logs.
     pub fn code(&self) -> &str {
         match &self.code {
-            Said::Known(code) => code.as_str(),
-            Said::Kept(text, _) => text,
+            ProblemCode::Known(code) => code.as_str(),
+            ProblemCode::Unknown(text, _) => text,
         }
     }
 
     /// Returns the code if this version of the program knows it.
     pub const fn known(&self) -> Option<Code> {
-        if let Said::Known(code) = self.code { Some(code) } else { None }
+        if let ProblemCode::Known(code) = self.code { Some(code) } else { None }
     }
 
     /// Returns the index of the item that caused the problem, in event body order.
@@ -126,21 +126,21 @@ impl Problem {
     /// Returns the HTTP status for the code.
     pub const fn status(&self) -> StatusCode {
         match self.code {
-            Said::Known(code) => http_status(code.kind()),
-            Said::Kept(_, status) => status,
+            ProblemCode::Known(code) => http_status(code.kind()),
+            ProblemCode::Unknown(_, status) => status,
         }
     }
 
     /// Renders the problem as JSON without a status, for one item of a batch.
     pub fn to_item(&self, language: Language) -> Value {
-        let mut told = messages::tell(self.code(), &self.values, language);
+        let mut message = messages::render(self.code(), &self.values, language);
         if let Some(cause) = self.values.get(CAUSE_PHRASE) {
             let values: Vec<_> =
                 self.values.iter().map(|(name, value)| (name.as_str(), value as &dyn Display)).collect();
-            told.detail = phrase(cause, &values, language);
+            message.detail = phrase(cause, &values, language);
         }
         let mut members = self.extra.clone();
-        let texts = [("title", told.title), ("detail", told.detail), ("next", told.next)];
+        let texts = [("title", message.title), ("detail", message.detail), ("next", message.next)];
         members.insert("type".into(), self.code().into());
         members.extend(
             texts.into_iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| (name.into(), text.into())),
@@ -205,33 +205,33 @@ impl Problem {
     }
 }
 
-impl From<String> for Said {
+impl From<String> for ProblemCode {
     fn from(text: String) -> Self {
-        Code::find(&text).map_or_else(|| Self::Kept(text.into(), StatusCode::INTERNAL_SERVER_ERROR), Self::Known)
+        Code::find(&text).map_or_else(|| Self::Unknown(text.into(), StatusCode::INTERNAL_SERVER_ERROR), Self::Known)
     }
 }
 
-impl From<Said> for String {
-    fn from(code: Said) -> Self {
+impl From<ProblemCode> for String {
+    fn from(code: ProblemCode) -> Self {
         match code {
-            Said::Known(code) => code.as_str().into(),
-            Said::Kept(text, _) => text.into(),
+            ProblemCode::Known(code) => code.as_str().into(),
+            ProblemCode::Unknown(text, _) => text.into(),
         }
     }
 }
 
-impl From<Fault> for Problem {
-    fn from(fault: Fault) -> Self {
+impl From<NodeError> for Problem {
+    fn from(error: NodeError) -> Self {
         let problem =
-            fault.values().iter().fold(Self::new(fault.code()), |problem, (name, value)| problem.with(name, value));
-        let numbers = fault.values().iter().filter(|(name, _)| NUMBERS.contains(name));
+            error.values().iter().fold(Self::new(error.code()), |problem, (name, value)| problem.with(name, value));
+        let numbers = error.values().iter().filter(|(name, _)| NUMERIC_VALUES.contains(name));
         let numbers = numbers.filter_map(|(name, value)| Some((*name, value.parse::<u64>().ok()?)));
         numbers.fold(problem, |problem, (name, number)| problem.extra(name, number))
     }
 }
 
 /// Values that clients need as numbers: the offending item, and the prefix length to request.
-const NUMBERS: [&str; 2] = ["bits", "item"];
+const NUMERIC_VALUES: [&str; 2] = ["bits", "item"];
 
 /// Lets handlers return a problem. The texts are added later, where the caller's language is known.
 impl IntoResponse for Problem {
@@ -300,8 +300,8 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_refusal_speaks_the_callers_language() {
-        let problem = Problem::from(Fault::new(Rule::State(State::Dispensed, Level::Pack)).with("item", 3))
+    async fn refusal_uses_the_callers_language() {
+        let problem = Problem::from(NodeError::new(Rule::State(State::Dispensed, Level::Pack)).with("item", 3))
             .of_kind(number::DISPENSE);
         let response = problem.to_response("/v1/packs/dispense", "7", Language::Chinese);
         assert_eq!(response.status(), StatusCode::CONFLICT);
@@ -318,7 +318,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn under_epcis_the_type_is_that_of_epcis() {
+    async fn epcis_paths_use_epcis_exception_types() {
         let response = Problem::new(Code::RequestTooLarge).to_response("/epcis/capture", "7", Language::English);
         let body = body(response).await;
         assert_eq!(body["type"], "epcisException:CaptureLimitExceededException");
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn every_refusal_of_the_rules_has_sentences_in_both_languages() {
+    fn every_rule_refusal_has_messages_in_both_languages() {
         for code in CODES {
             for language in [Language::English, Language::Chinese] {
                 assert!(messages::find(code, language).is_some(), "{code} {}", language.tag());
@@ -335,19 +335,19 @@ mod tests {
     }
 
     #[test]
-    fn what_programs_act_on_is_a_number() {
-        let problem = Problem::from(Fault::new(Code::ProofBucketSize).with("bits", 36));
+    fn machine_readable_values_are_numbers() {
+        let problem = Problem::from(NodeError::new(Code::ProofBucketSize).with("bits", 36));
         assert_eq!(problem.to_item(Language::English)["bits"], 36);
         assert_eq!(problem.status(), StatusCode::UNPROCESSABLE_ENTITY);
     }
 
     #[test]
-    fn a_problem_is_remembered_as_it_was_answered() {
+    fn cached_problem_round_trips() {
         let problem = Problem::new(Code::RequestParameter).with("name", "site");
         let json = serde_json::to_string(&problem).expect("JSON");
-        assert_eq!(Problem::remembered(&json, problem.status()), Some(problem));
+        assert_eq!(Problem::from_cached(&json, problem.status()), Some(problem));
         let newer = json.replace("request.parameter", "newer.parameter");
-        let newer = Problem::remembered(&newer, StatusCode::GONE).expect("a problem");
+        let newer = Problem::from_cached(&newer, StatusCode::GONE).expect("a problem");
         assert_eq!((newer.known(), newer.status()), (None, StatusCode::GONE));
         assert_eq!(newer.to_item(Language::English)["type"], "newer.parameter");
     }

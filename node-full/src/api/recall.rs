@@ -2,16 +2,16 @@
 
 use super::{medicine::Names, stock::StockRow};
 use clap::ValueEnum;
-use medproof_rules::body::Depth;
+use medproof_rules::body::RecallDepth;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A request to impose or lift a restriction on a lot or product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewMeasure {
+pub struct NewRestriction {
     /// The action to take.
-    pub measure: Measure,
+    pub measure: RestrictionAction,
     /// The product's code.
     pub product: String,
     /// The lot; without it, the whole product.
@@ -27,14 +27,14 @@ pub struct NewMeasure {
     pub reason: u8,
     /// The public cause of the recall, as numbered for event kinds 406 and 508.
     // Omitted when unset, because older nodes do not know the field.
-    #[serde(default, skip_serializing_if = "is_not_stated")]
+    #[serde(default, skip_serializing_if = "is_unspecified")]
     pub cause: u8,
 }
 
 /// An action that restricts or releases a lot or product.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
-pub enum Measure {
+pub enum RestrictionAction {
     /// Recall it.
     Recall,
     /// Withdraw it.
@@ -53,7 +53,7 @@ pub enum Measure {
 
 /// The result of imposing or lifting a restriction.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct TakenMeasure {
+pub struct RecordedRestriction {
     /// The event's position on the ledger.
     #[serde(flatten)]
     pub recorded: super::recorded::Recorded,
@@ -64,16 +64,16 @@ pub struct TakenMeasure {
 
 /// The products and lots that are recalled, withdrawn or held.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Measures {
+pub struct Restrictions {
     /// Whole products.
-    pub products: Vec<MeasuredProduct>,
+    pub products: Vec<RestrictedProduct>,
     /// Lots.
-    pub lots: Vec<MeasuredLot>,
+    pub lots: Vec<RestrictedLot>,
 }
 
 /// A restricted product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct MeasuredProduct {
+pub struct RestrictedProduct {
     /// Its code.
     pub product: String,
     /// Its names.
@@ -84,7 +84,7 @@ pub struct MeasuredProduct {
 
 /// A restricted lot.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct MeasuredLot {
+pub struct RestrictedLot {
     /// The product's code.
     pub product: String,
     /// The product's names.
@@ -108,10 +108,10 @@ pub struct Impact {
     pub stock: Vec<StockRow>,
 }
 
-const fn is_not_stated(cause: &u8) -> bool {
+const fn is_unspecified(cause: &u8) -> bool {
     *cause == 0
 }
 
 const fn patients() -> u8 {
-    Depth::Patients as u8
+    RecallDepth::Patients as u8
 }

@@ -12,7 +12,7 @@ pub struct Report {
     pub code: String,
     /// The warning signs observed.
     #[serde(default)]
-    pub signs: Vec<Sign>,
+    pub signs: Vec<WarningSign>,
     /// The verdict that was shown.
     #[serde(default)]
     pub overall: Option<String>,
@@ -27,7 +27,7 @@ pub struct Report {
 /// A warning sign that prompted a report.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum Sign {
+pub enum WarningSign {
     /// The ledger shows the pack as dispensed to another person.
     NotGivenToMe,
     /// The seal was broken.
@@ -46,7 +46,7 @@ pub enum Sign {
 
 /// The receipt for a submitted report.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct HandedIn {
+pub struct SubmissionReceipt {
     /// The id of the resulting alert.
     pub id: String,
     /// The height of the two conflicting headers.

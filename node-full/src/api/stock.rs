@@ -37,7 +37,7 @@ pub struct OwnStock {
 
 /// Statistics for the chain and for the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Figures {
+pub struct Statistics {
     /// The newest block.
     pub height: u64,
     /// The time of the newest block, in ms since 1970.

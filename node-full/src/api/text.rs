@@ -5,7 +5,7 @@
 
 use super::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use medproof_core::info::{MemberInfo, ProductInfo};
 use medproof_epcis::text::code_point;
@@ -110,9 +110,9 @@ fn first_unsafe<'t>(fields: impl IntoIterator<Item = (&'static str, &'t String)>
     fields.into_iter().find_map(|(field, text)| Some((field, text.chars().find(|c| is_unsafe_in_name(*c))?)))
 }
 
-fn refusal(field: &str, c: char) -> Fault {
+fn refusal(field: &str, c: char) -> NodeError {
     let field: String = field.chars().take(MAX_FIELD_CHARS).collect();
-    Fault::new(Code::RequestCharacter).with("name", printable_name(&field)).with("cause", code_point(c))
+    NodeError::new(Code::RequestCharacter).with("name", printable_name(&field)).with("cause", code_point(c))
 }
 
 /// Keys of this API and of FHIR whose strings are shown on one line.

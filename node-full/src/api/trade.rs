@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 /// A trade step taken by the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewStep {
+pub struct NewTradeStep {
     /// The kind of step.
     pub step: Step,
     /// The other member's number.
@@ -44,7 +44,7 @@ pub enum Step {
 
 /// A recorded trade step.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct TakenStep {
+pub struct RecordedStep {
     /// The event's position on the ledger.
     #[serde(flatten)]
     pub recorded: Recorded,
@@ -81,12 +81,12 @@ pub struct TradeStep {
     /// The id of the step that it follows.
     pub follows: Option<String>,
     /// Its documents.
-    pub documents: Vec<KeptDocument>,
+    pub documents: Vec<TradeDocument>,
 }
 
 /// A document of a trade.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct KeptDocument {
+pub struct TradeDocument {
     /// The commitment stored on the ledger.
     pub commitment: String,
     /// The document, if this node has it.

@@ -25,19 +25,19 @@ pub struct Verification {
     #[serde(rename = "corrUUID")]
     pub corr_uuid: String,
     /// The result.
-    pub data: Verified,
+    pub data: VerificationData,
 }
 
 /// The payload of a verification response.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Verified {
+pub struct VerificationData {
     /// Whether product code, serial number, batch and expiry date match. This does not mean that the pack may be sold.
     pub verified: bool,
     /// The kind of mismatch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verification_failure_reason: Option<String>,
-    /// `Recalled`, `Suspect` or `Expired`.
+    /// `Recalled`, `DamagedNode` or `Expired`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub additional_info: Option<String>,
 }

@@ -4,12 +4,12 @@ use super::{
     Context,
     confirm::Confirmation,
     node_client::{NodeClient, typed},
-    output::{Answer, Output, Result},
+    output::{CommandOutput, Output, Result},
     table::table,
 };
 use clap::Subcommand;
 use medproof_node::{
-    api::account::{Account as Known, AccountUpdate, Accounts, MadeAccount, NewAccount},
+    api::account::{Account as Known, AccountUpdate, AccountWithCredentials, Accounts, NewAccount},
     http::path_segment,
     service::access::Staff,
 };
@@ -48,14 +48,14 @@ pub(crate) enum Account {
 }
 
 impl Account {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let output = &context.output;
         let change = |done: &str, name: &str, update: AccountUpdate| {
-            made(output, done, node.post(&format!("/v1/accounts/{}", path_segment(name)), &[], &update)?)
+            account_output(output, done, node.post(&format!("/v1/accounts/{}", path_segment(name)), &[], &update)?)
         };
         match self {
-            Self::Add { name, staff } => made(
+            Self::Add { name, staff } => account_output(
                 output,
                 "done.account-add",
                 node.post("/v1/accounts", &[], &NewAccount { name, staff: names(&staff) })?,
@@ -63,7 +63,7 @@ impl Account {
             Self::List => {
                 let found = node.get("/v1/accounts", &[])?;
                 let Accounts { accounts } = typed(&found)?;
-                Ok(Answer::lines(
+                Ok(CommandOutput::lines(
                     table(output, "columns.accounts", accounts.iter().map(|account| cells(output, account))),
                     found,
                 ))
@@ -71,7 +71,7 @@ impl Account {
             Self::Password { name } => {
                 change("done.account-password", &name, AccountUpdate { new_password: true, ..AccountUpdate::default() })
             }
-            Self::Unlink { name } => made(
+            Self::Unlink { name } => account_output(
                 output,
                 "done.account-unlink",
                 node.post(&format!("/v1/accounts/{}/unlink", path_segment(&name)), &[], &json!({}))?,
@@ -85,10 +85,10 @@ impl Account {
 }
 
 /// Says what was done to the account. A new password follows on a line of its own.
-fn made(output: &Output, done: &str, answer: Value) -> Result<Answer> {
-    let MadeAccount { account, password, .. } = typed(&answer)?;
+fn account_output(output: &Output, done: &str, response: Value) -> Result<CommandOutput> {
+    let AccountWithCredentials { account, password, .. } = typed(&response)?;
     let done = output.phrase(done, &[("name", &account.name), ("roles", &account.staff.join(", "))]);
-    Ok(Answer::lines([Some(done), password].into_iter().flatten().collect(), answer))
+    Ok(CommandOutput::lines([Some(done), password].into_iter().flatten().collect(), response))
 }
 
 pub(super) fn names(staff: &[Staff]) -> Vec<String> {

@@ -3,15 +3,15 @@
 use super::{
     Context,
     node_client::NodeClient,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Args;
 use medproof_core::{anchor::Anchor, encoding::Message};
 use medproof_node::{
-    api::{code::Code, fault::Fault},
+    api::{code::Code, error::NodeError},
     ledger::{
         anchors::end,
-        clock::{day_of, written_day},
+        clock::{day_of, format_day},
         folder,
     },
 };
@@ -27,28 +27,28 @@ pub(crate) struct Anchors {
 }
 
 impl Anchors {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
-        let (in_use, newest) = (ask(&node, &[])?, ask(&node, &[("newest", "true")])?);
-        let mut all = vec![told("cli.anchor.in-use", &in_use), told("cli.anchor.newest", &newest)];
+        let (in_use, newest) = (fetch_anchor(&node, &[])?, fetch_anchor(&node, &[("newest", "true")])?);
+        let mut all = vec![anchor_message("cli.anchor.in-use", &in_use), anchor_message("cli.anchor.newest", &newest)];
         if let Some(path) = &self.out {
             folder::write_public(path, &newest.to_bytes())?;
-            all.push(Told::new("cli.anchor.saved").with("path", path.display()));
+            all.push(OutputMessage::new("cli.anchor.saved").with("path", path.display()));
         }
-        let paragraphs: Vec<String> = all.iter().map(|told| context.output.tell(told)).collect();
+        let paragraphs: Vec<String> = all.iter().map(|message| context.output.render(message)).collect();
         let view = json!({ "in_use": view(&in_use), "newest": view(&newest), "path": self.out });
-        Ok(Answer::lines(vec![paragraphs.join("\n\n")], view))
+        Ok(CommandOutput::lines(vec![paragraphs.join("\n\n")], view))
     }
 }
 
-fn ask(node: &NodeClient, query: &[(&str, &str)]) -> Result<Anchor> {
+fn fetch_anchor(node: &NodeClient, query: &[(&str, &str)]) -> Result<Anchor> {
     let bytes = node.get_bytes("/v1/anchor", query, "application/vnd.medproof.anchor")?;
     Ok(Anchor::from_bytes(&bytes)
-        .map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()).with_source(cause))?)
+        .map_err(|cause| NodeError::new(Code::CliAnswer).with("cause", cause.code()).with_source(cause))?)
 }
 
-fn told(code: &str, anchor: &Anchor) -> Told {
-    Told::new(code).with("fingerprint", anchor.fingerprint()).with("day", written_day(day_of(end(anchor))))
+fn anchor_message(code: &str, anchor: &Anchor) -> OutputMessage {
+    OutputMessage::new(code).with("fingerprint", anchor.fingerprint()).with("day", format_day(day_of(end(anchor))))
 }
 
 fn view(anchor: &Anchor) -> Value {

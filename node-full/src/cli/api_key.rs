@@ -5,7 +5,7 @@ use super::{
     account::names,
     confirm::Confirmation,
     node_client::{NodeClient, typed},
-    output::{Answer, Result},
+    output::{CommandOutput, Result},
     table::table,
 };
 use clap::Subcommand;
@@ -13,7 +13,7 @@ use medproof_core::header::UnixMillis;
 use medproof_node::{
     api::api_key::{self, ApiKeys, CreatedApiKey, KeyEvent, NewApiKey},
     http::path_segment,
-    ledger::clock::written,
+    ledger::clock::format_time,
     service::access::{Purpose, Staff},
 };
 use serde_json::json;
@@ -44,7 +44,7 @@ pub(crate) enum ApiKey {
 }
 
 impl ApiKey {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let output = &context.output;
         match self {
@@ -54,24 +54,24 @@ impl ApiKey {
                     node.post("/v1/api-keys", &[], &NewApiKey { name: name.clone(), staff: names(&staff), purpose })?;
                 let CreatedApiKey { secret, .. } = typed(&response)?;
                 output.note(&output.phrase("done.api-key-add", &[("name", &name)]));
-                Ok(Answer::lines(vec![secret], response))
+                Ok(CommandOutput::lines(vec![secret], response))
             }
             Self::List => {
                 let response = node.get("/v1/api-keys", &[])?;
                 let ApiKeys { keys } = typed(&response)?;
-                Ok(Answer::lines(table(output, "columns.api-keys", keys.iter().map(cells)), response))
+                Ok(CommandOutput::lines(table(output, "columns.api-keys", keys.iter().map(cells)), response))
             }
             Self::Revoke { name, confirmation } => {
                 confirmation.require_for(output, "ask.api-key-revoke", || name.clone())?;
                 let response = node.post(&format!("/v1/api-keys/{}/revoke", path_segment(&name)), &[], &json!({}))?;
-                Ok(Answer::lines(vec![output.phrase("done.api-key-revoke", &[("name", &name)])], response))
+                Ok(CommandOutput::lines(vec![output.phrase("done.api-key-revoke", &[("name", &name)])], response))
             }
         }
     }
 }
 
 fn cells(key: &api_key::ApiKey) -> [String; 5] {
-    let event = |event: &KeyEvent| format!("{} {}", written(UnixMillis(event.time_ms)), event.by);
+    let event = |event: &KeyEvent| format!("{} {}", format_time(UnixMillis(event.time_ms)), event.by);
     let revoked = key.revoked.as_ref().map(event).unwrap_or_default();
     [key.name.clone(), key.staff.join(" "), key.purpose.clone().unwrap_or_default(), event(&key.created), revoked]
 }

@@ -6,7 +6,7 @@ use super::{
     doctor,
     labels::Labels,
     node_client::NodeClient,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     proposal::describe,
     run_file::RunFile,
     serials::read_json,
@@ -17,7 +17,7 @@ use medproof_core::{encoding::Message, genesis::Genesis, hash::Digest};
 use medproof_node::{
     api::{
         code::Code,
-        fault::{self, Fault},
+        error::{self, NodeError},
     },
     ledger::{
         clock::{self, Clock},
@@ -26,7 +26,7 @@ use medproof_node::{
         keyring::{public_key, to_hex},
         node::validator_key,
     },
-    service::approval::{Asked, Request, Standing},
+    service::approval::{ApprovalProgress, DecodedRequest, Request},
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -59,58 +59,58 @@ pub(crate) enum Approval {
 
 /// The option to request approval instead of making a change directly.
 #[derive(Debug, Args)]
-pub(crate) struct ForApproval {
+pub(crate) struct ApprovalArgs {
     /// Write a request for the validators' approval to this file instead of making the change.
     #[arg(long = "for-approval", value_name = "FILE")]
     file: Option<PathBuf>,
 }
 
 impl Approval {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let chain_id = chain_id(&context.folder)?;
         let output = &context.output;
         let read = |file: &Path| read_json::<Request>(context, file);
         match self {
             Self::Show { file } => {
                 let request = read(&file)?;
-                answer(context, &request, &request.read(&chain_id)?)
+                request_output(context, &request, &request.read(&chain_id)?)
             }
             Self::Sign { file, confirmation } => {
                 let mut request = read(&file)?;
-                let asked = request.read(&chain_id)?;
-                request.standing(&asked)?;
+                let proposal = request.read(&chain_id)?;
+                request.progress(&proposal)?;
                 let key = validator_key(&context.folder)?.key;
-                if asked.is_new(&public_key(&key)) {
+                if proposal.is_new(&public_key(&key)) {
                     require_vote(&context.folder, &to_hex(&public_key(&key).0))?;
                 }
-                confirmation.require_for(output, "ask.approval-sign", || describe(context, &asked).join("\n"))?;
-                request.sign(&asked, &key, Clock::wall().now())?;
+                confirmation.require_for(output, "ask.approval-sign", || describe(context, &proposal).join("\n"))?;
+                request.sign(&proposal, &key, Clock::wall().now())?;
                 write(&file, &json!(request))?;
                 output.note(&output.phrase("done.approval-sign", &[("path", &file.display())]));
-                answer(context, &request, &asked)
+                request_output(context, &request, &proposal)
             }
             Self::Send { files, confirmation } => {
                 let mut requests = files.iter().map(|file| read(file));
-                let first = requests.next().ok_or_else(|| Fault::new(Code::ApprovalUnreadable))??;
-                let whole = requests.try_fold(first, |whole, next| whole.joined(next?))?;
-                let proposal = whole.read(&chain_id)?;
-                whole.approved(&proposal)?;
+                let first = requests.next().ok_or_else(|| NodeError::new(Code::ApprovalUnreadable))??;
+                let merged = requests.try_fold(first, |merged, next| merged.joined(next?))?;
+                let proposal = merged.read(&chain_id)?;
+                merged.approved(&proposal)?;
                 let change = describe(context, &proposal).join("\n");
                 confirmation.require_for(output, "ask.approval-send", || change.clone())?;
                 // A regulator's action must be sent by the regulator's staff.
-                let is_office = whole.role() == Role::Regulator;
-                let node = if is_office { NodeClient::of_the_authority(context) } else { NodeClient::new(context) };
+                let is_regulator = merged.role() == Role::Regulator;
+                let node = if is_regulator { NodeClient::as_regulator(context) } else { NodeClient::new(context) };
                 Ok(output.recorded(
                     "done.approval-send",
                     &[("change", &change)],
-                    node?.post("/v1/approvals", &[], &whole)?,
+                    node?.post("/v1/approvals", &[], &merged)?,
                 ))
             }
         }
     }
 }
 
-impl ForApproval {
+impl ApprovalArgs {
     /// Returns true if the change takes effect now, without a request for approval.
     pub(super) const fn is_immediate(&self) -> bool {
         self.file.is_none()
@@ -122,48 +122,49 @@ impl ForApproval {
         node: &NodeClient,
         path: &str,
         body: &impl Serialize,
-        report: impl FnOnce(Value) -> Answer,
-    ) -> Result<Answer> {
+        report: impl FnOnce(Value) -> CommandOutput,
+    ) -> Result<CommandOutput> {
         match &self.file {
             None => node.post(path, &[], body).map(report),
-            Some(file) => written(file, node.post(path, &[("approval", "request")], body)?),
+            Some(file) => save_request(file, node.post(path, &[("approval", "request")], body)?),
         }
     }
 }
 
 /// Saves an approval request from the node to `file`.
-pub(super) fn written(file: &Path, request: Value) -> Result<Answer> {
+pub(super) fn save_request(file: &Path, request: Value) -> Result<CommandOutput> {
     if file.exists() {
-        return Err(Fault::new(Code::CliExists).with("path", file.display()).into());
+        return Err(NodeError::new(Code::CliExists).with("path", file.display()).into());
     }
     write(file, &request)?;
-    Ok(Answer::told(Told::new("cli.approval.request").with("path", file.display()), request))
+    Ok(CommandOutput::message(OutputMessage::new("cli.approval.request").with("path", file.display()), request))
 }
 
-fn answer(context: &Context, request: &Request, asked: &Asked) -> Result<Answer> {
-    let Standing { signed_power, total_power, new_missing, is_complete } = request.standing(asked)?;
+fn request_output(context: &Context, request: &Request, proposal: &DecodedRequest) -> Result<CommandOutput> {
+    let ApprovalProgress { signed_power, total_power, new_missing, is_complete } = request.progress(proposal)?;
     let code = if is_complete { "cli.approval.complete" } else { "cli.approval.open" };
-    let told = Told::new(code).with("found", signed_power).with("known", total_power).with("missing", new_missing);
-    let mut view = request.view(asked);
+    let message =
+        OutputMessage::new(code).with("found", signed_power).with("known", total_power).with("missing", new_missing);
+    let mut view = request.view(proposal);
     let labels = Labels::new(context);
     let (member, role) = (labels.member(request.member().0), labels.roles(&[request.role()]));
-    let time = clock::written(request.not_after());
-    let mut lines = describe(context, asked);
+    let time = clock::format_time(request.not_after());
+    let mut lines = describe(context, proposal);
     lines.push(context.output.phrase("change.requester", &[("member", &member), ("role", &role), ("time", &time)]));
     lines.push(String::new());
-    lines.extend(signers(context, &labels, request, asked));
-    lines.extend([String::new(), context.output.tell(&told)]);
+    lines.extend(signers(context, &labels, request, proposal));
+    lines.extend([String::new(), context.output.render(&message)]);
     if let Value::Object(members) = &mut view {
         members.insert("signed_power".into(), signed_power.into());
         members.insert("total_power".into(), total_power.into());
         members.insert("new_missing".into(), new_missing.into());
         members.insert("complete".into(), is_complete.into());
     }
-    Ok(Answer::lines(lines, view))
+    Ok(CommandOutput::lines(lines, view))
 }
 
 /// Lists the current validators, and whether each has signed.
-fn signers(context: &Context, labels: &Labels<'_>, request: &Request, proposal: &Asked) -> Vec<String> {
+fn signers(context: &Context, labels: &Labels<'_>, request: &Request, proposal: &DecodedRequest) -> Vec<String> {
     let rows = proposal.set.validators().iter().map(|validator| {
         let key = to_hex(&validator.key.0);
         let signed =
@@ -175,22 +176,22 @@ fn signers(context: &Context, labels: &Labels<'_>, request: &Request, proposal: 
 
 /// Fails if the node in `folder` would not vote with `key`. Once admitted, such a validator would count towards the
 /// total but never sign, halting a chain of two or three validators permanently.
-fn require_vote(folder: &Folder, key: &str) -> fault::Result {
+fn require_vote(folder: &Folder, key: &str) -> error::Result {
     match RunFile::find(folder)? {
         None => doctor::signing(folder),
         // The running node has locked its signing record and decided at startup whether to vote.
         Some(run) if run.votes_with.as_deref() == Some(key) => Ok(()),
-        Some(_) => Err(Fault::new(Code::ApprovalSilent).with("key", key)),
+        Some(_) => Err(NodeError::new(Code::ApprovalSilent).with("key", key)),
     }
 }
 
-fn chain_id(folder: &Folder) -> fault::Result<Digest> {
+fn chain_id(folder: &Folder) -> error::Result<Digest> {
     let path = folder.genesis();
     let genesis = Genesis::from_bytes(&folder::read(&path)?)
-        .map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))?;
+        .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))?;
     Ok(genesis.chain_id())
 }
 
-fn write(file: &Path, request: &Value) -> fault::Result {
+fn write(file: &Path, request: &Value) -> error::Result {
     folder::write_public(file, format!("{request:#}\n").as_bytes())
 }

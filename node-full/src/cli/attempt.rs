@@ -4,10 +4,10 @@
 //! request until the last response. The seed is discarded after an hour, or when a new command changes something, so
 //! that "lock, unlock, lock" ends up locked.
 
-use super::output::Told;
+use super::output::OutputMessage;
 use medproof_core::{hash::sha256, header::UnixMillis};
 use medproof_node::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{
         clock::Clock,
         folder,
@@ -24,16 +24,16 @@ use std::{
 pub(super) struct Attempt {
     path: PathBuf,
     /// None until the command changes something.
-    begun: Mutex<Option<Begun>>,
+    state: Mutex<Option<AttemptState>>,
 }
 
-struct Begun {
+struct AttemptState {
     seed: [u8; 32],
     time: UnixMillis,
     /// Locked while the command runs. None if the same command is already running or the folder is not writable.
     file: Option<File>,
     is_resumed: bool,
-    calls: u64,
+    requests: u64,
     is_unanswered: bool,
     has_changed: bool,
 }
@@ -41,38 +41,38 @@ struct Begun {
 impl Attempt {
     /// Creates an attempt. `command` must fully describe the command line.
     pub(super) fn new(data: &Path, command: &str) -> Self {
-        Self { path: data.join("unfinished").join(to_hex(&sha256(command.as_bytes()).0)), begun: Mutex::default() }
+        Self { path: data.join("unfinished").join(to_hex(&sha256(command.as_bytes()).0)), state: Mutex::default() }
     }
 
     /// Returns the idempotency key for the next request. It depends on `body`, so editing a file between runs changes
     /// the key.
     pub(super) fn key(&self, body: &[u8]) -> Result<String> {
-        self.with(|begun| {
-            (begun.calls, begun.is_unanswered) = (begun.calls + 1, true);
-            to_hex(&sha256(&[&begun.seed[..], &begun.calls.to_be_bytes(), &sha256(body).0].concat()).0)
+        self.with(|state| {
+            (state.requests, state.is_unanswered) = (state.requests + 1, true);
+            to_hex(&sha256(&[&state.seed[..], &state.requests.to_be_bytes(), &sha256(body).0].concat()).0)
         })
     }
 
     /// Records that the node definitively accepted or refused the last request.
-    pub(super) fn answered(&self, is_done: bool) -> Result {
-        self.with(|begun| (begun.is_unanswered, begun.has_changed) = (false, begun.has_changed || is_done))
+    pub(super) fn answered(&self, succeeded: bool) -> Result {
+        self.with(|state| (state.is_unanswered, state.has_changed) = (false, state.has_changed || succeeded))
     }
 
     /// Returns random bytes that stay the same across reruns.
-    pub(super) fn chance(&self) -> Result<[u8; 32]> {
-        self.with(|begun| sha256(&begun.seed).0)
+    pub(super) fn stable_random(&self) -> Result<[u8; 32]> {
+        self.with(|state| sha256(&state.seed).0)
     }
 
     /// Retains or discards the seed, and returns a notice for the user if there is one.
-    pub(super) fn end(&self) -> Option<Told> {
-        let begun =
-            self.begun.lock().unwrap_or_else(PoisonError::into_inner).take().filter(|begun| begun.file.is_some())?;
-        if begun.is_unanswered || (begun.is_resumed && begun.calls == 0) {
-            return Some(Told::new("cli.unfinished"));
+    pub(super) fn end(&self) -> Option<OutputMessage> {
+        let state =
+            self.state.lock().unwrap_or_else(PoisonError::into_inner).take().filter(|state| state.file.is_some())?;
+        if state.is_unanswered || (state.is_resumed && state.requests == 0) {
+            return Some(OutputMessage::new("cli.unfinished"));
         }
         // A seed that cannot be removed expires.
         let _ = fs::remove_file(&self.path);
-        if begun.has_changed && !begun.is_resumed {
+        if state.has_changed && !state.is_resumed {
             for other in fs::read_dir(self.path.parent()?).ok()?.flatten().map(|entry| entry.path()) {
                 let _ = Some(&other)
                     .filter(|other| other.extension().is_none())
@@ -80,39 +80,39 @@ impl Attempt {
                     .map(|_lock| fs::remove_file(&other));
             }
         }
-        let seconds = Clock::wall().now().0.saturating_sub(begun.time.0) / 1_000;
-        begun.is_resumed.then(|| Told::new("cli.resumed").with("seconds", seconds))
+        let seconds = Clock::wall().now().0.saturating_sub(state.time.0) / 1_000;
+        state.is_resumed.then(|| OutputMessage::new("cli.resumed").with("seconds", seconds))
     }
 
-    fn with<T>(&self, work: impl FnOnce(&mut Begun) -> T) -> Result<T> {
-        let mut slot = self.begun.lock().unwrap_or_else(PoisonError::into_inner);
-        let begun = slot.take().map_or_else(|| self.begin(), Ok)?;
-        Ok(work(slot.insert(begun)))
+    fn with<T>(&self, work: impl FnOnce(&mut AttemptState) -> T) -> Result<T> {
+        let mut slot = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = slot.take().map_or_else(|| self.begin(), Ok)?;
+        Ok(work(slot.insert(state)))
     }
 
-    fn begin(&self) -> Result<Begun> {
+    fn begin(&self) -> Result<AttemptState> {
         let (seed, now) = (random()?, Clock::wall().now());
-        let new = Begun {
+        let new = AttemptState {
             seed,
             time: now,
             file: None,
             is_resumed: false,
-            calls: 0,
+            requests: 0,
             is_unanswered: false,
             has_changed: false,
         };
         if let Some(file) = locked(&self.path) {
-            if let Some((seed, time)) = read(&self.path).filter(|(_, time)| time.0.abs_diff(now.0) < KEPT_MS) {
-                return Ok(Begun { seed, time, file: Some(file), is_resumed: true, ..new });
+            if let Some((seed, time)) = read(&self.path).filter(|(_, time)| time.0.abs_diff(now.0) < SEED_LIFETIME_MS) {
+                return Ok(AttemptState { seed, time, file: Some(file), is_resumed: true, ..new });
             }
             let _ = fs::remove_file(&self.path);
         }
         let _ = self.path.parent().map(fs::create_dir);
-        let is_kept = folder::write_once(&self.path, &[&seed[..], &now.0.to_be_bytes()].concat()) == Ok(true);
+        let is_stored = folder::write_once(&self.path, &[&seed[..], &now.0.to_be_bytes()].concat()) == Ok(true);
         // Without the lock another run may have taken the seed, and two runs never share one.
-        Ok(match is_kept.then(|| locked(&self.path)).flatten() {
-            None => Begun { seed: random()?, ..new },
-            file => Begun { file, ..new },
+        Ok(match is_stored.then(|| locked(&self.path)).flatten() {
+            None => AttemptState { seed: random()?, ..new },
+            file => AttemptState { file, ..new },
         })
     }
 }
@@ -127,7 +127,7 @@ fn read(path: &Path) -> Option<([u8; 32], UnixMillis)> {
     Some((*seed, UnixMillis(u64::from_be_bytes(time.try_into().ok()?))))
 }
 
-const KEPT_MS: u64 = 3_600_000;
+const SEED_LIFETIME_MS: u64 = 3_600_000;
 
 #[cfg(test)]
 #[expect(clippy::unwrap_used, reason = "tests")]
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_used_until_its_call_is_answered() {
+    fn key_is_reused_until_the_request_gets_a_response() {
         let data = tempfile::tempdir().unwrap();
         let keys = |is_answered| ["lock", "ship"].map(|command| run(data.path(), command, is_answered));
         let first = keys(false);
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_a_new_one_after_another_change_after_an_hour_and_beside_itself() {
+    fn key_changes_after_another_change_after_an_hour_and_in_a_concurrent_run() {
         let place = tempfile::tempdir().unwrap();
         let data = place.path();
         let first = run(data, "lock", false);
@@ -164,7 +164,7 @@ mod tests {
         assert_ne!(first, second);
         let attempt = Attempt::new(data, "lock");
         let (seed, time) = read(&attempt.path).unwrap();
-        fs::write(&attempt.path, [&seed[..], &(time.0 - KEPT_MS).to_be_bytes()].concat()).unwrap();
+        fs::write(&attempt.path, [&seed[..], &(time.0 - SEED_LIFETIME_MS).to_be_bytes()].concat()).unwrap();
         let third = attempt.key(b"A1").unwrap();
         assert_ne!(second, third);
         assert_ne!(run(data, "lock", true), third);

@@ -3,11 +3,11 @@
 use super::{
     Context,
     node_client::NodeClient,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Subcommand;
 use medproof_node::{
-    api::fault::Fault,
+    api::error::NodeError,
     ledger::{folder, keyring::to_hex},
     service::audit::{VerifyError, verify},
 };
@@ -34,7 +34,7 @@ pub(crate) enum Audit {
 }
 
 impl Audit {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         match self {
             Self::Export { out, from } => export(context, out, from),
             Self::Verify { file } => check(&file),
@@ -42,44 +42,47 @@ impl Audit {
     }
 }
 
-fn export(context: &Context, out: PathBuf, from: u64) -> Result<Answer> {
-    let node = NodeClient::of_the_operator(context)?;
+fn export(context: &Context, out: PathBuf, from: u64) -> Result<CommandOutput> {
+    let node = NodeClient::as_operator(context)?;
     let page = |from: u64| node.get_bytes("/v1/audit", &[("from", &from.to_string())], "text/plain");
     let (mut log, mut next) = (page(from)?, from);
-    let mut entries = lines_behind_first(&log).len();
+    let mut entries = entry_lines(&log).len();
     // The node returns the log in pages; the last page is empty.
     while entries > 0 {
         next += entries as u64;
         let more = page(next)?;
-        let lines = lines_behind_first(&more);
+        let lines = entry_lines(&more);
         entries = lines.len();
         lines.iter().for_each(|line| log.extend_from_slice(line));
     }
     folder::write_private(&out, &log)?;
-    Ok(Answer::told(Told::new("cli.audit.export").with("path", out.display()), json!({ "path": out })))
+    Ok(CommandOutput::message(
+        OutputMessage::new("cli.audit.export").with("path", out.display()),
+        json!({ "path": out }),
+    ))
 }
 
 /// Returns the lines of a page after the header, including line endings.
-fn lines_behind_first(page: &[u8]) -> Vec<&[u8]> {
+fn entry_lines(page: &[u8]) -> Vec<&[u8]> {
     page.split_inclusive(|byte| *byte == b'\n').skip(1).collect()
 }
 
-fn check(file: &std::path::Path) -> Result<Answer> {
-    let text = String::from_utf8(folder::read(file)?).map_err(|cause| Fault::invalid_file(file, cause))?;
-    let verified = verify(&text).map_err(|error| fault(&error))?;
+fn check(file: &std::path::Path) -> Result<CommandOutput> {
+    let text = String::from_utf8(folder::read(file)?).map_err(|cause| NodeError::invalid_file(file, cause))?;
+    let verified = verify(&text).map_err(|error| to_node_error(&error))?;
     let (count, head) = (verified.entries.len(), to_hex(&verified.head.0));
-    let told = match verified.withheld {
-        0 => Told::new("cli.audit.verify").with("head", &head),
-        withheld => Told::new("cli.audit.verify-partial").with("missing", withheld),
+    let message = match verified.withheld {
+        0 => OutputMessage::new("cli.audit.verify").with("head", &head),
+        withheld => OutputMessage::new("cli.audit.verify-partial").with("missing", withheld),
     };
     let view = json!({ "first": verified.first, "entries": count, "withheld": verified.withheld, "head": head });
-    Ok(Answer::told(told.with("count", count), view))
+    Ok(CommandOutput::message(message.with("count", count), view))
 }
 
-fn fault(error: &VerifyError) -> Fault {
-    let fault = Fault::new(error.code());
+fn to_node_error(error: &VerifyError) -> NodeError {
+    let node_error = NodeError::new(error.code());
     match error {
-        VerifyError::Line { line } | VerifyError::Hash { line } => fault.with("line", line),
-        _ => fault,
+        VerifyError::Line { line } | VerifyError::Hash { line } => node_error.with("line", line),
+        _ => node_error,
     }
 }

@@ -4,13 +4,13 @@
 use super::{
     Context,
     control::{self, Request},
-    output::{Answer, Failure, Result, Told},
+    output::{CommandOutput, Failure, OutputMessage, Result},
     progress,
     run_file::RunFile,
 };
 use clap::Args;
 use medproof_node::{
-    api::{code::Code, fault::Fault},
+    api::{code::Code, error::NodeError},
     ledger::{
         config::{self, Config},
         folder::{Folder, Scratch},
@@ -40,49 +40,52 @@ pub(crate) struct Restore {
 }
 
 impl Backup {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let data = &context.folder;
-        let whole = |path: &Path| std::path::absolute(path).map_err(|cause| Fault::file(path, &cause));
+        let absolute = |path: &Path| std::path::absolute(path).map_err(|cause| NodeError::file(path, &cause));
         let manifest = match bucket(data, &self.to)? {
-            None => into_folder(context, whole(&self.to)?)?,
+            None => into_folder(context, absolute(&self.to)?)?,
             Some(bucket) => {
                 objects::backup::require_free(&bucket)?;
                 let scratch = Scratch::new(data, "backup")?;
-                let copy = whole(&scratch.file("copy"))?;
+                let copy = absolute(&scratch.file("copy"))?;
                 let manifest = control::perform(data, &Request::Copy(copy.clone()))?;
                 objects::backup::send(&bucket, &copy)?;
                 control::perform(data, &Request::Sent)?;
                 manifest
             }
         };
-        Ok(Answer::told(Told::new("cli.backup").with("path", self.to.display()), manifest))
+        Ok(CommandOutput::message(OutputMessage::new("cli.backup").with("path", self.to.display()), manifest))
     }
 }
 
 impl Restore {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let data = &context.folder;
-        RunFile::absent(data)?;
+        RunFile::require_stopped(data)?;
         let key = store_key(data)?;
         let restore = |from: &Path| {
             Store::restore(from, &data.store(), &key).map_err(|error| match error {
-                StoreError::Exists => Fault::from(error),
+                StoreError::Exists => NodeError::from(error),
                 _ => with_path(error.into(), &self.from),
             })
         };
         let manifest = match bucket(data, &self.from)? {
             None => {
-                fs::read_dir(&self.from).map_err(|cause| Fault::file(&self.from, &cause))?;
+                fs::read_dir(&self.from).map_err(|cause| NodeError::file(&self.from, &cause))?;
                 restore(&self.from)?
             }
-            Some(_) if data.store().exists() => return Err(Fault::from(StoreError::Exists).into()),
+            Some(_) if data.store().exists() => return Err(NodeError::from(StoreError::Exists).into()),
             Some(bucket) => {
                 let scratch = Scratch::new(data, "restore")?;
                 objects::backup::fetch(&bucket, &scratch.file("copy"))?;
                 restore(&scratch.file("copy"))?
             }
         };
-        Ok(Answer::told(Told::new("cli.restore").with("path", data.path().display()), view(&manifest)))
+        Ok(CommandOutput::message(
+            OutputMessage::new("cli.restore").with("path", data.path().display()),
+            view(&manifest),
+        ))
     }
 }
 
@@ -91,35 +94,35 @@ impl Restore {
 fn into_folder(context: &Context, to: PathBuf) -> Result<Value> {
     let is_running = RunFile::find(&context.folder)?.is_some();
     let result = control::perform(&context.folder, &Request::Backup(to.clone())).map_err(|failure| match failure {
-        Failure::Fault(fault) if fault.code() == Code::from(&StoreError::Exists) => with_path(fault, &to).into(),
+        Failure::Local(fault) if fault.code() == Code::from(&StoreError::Exists) => with_path(fault, &to).into(),
         other => other,
     });
     match result {
-        Err(Failure::Fault(fault)) if is_running && fault.code() != Code::CliBackupFailed => {
-            let said = context.output.message(&(&with_path(fault, &context.folder.store())).into());
-            let cause = format!("{} ({})", said.title, said.detail.trim_end_matches(['.', '。']));
-            Err(Fault::new(Code::CliBackupFailed).with("cause", cause).into())
+        Err(Failure::Local(error)) if is_running && error.code() != Code::CliBackupFailed => {
+            let rendered = context.output.message(&(&with_path(error, &context.folder.store())).into());
+            let cause = format!("{} ({})", rendered.title, rendered.detail.trim_end_matches(['.', '。']));
+            Err(NodeError::new(Code::CliBackupFailed).with("cause", cause).into())
         }
         done => done,
     }
 }
 
 /// Adds `path` to an error of the store, which does not know its own path, unless the error names one already.
-pub(super) fn with_path(fault: Fault, path: &Path) -> Fault {
+pub(super) fn with_path(fault: NodeError, path: &Path) -> NodeError {
     let has_path = fault.values().iter().any(|(name, _)| *name == "path");
     if matches!(fault.code(), Code::Store(_)) && !has_path { fault.with("path", path.display()) } else { fault }
 }
 
-/// Returns the bucket named by `place`, using the server and key from `[objects]`, or `None` for a folder.
-fn bucket(data: &Folder, place: &Path) -> Result<Option<Objects>> {
-    let Some(url) = place.to_str().filter(|place| place.contains("://")) else { return Ok(None) };
+/// Returns the bucket named by `location`, using the server and key from `[objects]`, or `None` for a folder.
+fn bucket(data: &Folder, location: &Path) -> Result<Option<Objects>> {
+    let Some(url) = location.to_str().filter(|location| location.contains("://")) else { return Ok(None) };
     Ok(Some(Objects::new(&config::Objects { url: url.into(), ..Config::load(data)?.objects.unwrap_or_default() })?))
 }
 
 /// Migrates the ledger to this program's version and retains the old file as a backup.
-pub(crate) fn migrate(context: &Context) -> Result<Answer> {
+pub(crate) fn migrate(context: &Context) -> Result<CommandOutput> {
     let data = &context.folder;
-    RunFile::absent(data)?;
+    RunFile::require_stopped(data)?;
     let bar = progress::counter();
     let migrated = medproof_store::migrate(&data.store(), &store_key(data)?, &mut |rows| bar.set_position(rows));
     bar.finish_and_clear();
@@ -129,32 +132,35 @@ pub(crate) fn migrate(context: &Context) -> Result<Answer> {
         _ => error.into(),
     });
     let Some(done) = migrated? else {
-        return Ok(Answer::told(Told::new("cli.migrate.same").with("known", known), json!({ "version": known })));
+        return Ok(CommandOutput::message(
+            OutputMessage::new("cli.migrate.same").with("known", known),
+            json!({ "version": known }),
+        ));
     };
-    let told = Told::new("cli.migrate").with("found", done.from.0).with("known", known);
+    let message = OutputMessage::new("cli.migrate").with("found", done.from.0).with("known", known);
     let view = json!({ "from": done.from.0, "version": known, "backup": done.backup });
-    Ok(Answer::told(told.with("path", done.backup.display()), view))
+    Ok(CommandOutput::message(message.with("path", done.backup.display()), view))
 }
 
 /// Recomputes and checks every hash in the ledger.
-pub(crate) fn fsck(context: &Context) -> Result<Answer> {
+pub(crate) fn fsck(context: &Context) -> Result<CommandOutput> {
     let data = &context.folder;
-    RunFile::absent(data)?;
+    RunFile::require_stopped(data)?;
     let bar = progress::bar(0);
     let mut show = |progress: Progress| {
         bar.set_message(name(progress.section));
         bar.set_length(progress.total);
         bar.set_position(progress.done);
     };
-    let report = medproof_store::fsck(&data.store(), &store_key(data)?, &mut show).map_err(Fault::from)?;
+    let report = medproof_store::fsck(&data.store(), &store_key(data)?, &mut show).map_err(NodeError::from)?;
     bar.finish_and_clear();
-    let found: Vec<Fault> = report.damage.iter().cloned().map(Fault::from).collect();
-    let damage: Vec<Value> = found.iter().map(|fault| context.output.view(&fault.into())).collect();
-    let lines = found.iter().map(|fault| context.output.detail(&fault.into())).collect();
+    let found: Vec<NodeError> = report.damage.iter().cloned().map(NodeError::from).collect();
+    let damage: Vec<Value> = found.iter().map(|error| context.output.view(&error.into())).collect();
+    let lines = found.iter().map(|error| context.output.detail(&error.into())).collect();
     let view = json!({ "checked": report.checked, "damage": damage });
     let code = if report.is_clean() { "cli.fsck" } else { "cli.fsck.damage" };
-    let told = Told::new(code).with("count", report.checked);
-    Ok(Answer { lines, exit: u8::from(!report.is_clean()), ..Answer::told(told, view) })
+    let message = OutputMessage::new(code).with("count", report.checked);
+    Ok(CommandOutput { lines, exit: u8::from(!report.is_clean()), ..CommandOutput::message(message, view) })
 }
 
 /// Converts a manifest to JSON.

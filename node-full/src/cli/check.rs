@@ -3,7 +3,7 @@
 use super::{
     Context,
     node_client::{NodeClient, typed},
-    output::{Answer, Failure, INPUT_FILE, Output, Result, Told},
+    output::{CommandOutput, Failure, INPUT_FILE, Output, OutputMessage, Result},
     patient,
     serials::read_json,
 };
@@ -18,13 +18,13 @@ use medproof_core::{
 use medproof_node::{
     api::{
         code::Code,
-        fault::Fault,
+        error::NodeError,
         messages::{self, Language},
         packs::Verdicts,
     },
     http::path_segment,
     ledger::{anchors, clock::Clock, folder},
-    service::{capture::Anchored, outbox},
+    service::{capture::AnchoringProof, outbox},
 };
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -35,8 +35,8 @@ pub(crate) struct Query {
     /// The code, as a scanner reads it or as printed on the pack.
     scan: String,
     /// Who the verdict is for.
-    #[arg(long, value_enum, default_value_t = For::Dispenser)]
-    purpose: For,
+    #[arg(long, value_enum, default_value_t = Audience::Dispenser)]
+    purpose: Audience,
 }
 
 /// Save the proof for a scan or an EPCIS event.
@@ -74,8 +74,8 @@ pub(crate) struct Verify {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["scan", "event", "purpose", "carried"])]
     record: Option<PathBuf>,
     /// Who the verdict is for.
-    #[arg(long, value_enum, default_value_t = For::Dispenser)]
-    purpose: For,
+    #[arg(long, value_enum, default_value_t = Audience::Dispenser)]
+    purpose: Audience,
     /// Accept an older proof, for use offline.
     #[arg(long)]
     carried: bool,
@@ -83,7 +83,7 @@ pub(crate) struct Verify {
 
 /// The audience of a verdict.
 #[derive(Clone, Copy, Debug, ValueEnum)]
-pub(super) enum For {
+pub(super) enum Audience {
     /// A person who has been given the pack.
     Holder,
     /// A person about to buy the pack.
@@ -95,19 +95,19 @@ pub(super) enum For {
 }
 
 impl Query {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let anchor = anchors::stored(&context.folder)?;
         // Check the outbox first: an event that leaves it in the meantime is then covered by the proof.
         let waiting = waiting(&node, &self.scan)?;
         let (codes, have) = (scan_codes(&self.scan), anchor.header().height().0);
-        let about_all = match codes.as_slice() {
+        let combined_proof = match codes.as_slice() {
             [] | [_] => proof(&node, &anchor, ("code", &self.scan))?,
             codes => node.post_for_bytes("/v1/proofs", &json!({ "codes": codes, "have": have }), PROOF)?,
         };
         let (mut client, policy, now) =
             (client(&anchor.to_bytes())?, policy(self.purpose, "online"), Clock::wall().now().0);
-        let mut settled = client.settle(&self.scan, &about_all, now, &policy).map_err(refused)?;
+        let mut settled = client.settle(&self.scan, &combined_proof, now, &policy).map_err(refused)?;
         // If the scan matches the ledger exactly or is not found at all, respond as for an unambiguous code. Scripts
         // rely on that output.
         if let Some(code) = settled.code.as_ref().filter(|code| **code != self.scan && codes.first() == Some(code)) {
@@ -118,11 +118,11 @@ impl Query {
         if let Some(waiting) = waiting {
             settled.verdict.reasons.insert(0, waiting.as_str());
             // For its holder, a dispensed pack is in the expected state.
-            if !matches!((self.purpose, waiting), (For::Holder, Code::NodeOutboxWaiting)) {
+            if !matches!((self.purpose, waiting), (Audience::Holder, Code::NodeOutboxWaiting)) {
                 settled.verdict.overall = "do-not-use";
             }
         }
-        let mut answer = answer(&context.output, &settled.verdict, self.purpose);
+        let mut answer = verdict_output(&context.output, &settled.verdict, self.purpose);
         answer
             .lines
             .extend(settled.reading.as_ref().filter(|_| settled.verdict.reasons.contains(&READ_AS)).map(read_as));
@@ -130,7 +130,7 @@ impl Query {
         for step in timeline.get("steps").and_then(Value::as_array).into_iter().flatten() {
             let [day, role, kind] = ["day", "role", "kind"].map(|name| step.get(name).map(plain).unwrap_or_default());
             let [role, kind] =
-                [format!("role.{role}"), kind_code(&kind)].map(|code| context.output.title(&Told::new(code)));
+                [format!("role.{role}"), kind_code(&kind)].map(|code| context.output.title(&OutputMessage::new(code)));
             answer.lines.push(format!("{day}  {kind}  {role}"));
         }
         if let Value::Object(members) = &mut answer.view {
@@ -142,41 +142,41 @@ impl Query {
 }
 
 impl Prove {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::for_member(context, self.member)?;
         let proof = if self.event {
-            anchoring(&node, &self.scan)?
+            fetch_event_proof(&node, &self.scan)?
         } else {
             proof(&node, &anchors::stored(&context.folder)?, ("code", &self.scan))?
         };
         folder::write_public(&self.out, &proof)?;
-        let told = Told::new("cli.proof").with("path", self.out.display()).with("len", proof.len());
-        Ok(Answer::told(told, json!({ "path": self.out, "len_bytes": proof.len() })))
+        let message = OutputMessage::new("cli.proof").with("path", self.out.display()).with("len", proof.len());
+        Ok(CommandOutput::message(message, json!({ "path": self.out, "len_bytes": proof.len() })))
     }
 }
 
 impl Verify {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         self.check(context).map_err(|failure| match failure {
-            Failure::Fault(fault) if fault.code() == Code::CliAnchor => {
+            Failure::Local(fault) if fault.code() == Code::CliAnchor => {
                 fault.with(INPUT_FILE, self.anchor.display()).into()
             }
             other => other,
         })
     }
 
-    fn check(&self, context: &Context) -> Result<Answer> {
+    fn check(&self, context: &Context) -> Result<CommandOutput> {
         let anchor = folder::read(&self.anchor)?;
         if let Some(record) = &self.record {
             return patient::verify(&context.output, &anchor, record, &read_proof(&self.proof)?);
         }
-        let Some(code) = &self.scan else { return anchored(context, &anchor, &self.proof) };
+        let Some(code) = &self.scan else { return verify_event_proof(context, &anchor, &self.proof) };
         let mode = if self.carried { "carried" } else { "online" };
-        judge(&context.output, &anchor, code, &read_proof(&self.proof)?, (self.purpose, mode))
+        verify_and_format(&context.output, &anchor, code, &read_proof(&self.proof)?, (self.purpose, mode))
     }
 }
 
-impl For {
+impl Audience {
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Holder => "holder",
@@ -209,21 +209,21 @@ pub(super) fn proof(node: &NodeClient, anchor: &Anchor, about: (&str, &str)) -> 
 }
 
 /// Fetches the proof that a captured event is anchored.
-fn anchoring(node: &NodeClient, id: &str) -> Result<Vec<u8>> {
+fn fetch_event_proof(node: &NodeClient, id: &str) -> Result<Vec<u8>> {
     node.get_bytes(&format!("/epcis/events/{}/proof", path_segment(id)), &[], "application/json")
 }
 
 /// Verifies from a proof file that an EPCIS event is anchored.
-fn anchored(context: &Context, anchor: &[u8], file: &Path) -> Result<Answer> {
+fn verify_event_proof(context: &Context, anchor: &[u8], file: &Path) -> Result<CommandOutput> {
     let anchor = Anchor::from_bytes(anchor)
-        .map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))?;
-    let anchored: Anchored = read_json(context, file)?;
+        .map_err(|cause| NodeError::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))?;
+    let anchored: AnchoringProof = read_json(context, file)?;
     let shown = anchored.verify(anchor, Clock::wall().now())?;
-    let told = Told::new("cli.anchored").with("height", shown.height.0);
+    let message = OutputMessage::new("cli.anchored").with("height", shown.height.0);
     let view = json!({
         "member": shown.member.0, "day": shown.day.0, "height": shown.height.0, "time_ms": shown.time.0,
     });
-    Ok(Answer::told(told, view))
+    Ok(CommandOutput::message(message, view))
 }
 
 /// Reads a proof from a file in binary or text form.
@@ -234,12 +234,18 @@ fn read_proof(path: &Path) -> Result<Vec<u8>> {
 }
 
 /// Verifies a proof and formats the verdict.
-fn judge(output: &Output, anchor: &[u8], scan: &str, proof: &[u8], (purpose, mode): (For, &str)) -> Result<Answer> {
-    Ok(answer(output, &verdict(anchor, scan, proof, (purpose, mode))?, purpose))
+fn verify_and_format(
+    output: &Output,
+    anchor: &[u8],
+    scan: &str,
+    proof: &[u8],
+    (purpose, mode): (Audience, &str),
+) -> Result<CommandOutput> {
+    Ok(verdict_output(output, &verdict(anchor, scan, proof, (purpose, mode))?, purpose))
 }
 
 /// Computes the verdict for a purpose, in online or carried mode.
-pub(super) fn verdict(anchor: &[u8], scan: &str, proof: &[u8], (purpose, mode): (For, &str)) -> Result<Verdict> {
+pub(super) fn verdict(anchor: &[u8], scan: &str, proof: &[u8], (purpose, mode): (Audience, &str)) -> Result<Verdict> {
     Ok(client(anchor)?.verify(scan, proof, Clock::wall().now().0, &policy(purpose, mode)).map_err(refused)?)
 }
 
@@ -247,11 +253,11 @@ fn client(anchor: &[u8]) -> Result<Client> {
     Ok(Client::new(anchor).map_err(refused)?)
 }
 
-fn refused(cause: medproof_core::plain::Problem) -> Fault {
-    Fault::new(Code::CliAnchor).with("cause", cause.code)
+fn refused(cause: medproof_core::plain::Problem) -> NodeError {
+    NodeError::new(Code::CliAnchor).with("cause", cause.code)
 }
 
-fn policy(purpose: For, mode: &str) -> Policy {
+fn policy(purpose: Audience, mode: &str) -> Policy {
     Policy {
         purpose: purpose.name().into(),
         mode: mode.into(),
@@ -270,10 +276,15 @@ fn read_as(reading: &Reading) -> String {
     format!("  {}", parts.into_iter().filter_map(text).collect::<Vec<_>>().join(" "))
 }
 
-fn answer(output: &Output, verdict: &Verdict, purpose: For) -> Answer {
-    let told = Told::new(format!("overall.{}.{}", verdict.overall, purpose.name()));
-    let reasons = verdict.reasons.iter().map(|reason| format!("- {}", output.title(&Told::new(*reason))));
-    Answer { view: json!(verdict), lines: reasons.collect(), told: Some(told), exit: exit(verdict.overall) }
+fn verdict_output(output: &Output, verdict: &Verdict, purpose: Audience) -> CommandOutput {
+    let message = OutputMessage::new(format!("overall.{}.{}", verdict.overall, purpose.name()));
+    let reasons = verdict.reasons.iter().map(|reason| format!("- {}", output.title(&OutputMessage::new(*reason))));
+    CommandOutput {
+        view: json!(verdict),
+        lines: reasons.collect(),
+        message: Some(message),
+        exit: exit(verdict.overall),
+    }
 }
 
 fn exit(overall: &str) -> u8 {

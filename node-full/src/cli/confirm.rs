@@ -2,7 +2,7 @@
 
 use super::output::{Output, Result};
 use clap::Args;
-use medproof_node::api::{code::Code, fault::Fault, text::printable};
+use medproof_node::api::{code::Code, error::NodeError, text::printable};
 use std::{
     fmt,
     io::{self, IsTerminal},
@@ -22,7 +22,7 @@ impl Confirmation {
         if self.yes || !is_interactive() || ask(&question()) {
             Ok(())
         } else {
-            Err(Fault::new(Code::CliCancelled).into())
+            Err(NodeError::new(Code::CliCancelled).into())
         }
     }
 

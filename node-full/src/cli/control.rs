@@ -11,16 +11,16 @@ use super::{backup::view, output::Result, progress, run_file::RunFile};
 use medproof_node::{
     api::{
         code::Code,
-        fault::{self, Fault},
+        error::{self, NodeError},
     },
     ledger::{
+        backup,
         clock::Clock,
         config::Config,
-        copies,
         folder::Folder,
         node::{Node, store_key},
     },
-    service::mirror,
+    service::replication,
 };
 use medproof_store::{Options, Store, read_newest};
 use serde::{Deserialize, Serialize};
@@ -81,7 +81,7 @@ impl Control {
             while let Ok((stream, _)) = listener.accept().await {
                 let node = Arc::clone(&node);
                 tokio::task::spawn_blocking(move || {
-                    let answered = stream.into_std().and_then(|stream| answer(&node, &stream));
+                    let answered = stream.into_std().and_then(|stream| handle_connection(&node, &stream));
                     answered.unwrap_or_else(|cause| tracing::warn!(%cause, "a command went away"));
                 });
             }
@@ -103,14 +103,15 @@ pub(crate) fn perform(folder: &Folder, request: &Request) -> Result<Value> {
     let bar = progress::counter();
     let mut progress = |count| bar.set_position(count);
     let done = match (RunFile::find(folder)?, request) {
-        (Some(_), _) => ask(folder, request, progress)?,
+        (Some(_), _) => send_request(folder, request, progress)?,
         (None, Request::Snapshot | Request::Rebuild) => {
             on_node(&Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?, request, &mut progress)?
         }
         // Open only the store, so that a backup works even if the rest of the node is broken.
         (None, _) => {
-            let options = Options { newest: read_newest(&folder.newest()).map_err(Fault::from)?, ..Options::default() };
-            let store = Store::open(&folder.store(), &store_key(folder)?, &options).map_err(Fault::from)?;
+            let options =
+                Options { newest: read_newest(&folder.newest()).map_err(NodeError::from)?, ..Options::default() };
+            let store = Store::open(&folder.store(), &store_key(folder)?, &options).map_err(NodeError::from)?;
             on_store(folder, &store, &Clock::wall(), request, &mut progress)?
         }
     };
@@ -118,10 +119,10 @@ pub(crate) fn perform(folder: &Folder, request: &Request) -> Result<Value> {
     Ok(done)
 }
 
-fn on_node(node: &Node, request: &Request, progress: &mut dyn FnMut(u64)) -> fault::Result<Value> {
+fn on_node(node: &Node, request: &Request, progress: &mut dyn FnMut(u64)) -> error::Result<Value> {
     match request {
-        Request::Snapshot => Ok(json!({ "height": mirror::objects::snapshot(node, progress)?.0 })),
-        Request::Rebuild => Ok(json!({ "height": mirror::postgres::rebuild(node)?.0 })),
+        Request::Snapshot => Ok(json!({ "height": replication::objects::snapshot(node, progress)?.0 })),
+        Request::Rebuild => Ok(json!({ "height": replication::postgres::rebuild(node)?.0 })),
         _ => on_store(node.folder(), node.ledger().store(), node.clock(), request, progress),
     }
 }
@@ -132,59 +133,59 @@ fn on_store(
     clock: &Clock,
     request: &Request,
     progress: &mut dyn FnMut(u64),
-) -> fault::Result<Value> {
+) -> error::Result<Value> {
     match request {
-        Request::Backup(to) => Ok(view(&copies::make(store, to, &store_key(folder)?, clock, progress)?)),
+        Request::Backup(to) => Ok(view(&backup::create(store, to, &store_key(folder)?, clock, progress)?)),
         Request::Copy(to) => Ok(view(&store.backup_to(to, &store_key(folder)?, progress)?)),
-        _ => copies::note(store, clock.now()).map(|()| Value::Null),
+        _ => backup::record_time(store, clock.now()).map(|()| Value::Null),
     }
 }
 
-fn ask(folder: &Folder, request: &Request, mut progress: impl FnMut(u64)) -> Result<Value> {
+fn send_request(folder: &Folder, request: &Request, mut progress: impl FnMut(u64)) -> Result<Value> {
     let socket = path(folder);
-    let lost = |cause: &std::io::Error| Fault::file(&socket, cause);
+    let lost = |cause: &std::io::Error| NodeError::file(&socket, cause);
     let mut stream = UnixStream::connect(&socket).map_err(|cause| lost(&cause))?;
     send(&mut stream, request).map_err(|cause| lost(&cause))?;
     for line in BufReader::new(stream).lines() {
         let line = line.map_err(|cause| lost(&cause))?;
-        match serde_json::from_str(&line).map_err(|cause| Fault::new(Code::CliAnswer).caused_by(cause))? {
+        match serde_json::from_str(&line).map_err(|cause| NodeError::new(Code::CliAnswer).caused_by(cause))? {
             Reply::Rows(rows) => progress(rows),
             Reply::Manifest(manifest) => return Ok(manifest),
             Reply::Fault(code, values) => {
                 // Leaking the names is harmless because the command exits next.
-                let fault = Fault::new(Code::find(&code).unwrap_or_else(|| Code::Store(code.leak())));
+                let error = NodeError::new(Code::find(&code).unwrap_or_else(|| Code::Store(code.leak())));
                 return Err(values
                     .into_iter()
-                    .fold(fault, |fault, (name, value)| fault.with(name.leak(), value))
+                    .fold(error, |error, (name, value)| error.with(name.leak(), value))
                     .into());
             }
-            Reply::Cause(cause) => return Err(Fault::new(Code::CliBackupFailed).with("cause", cause).into()),
+            Reply::Cause(cause) => return Err(NodeError::new(Code::CliBackupFailed).with("cause", cause).into()),
         }
     }
     let code = if matches!(request, Request::Backup(_)) { Code::CliBackupFailed } else { Code::NodeStopped };
-    Err(Fault::new(code).with("cause", "the node stopped").into())
+    Err(NodeError::new(code).with("cause", "the node stopped").into())
 }
 
-fn answer(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
+fn handle_connection(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
     stream.set_nonblocking(false)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(SOCKET_TIMEOUT))?;
+    stream.set_write_timeout(Some(SOCKET_TIMEOUT))?;
     let (mut line, mut writer) = (String::new(), stream);
     BufReader::new(stream).read_line(&mut line)?;
     let request: Request = serde_json::from_str(&line)?;
-    let mut told = Instant::now();
+    let mut last_update = Instant::now();
     let mut progress = |rows| {
-        if told.elapsed() > TELL_TIME {
-            told = Instant::now();
+        if last_update.elapsed() > PROGRESS_INTERVAL {
+            last_update = Instant::now();
             // Finish the copy even if the client has disconnected.
             let _ = send(&mut writer, &Reply::Rows(rows));
         }
     };
     let reply = match on_node(node, &request, &mut progress) {
         Ok(done) => Reply::Manifest(done),
-        Err(fault) => Reply::Fault(
-            fault.code().as_str().into(),
-            fault.values().iter().map(|(name, value)| ((*name).into(), value.clone())).collect(),
+        Err(error) => Reply::Fault(
+            error.code().as_str().into(),
+            error.values().iter().map(|(name, value)| ((*name).into(), value.clone())).collect(),
         ),
     };
     send(&mut writer, &reply)
@@ -201,7 +202,7 @@ fn path(folder: &Folder) -> PathBuf {
 }
 
 /// Read and write timeout of the socket.
-const PATIENCE: Duration = Duration::from_secs(5);
+const SOCKET_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Minimum interval between progress updates.
-const TELL_TIME: Duration = Duration::from_millis(100);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);

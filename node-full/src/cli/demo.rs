@@ -2,9 +2,9 @@
 
 use super::{
     Context, lan,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     progress,
-    run::{block_on, ended_early, serve_until_stopped, write_log},
+    run::{block_on, ended_early, init_logging, serve_until_stopped},
     run_file::RunFile,
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -13,7 +13,7 @@ use medproof_core::encoding::Message;
 use medproof_node::{
     api::{
         code::Code,
-        fault::{self, Fault},
+        error::{self, NodeError},
     },
     demo::{
         self,
@@ -62,8 +62,8 @@ pub(crate) struct Demo {
 }
 
 impl Demo {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
-        RunFile::absent(&context.folder)?;
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+        RunFile::require_stopped(&context.folder)?;
         let listen = with_port(self.listen)?;
         let is_new = !context.folder.path().join(DEMO_FILE).exists();
         let mut config = if is_new { Config::default() } else { Config::load(&context.folder)? };
@@ -82,7 +82,7 @@ impl Demo {
         };
         // Match the saved configuration, which the first run has not loaded.
         (config.member.number, config.records.window_minutes) = (demo::HOSPITAL.0, 0);
-        write_log(context, &config);
+        init_logging(context, &config);
         block_on(async {
             let node = if is_new {
                 demo::open(context.folder.clone(), config)?
@@ -98,13 +98,13 @@ impl Demo {
                 patients::enter(&node, &year)?;
                 write(&node, &year)?;
             }
-            locate(&node, &urls)?;
-            tell(context, &node, &urls, certificate.as_deref())?;
+            update_connection_details(&node, &urls)?;
+            print_instructions(context, &node, &urls, certificate.as_deref())?;
             serve_until_stopped(context, node, consensus).await
         })
     }
 
-    async fn year(&self, node: &Arc<Node>) -> fault::Result<Year> {
+    async fn year(&self, node: &Arc<Node>) -> error::Result<Year> {
         let scale = Scale { lots: self.lots, products: self.products };
         let bar = progress::bar(scale.lots as u64);
         let year = Year::begin(Arc::clone(node), scale).await?;
@@ -119,22 +119,22 @@ impl Demo {
 }
 
 /// Replaces port 0 with a free port, because the address is saved before the node listens.
-fn with_port(listen: SocketAddr) -> fault::Result<SocketAddr> {
+fn with_port(listen: SocketAddr) -> error::Result<SocketAddr> {
     if listen.port() != 0 {
         return Ok(listen);
     }
     TcpListener::bind(listen)
         .and_then(|free| free.local_addr())
-        .map_err(|cause| Fault::new(Code::NodeHttpListen).with("address", listen).caused_by(cause))
+        .map_err(|cause| NodeError::new(Code::NodeHttpListen).with("address", listen).caused_by(cause))
 }
 
 /// Writes `demo.json` with access tokens and sample scans.
-fn write(node: &Node, year: &Year) -> fault::Result<()> {
+fn write(node: &Node, year: &Year) -> error::Result<()> {
     let found = outcomes(node, year)?;
     let issuer = issuer_in(node.folder(), node.genesis())?;
     let mut tokens = Map::new();
     for role in Staff::ALL {
-        let token = issuer.issue(&staff(role), Clock::wall().now(), LONGEST_HOURS)?;
+        let token = issuer.issue(&staff(role), Clock::wall().now(), MAX_TOKEN_HOURS)?;
         tokens.insert(role.name().into(), Value::String(token));
     }
     let demo = json!({
@@ -148,10 +148,10 @@ fn write(node: &Node, year: &Year) -> fault::Result<()> {
 }
 
 /// Updates the node's URLs and anchor in `demo.json`, since they can change between runs.
-fn locate(node: &Node, urls: &[String]) -> fault::Result<()> {
+fn update_connection_details(node: &Node, urls: &[String]) -> error::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
     let demo: std::result::Result<Map<String, Value>, _> = serde_json::from_slice(&folder::read(&path)?);
-    let mut demo = demo.map_err(|cause| Fault::invalid_file(&path, cause))?;
+    let mut demo = demo.map_err(|cause| NodeError::invalid_file(&path, cause))?;
     let anchor = node.anchors().in_use();
     demo.insert("anchor".into(), json!(STANDARD.encode(anchor.to_bytes())));
     demo.insert("fingerprint".into(), json!(anchor.fingerprint()));
@@ -159,30 +159,30 @@ fn locate(node: &Node, urls: &[String]) -> fault::Result<()> {
     save(node, &Value::Object(demo))
 }
 
-fn save(node: &Node, demo: &Value) -> fault::Result<()> {
+fn save(node: &Node, demo: &Value) -> error::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
-    let text = serde_json::to_vec_pretty(demo).map_err(|cause| Fault::invalid_file(&path, cause))?;
+    let text = serde_json::to_vec_pretty(demo).map_err(|cause| NodeError::invalid_file(&path, cause))?;
     folder::write_private(&path, &text)
 }
 
 /// Prints usage hints and a QR code for phones. `certificate` is the hash of the TLS certificate that they will see.
-fn tell(context: &Context, node: &Node, urls: &[String], certificate: Option<&str>) -> fault::Result<()> {
+fn print_instructions(context: &Context, node: &Node, urls: &[String], certificate: Option<&str>) -> error::Result<()> {
     let Some(url) = urls.first().filter(|_| !context.output.is_json()) else { return Ok(()) };
     let path = node.folder().path().join(DEMO_FILE);
     // Issue a new token at each start, because those in the file expire.
     let token = issuer_in(node.folder(), node.genesis())?.issue(
         &staff(Staff::Pharmacist),
         Clock::wall().now(),
-        LONGEST_HOURS,
+        MAX_TOKEN_HOURS,
     )?;
-    let told = Told::new("cli.demo").with("path", path.display()).with("address", url);
-    println!("{}", context.output.tell(&told.with("console", format!("{url}/console/#token={token}"))));
+    let message = OutputMessage::new("cli.demo").with("path", path.display()).with("address", url);
+    println!("{}", context.output.render(&message.with("console", format!("{url}/console/#token={token}"))));
     if node.config().api.web_dir.is_none() && !Pages::are_built_in() {
-        println!("{}", context.output.tell(&Told::new("cli.demo.no-pages")));
+        println!("{}", context.output.render(&OutputMessage::new("cli.demo.no-pages")));
     }
     if let Some(certificate) = certificate {
         let code = lan::qr(&lan::invitation(url, node.anchors().in_use().fingerprint(), certificate))?;
-        println!("{}\n{code}", context.output.tell(&Told::new("cli.lan").with("address", url)));
+        println!("{}\n{code}", context.output.render(&OutputMessage::new("cli.lan").with("address", url)));
     }
     if let Some(app) = AndroidApp::find(&node.config().api)? {
         println!("Android: {url}/{}\nSHA-256: {}", AndroidApp::NAME, app.hash);
@@ -199,7 +199,7 @@ fn staff(role: Staff) -> Caller {
 const DEMO_FILE: &str = "demo.json";
 
 /// Maximum token lifetime, in hours.
-const LONGEST_HOURS: u8 = 12;
+const MAX_TOKEN_HOURS: u8 = 12;
 
 #[cfg(test)]
 mod tests {

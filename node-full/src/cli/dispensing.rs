@@ -2,7 +2,7 @@
 
 use super::{
     node_client::{NodeClient, typed},
-    output::{Answer, Output, Result, Told},
+    output::{CommandOutput, Output, OutputMessage, Result},
     table::table,
 };
 use jiff::{Timestamp, tz::TimeZone};
@@ -10,32 +10,38 @@ use medproof_node::api::dispensing::{Dispensing, Dispensings, NewDispensing, Und
 use serde_json::json;
 
 /// Dispenses to a patient, and prints the name of the record.
-pub(super) fn dispense(output: &Output, node: &NodeClient, request: &NewDispensing) -> Result<Answer> {
+pub(super) fn dispense(output: &Output, node: &NodeClient, request: &NewDispensing) -> Result<CommandOutput> {
     let response = node.post("/v1/dispensings", &[], request)?;
     let Dispensing { record, ledger, amount, .. } = typed(&response)?;
     let NewDispensing { code, patient, .. } = request;
     output.note(&output.phrase("done.patient-dispense", &[("count", &amount), ("code", code), ("patient", patient)]));
     let lines = record.iter().map(|record| format!("{RECORD}/{record}")).collect();
-    let told = ledger.map(|_| Told::new("cli.pending").with("done", 1).with("count", 1));
-    Ok(Answer { told, ..Answer::lines(lines, json!({ "resourceType": RECORD, "id": record, "dispensing": response })) })
+    let message = ledger.map(|_| OutputMessage::new("cli.pending").with("done", 1).with("count", 1));
+    Ok(CommandOutput {
+        message,
+        ..CommandOutput::lines(lines, json!({ "resourceType": RECORD, "id": record, "dispensing": response }))
+    })
 }
 
 /// Prints a pack's dispensings, one per line.
-pub(super) fn list(output: &Output, node: &NodeClient, scan: &str) -> Result<Answer> {
+pub(super) fn list(output: &Output, node: &NodeClient, scan: &str) -> Result<CommandOutput> {
     let response = node.get("/v1/dispensings", &[("code", scan)])?;
     let Dispensings { left, dispensings, .. } = typed(&response)?;
-    let told = Told::new("cli.dispensings").with("count", dispensings.len()).with("left", left);
-    Ok(Answer {
+    let message = OutputMessage::new("cli.dispensings").with("count", dispensings.len()).with("left", left);
+    Ok(CommandOutput {
         lines: table(output, "columns.dispensings", dispensings.iter().map(cells)),
-        ..Answer::told(told, response)
+        ..CommandOutput::message(message, response)
     })
 }
 
 /// Reverses a dispensing, or a part of it.
-pub(super) fn undo(node: &NodeClient, query: &[(&str, &str)], request: &UndoDispensing) -> Result<Answer> {
+pub(super) fn undo(node: &NodeClient, query: &[(&str, &str)], request: &UndoDispensing) -> Result<CommandOutput> {
     let response = node.post("/v1/dispensings/undo", query, request)?;
     let Dispensing { amount, returned, .. } = typed(&response)?;
-    Ok(Answer::told(Told::new("cli.dispensing-returned").with("done", returned).with("count", amount), response))
+    Ok(CommandOutput::message(
+        OutputMessage::new("cli.dispensing-returned").with("done", returned).with("count", amount),
+        response,
+    ))
 }
 
 fn cells(dispensing: &Dispensing) -> [String; 5] {

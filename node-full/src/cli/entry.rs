@@ -3,12 +3,12 @@
 use super::{
     Context,
     member::Names,
-    output::{Answer, Result},
+    output::{CommandOutput, Result},
 };
 use clap::Args;
 use medproof_core::identity::MemberId;
 use medproof_node::{
-    api::{code::Code, fault::Fault, member::Role, text::check_name},
+    api::{code::Code, error::NodeError, member::Role, text::check_name},
     ledger::{
         genesis_file::{FirstValidator, MemberEntry},
         node::founding_keys,
@@ -37,7 +37,7 @@ struct Tables {
 }
 
 impl Entry {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         check_name("--name-zh", &self.names.name_zh)?;
         check_name("--name-en", &self.names.name_en)?;
         let (key, validator) = founding_keys(&context.folder, MemberId(self.member))?;
@@ -45,8 +45,8 @@ impl Entry {
         let member =
             MemberEntry { name_zh: self.names.name_zh, name_en: self.names.name_en, gln: self.names.gln, ..member };
         let tables = Tables { validator: [FirstValidator { key: validator, power: 1 }], member: [member] };
-        let text = toml::to_string(&tables).map_err(|cause| Fault::new(Code::NodeGenesis).caused_by(cause))?;
+        let text = toml::to_string(&tables).map_err(|cause| NodeError::new(Code::NodeGenesis).caused_by(cause))?;
         let view = json!({ "validator": tables.validator, "member": tables.member });
-        Ok(Answer::lines(text.lines().map(str::to_owned).collect(), view))
+        Ok(CommandOutput::lines(text.lines().map(str::to_owned).collect(), view))
     }
 }

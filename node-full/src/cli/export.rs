@@ -3,12 +3,12 @@
 use super::{
     Context,
     node_client::NodeClient,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
 };
 use clap::{Args, ValueEnum};
 use medproof_lists::Format;
 use medproof_node::{
-    api::{code::Code, fault::Fault},
+    api::{code::Code, error::NodeError},
     ledger::folder,
     service::export,
 };
@@ -34,7 +34,7 @@ enum List {
 }
 
 impl Export {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let list = match self.list {
             List::Medicines => export::Export::Medicines,
             List::Lots => export::Export::Lots,
@@ -45,17 +45,17 @@ impl Export {
             Some(Format::Xlsx) => "xlsx",
             _ => {
                 let cause = context.output.phrase("invalid.export-name", &[("path", &self.out.display())]);
-                return Err(Fault::new(Code::CliArguments).with("cause", cause).into());
+                return Err(NodeError::new(Code::CliArguments).with("cause", cause).into());
             }
         };
         if self.out.exists() {
-            return Err(Fault::new(Code::CliExists).with("path", self.out.display()).into());
+            return Err(NodeError::new(Code::CliExists).with("path", self.out.display()).into());
         }
         let path = format!("/v1/export/{}", list.name());
         let bytes = NodeClient::new(context)?.get_bytes(&path, &[("format", format)], "*/*")?;
         folder::write_private(&self.out, &bytes)?;
         let path = self.out.display().to_string();
-        let told = Told::new("cli.export").with("path", &path).with("len", bytes.len());
-        Ok(Answer::told(told, json!({ "path": path, "len": bytes.len() })))
+        let message = OutputMessage::new("cli.export").with("path", &path).with("len", bytes.len());
+        Ok(CommandOutput::message(message, json!({ "path": path, "len": bytes.len() })))
     }
 }

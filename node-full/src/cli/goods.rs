@@ -4,7 +4,7 @@ use super::{
     Context,
     labels::Labels,
     node_client::NodeClient,
-    output::{Answer, Result},
+    output::{CommandOutput, Result},
     serials::Source,
 };
 use clap::Subcommand;
@@ -49,7 +49,7 @@ pub(crate) enum Unit {
 }
 
 impl Lot {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let Self::Add { product, lot, expiry } = self;
         let new = NewLot { product, lot, expiry };
         let receipt = NodeClient::new(context)?.post("/v1/lots", &[], &new)?;
@@ -59,7 +59,7 @@ impl Lot {
 }
 
 impl Unit {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let (path, done, sscc, items) = match self {
             Self::Pack { sscc, scans } => ("/v1/units/pack", "done.unit-pack", sscc, scans.required()?),
             Self::Unpack { sscc, scans } => ("/v1/units/unpack", "done.unit-unpack", sscc, scans.read()?),

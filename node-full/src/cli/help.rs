@@ -5,7 +5,7 @@
 
 use super::{
     Arguments,
-    output::{Output, Told},
+    output::{Output, OutputMessage},
 };
 use clap::{
     Arg, ArgAction, Command, CommandFactory,
@@ -50,12 +50,12 @@ pub(super) fn explain(error: &clap::Error, language: Language) -> ExitCode {
         {
             cause = output.phrase("invalid.argument", &[("value", &cause), ("expected", &choices)]);
         }
-        eprintln!("{}", output.tell(&Told::new(Code::CliArguments.as_str()).with("cause", cause)));
+        eprintln!("{}", output.render(&OutputMessage::new(Code::CliArguments.as_str()).with("cause", cause)));
     }
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
 }
 
-fn chinese(command: Command, is_first: bool) -> Command {
+fn chinese(command: Command, is_root: bool) -> Command {
     let subcommands: Vec<String> = command.get_subcommands().map(|sub| sub.get_name().to_owned()).collect();
     let about = command.get_about().map(|about| text(&about.to_string())).unwrap_or_default();
     let long_about = command.get_long_about().map_or_else(|| about.clone(), |about| text(&about.to_string()));
@@ -69,7 +69,7 @@ fn chinese(command: Command, is_first: bool) -> Command {
         .subcommand_value_name("命令")
         .disable_help_flag(true)
         .arg(help.help_heading(OPTIONS));
-    if is_first {
+    if is_root {
         let version = Arg::new("version").short('V').long("version").action(ArgAction::Version);
         command = command.disable_version_flag(true).arg(version.help("显示版本").help_heading(OPTIONS));
     }
@@ -114,7 +114,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     /// Collects the English help of every command and argument, keyed by command path.
-    fn described(command: &Command, path: &str, found: &mut BTreeMap<String, String>) {
+    fn collect_help(command: &Command, path: &str, found: &mut BTreeMap<String, String>) {
         found.insert(path.to_owned(), command.get_about().map(ToString::to_string).unwrap_or_default());
         if let Some(about) = command.get_long_about() {
             found.insert(format!("{path} (at length)"), about.to_string());
@@ -124,14 +124,14 @@ mod tests {
             found.insert(place, arg.get_help().map(ToString::to_string).unwrap_or_default());
         }
         for sub in command.get_subcommands() {
-            described(sub, &format!("{path} {}", sub.get_name()), found);
+            collect_help(sub, &format!("{path} {}", sub.get_name()), found);
         }
     }
 
     #[test]
     fn every_command_and_argument_is_explained_in_both_languages() {
         let mut english = BTreeMap::new();
-        described(&Arguments::command(), "medproof", &mut english);
+        collect_help(&Arguments::command(), "medproof", &mut english);
         for (place, text) in &english {
             assert!(text.len() >= 4, "`{place}` has no English help");
         }

@@ -3,7 +3,7 @@
 use super::{
     Context, confirm,
     node_client::NodeClient,
-    output::{Answer, INPUT_FILE, Output, Result, Told},
+    output::{CommandOutput, INPUT_FILE, Output, OutputMessage, Result},
     progress,
     serials::read_file,
     table::table,
@@ -11,8 +11,8 @@ use super::{
 use clap::Args;
 use medproof_lists::{DateOrder, List, Options, day, product_code};
 use medproof_node::{
-    api::{code::Code, fault::Fault, names, problem::Problem},
-    service::import::{self, Count, Fate, Part, parts},
+    api::{code::Code, error::NodeError, names, problem::Problem},
+    service::import::{self, Count, ListPart, RowOutcome, parts},
 };
 use serde_json::{Value, json};
 use std::{
@@ -30,7 +30,7 @@ pub(crate) struct Import {
     /// The list; `-` is standard input.
     file: PathBuf,
     #[command(flatten)]
-    beside: Beside,
+    defaults: ImportDefaults,
     /// Show what would be registered, and register nothing.
     #[arg(long)]
     dry_run: bool,
@@ -44,7 +44,7 @@ pub(crate) struct Import {
 
 /// Defaults for values that a list omits.
 #[derive(Clone, Debug, Default, Args)]
-pub(crate) struct Beside {
+pub(crate) struct ImportDefaults {
     /// The default medicine for rows without one.
     #[arg(long)]
     product: Option<String>,
@@ -74,26 +74,26 @@ struct Total {
 }
 
 impl Import {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
-        let list = read(&self.file, &self.beside.options(&context.output)?)?;
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+        let list = read(&self.file, &self.defaults.options(&context.output)?)?;
         let (node, parts) = (NodeClient::new(context)?, parts(&list));
-        let mut total = Total::of(&list, &context.output);
-        each(&parts, |part| {
-            let answer = node.post("/v1/import/preview", &[("most", &MOST_LINES.to_string())], part)?;
+        let mut total = Total::from_list(&list, &context.output);
+        for_each_part(&parts, |part| {
+            let answer = node.post("/v1/import/preview", &[("most", &MAX_LINES.to_string())], part)?;
             total.add(part, &answer);
             Ok(())
         })?;
         let has_new = total.products.new + total.lots.new + total.packs.new > 0;
-        let may = total.refused_rows == 0 || self.proceed;
-        if self.dry_run || !has_new || !may {
-            let exit = u8::from(!may);
-            return Ok(Answer { exit, ..total.answer("cli.import.preview", &list, &context.output) });
+        let can_proceed = total.refused_rows == 0 || self.proceed;
+        if self.dry_run || !has_new || !can_proceed {
+            let exit = u8::from(!can_proceed);
+            return Ok(CommandOutput { exit, ..total.answer("cli.import.preview", &list, &context.output) });
         }
         if !self.yes && !is_confirmed(&total, &list, &context.output) {
-            return Err(Fault::new(Code::CliImportNotConfirmed).into());
+            return Err(NodeError::new(Code::CliImportNotConfirmed).into());
         }
         let mut failed = Vec::new();
-        each(&parts, |part| {
+        for_each_part(&parts, |part| {
             let answer = node.post("/v1/import", &[("proceed", "true")], part)?;
             failed.extend(answer.get("failed").and_then(Value::as_array).into_iter().flatten().cloned());
             Ok(())
@@ -102,15 +102,15 @@ impl Import {
         total.refused_rows += failed.len();
         let exit = u8::from(!failed.is_empty());
         total.refused.extend(failed);
-        Ok(Answer { exit, ..total.answer("cli.import.done", &list, &context.output) })
+        Ok(CommandOutput { exit, ..total.answer("cli.import.done", &list, &context.output) })
     }
 }
 
-impl Beside {
+impl ImportDefaults {
     /// Converts the arguments to the list reader's options.
     pub(crate) fn options(&self, output: &Output) -> Result<Options> {
         let wrong =
-            |name: &str, cause: &str| Fault::new(Code::CliArguments).with("cause", format!("--{name}: {cause}"));
+            |name: &str, cause: &str| NodeError::new(Code::CliArguments).with("cause", format!("--{name}: {cause}"));
         // The API's parsers say why a value is invalid.
         let explain = |name: &str, problem: Option<Problem>| {
             let problem = problem.map(|problem| problem.to_item(output.language())).unwrap_or_default();
@@ -132,11 +132,11 @@ impl Beside {
 
 fn read(file: &std::path::Path, options: &Options) -> Result<List> {
     Ok(medproof_lists::read(&read_file(file)?, options)
-        .map_err(|fault| import::fault(&fault).with(INPUT_FILE, file.display()))?)
+        .map_err(|error| import::to_node_error(&error).with(INPUT_FILE, file.display()))?)
 }
 
 /// Calls `act` on each part while showing a progress bar of rows.
-fn each(parts: &[Part], mut act: impl FnMut(&Part) -> Result<()>) -> Result<()> {
+fn for_each_part(parts: &[ListPart], mut act: impl FnMut(&ListPart) -> Result<()>) -> Result<()> {
     let bar = progress::bar(parts.iter().map(|part| part.len() as u64).sum());
     for part in parts {
         act(part)?;
@@ -148,28 +148,28 @@ fn each(parts: &[Part], mut act: impl FnMut(&Part) -> Result<()>) -> Result<()> 
 
 impl Total {
     /// Starts with the errors found while parsing the list.
-    fn of(list: &List, output: &Output) -> Self {
-        let refused = list.faults.iter().map(|fault| import::view(fault, output.language())).collect();
+    fn from_list(list: &List, output: &Output) -> Self {
+        let refused = list.faults.iter().map(|error| import::view(error, output.language())).collect();
         Self { refused, refused_rows: list.refused_rows, ..Self::default() }
     }
 
-    fn add(&mut self, part: &Part, answer: &Value) {
+    fn add(&mut self, part: &ListPart, answer: &Value) {
         let read = |place: &str| answer.pointer(place).cloned().unwrap_or_default();
-        let fates = |place| serde_json::from_value::<Vec<Fate>>(read(place)).unwrap_or_default();
-        let [products, lots] = part.counts(&fates("/fates/products"), &fates("/fates/lots"));
+        let outcomes = |place| serde_json::from_value::<Vec<RowOutcome>>(read(place)).unwrap_or_default();
+        let [products, lots] = part.counts(&outcomes("/fates/products"), &outcomes("/fates/lots"));
         self.products += products;
         self.lots += lots;
         self.packs += serde_json::from_value::<Count>(read("/packs")).unwrap_or_default();
         let list = |place| read(place).as_array().cloned().unwrap_or_default();
-        let room = MOST_LINES.saturating_sub(self.rows.len());
+        let room = MAX_LINES.saturating_sub(self.rows.len());
         self.rows.extend(list("/rows").into_iter().take(room));
         // Report a product or lot only once, even if it occurs in several parts.
-        let new = list("/refused").into_iter().filter(|fault| !self.refused.contains(fault)).collect::<Vec<_>>();
+        let new = list("/refused").into_iter().filter(|error| !self.refused.contains(error)).collect::<Vec<_>>();
         self.refused_rows += new.len();
         self.refused.extend(new);
     }
 
-    fn answer(&self, code: &str, list: &List, output: &Output) -> Answer {
+    fn answer(&self, code: &str, list: &List, output: &Output) -> CommandOutput {
         let notes: Vec<Value> = list.notes.iter().map(|note| import::view(note, output.language())).collect();
         let mut lines: Vec<String> = Vec::new();
         if !self.rows.is_empty() {
@@ -179,21 +179,21 @@ impl Total {
         if !lines.is_empty() && all > self.rows.len() {
             lines.push(format!("… +{}", all - self.rows.len()));
         }
-        lines.extend(self.refused.iter().chain(&notes).take(MOST_LINES).map(fault_line));
-        if self.refused.len() > MOST_LINES {
-            lines.push(format!("… +{}", self.refused.len() - MOST_LINES));
+        lines.extend(self.refused.iter().chain(&notes).take(MAX_LINES).map(error_line));
+        if self.refused.len() > MAX_LINES {
+            lines.push(format!("… +{}", self.refused.len() - MAX_LINES));
         }
         let view = json!({
             "products": self.products, "lots": self.lots, "packs": self.packs, "rows": self.rows,
             "refused_rows": self.refused_rows, "refused": self.refused, "notes": notes,
         });
-        Answer { lines, ..Answer::told(self.told(code), view) }
+        CommandOutput { lines, ..CommandOutput::message(self.summary_message(code), view) }
     }
 
-    fn told(&self, code: &str) -> Told {
+    fn summary_message(&self, code: &str) -> OutputMessage {
         let known = self.products.known + self.lots.known + self.packs.known;
-        let told = Told::new(code).with("products", self.products.new).with("lots", self.lots.new);
-        told.with("packs", self.packs.new).with("known", known).with("refused", self.refused_rows)
+        let message = OutputMessage::new(code).with("products", self.products.new).with("lots", self.lots.new);
+        message.with("packs", self.packs.new).with("known", known).with("refused", self.refused_rows)
     }
 }
 
@@ -203,27 +203,27 @@ fn is_confirmed(total: &Total, list: &List, output: &Output) -> bool {
         return false;
     }
     output.show(&total.answer("cli.import.preview", list, output));
-    confirm::ask(&output.title(&Told::new("cli.import.question")))
+    confirm::ask(&output.title(&OutputMessage::new("cli.import.question")))
 }
 
 /// Formats one row with its outcome.
 fn row_cells(row: &Value, output: &Output) -> [String; 7] {
     let text = |name: &str| row.get(name).and_then(Value::as_str).unwrap_or_default();
-    let fate = output.title(&Told::new(match text("fate") {
+    let outcome = output.title(&OutputMessage::new(match text("fate") {
         "new" => "cli.import.new",
         "known" => "cli.import.known",
         _ => "cli.import.refused",
     }));
     let number = row.get("row").and_then(Value::as_u64).unwrap_or_default();
     let product = text("product").trim_start_matches("1:");
-    [&number.to_string(), product, text("name_en"), text("lot"), text("expiry"), text("serial"), &fate]
+    [&number.to_string(), product, text("name_en"), text("lot"), text("expiry"), text("serial"), &outcome]
         .map(String::from)
 }
 
-fn fault_line(fault: &Value) -> String {
-    let text = |name: &str| fault.get(name).and_then(Value::as_str).unwrap_or_default();
+fn error_line(error: &Value) -> String {
+    let text = |name: &str| error.get(name).and_then(Value::as_str).unwrap_or_default();
     format!("{}. {} {}", text("title"), text("detail"), text("next"))
 }
 
 /// Maximum number of rows, and of errors, in text output; JSON output has more.
-const MOST_LINES: usize = 20;
+const MAX_LINES: usize = 20;

@@ -2,12 +2,12 @@
 
 use super::{
     Context,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Args;
 use medproof_core::{anchor::Anchor, encoding::Message};
 use medproof_node::{
-    api::{fault::Fault, text::check_name},
+    api::{error::NodeError, text::check_name},
     ledger::{
         folder,
         genesis_file::GenesisFile,
@@ -30,7 +30,7 @@ pub(crate) struct Init {
 }
 
 impl Init {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let data = &context.folder;
         check_name("--name", &self.name)?;
         match self.genesis {
@@ -39,10 +39,11 @@ impl Init {
         }
         let path = data.anchor();
         let anchor = Anchor::from_bytes(&folder::read(&path)?)
-            .map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))?;
+            .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))?;
         let (chain_id, fingerprint) = (to_hex(&anchor.chain_id().0), anchor.fingerprint());
-        let told = Told::new("cli.init").with("path", data.path().display()).with("fingerprint", &fingerprint);
+        let message =
+            OutputMessage::new("cli.init").with("path", data.path().display()).with("fingerprint", &fingerprint);
         let view = json!({ "data": data.path(), "anchor": path, "chain_id": chain_id, "fingerprint": fingerprint });
-        Ok(Answer::told(told, view))
+        Ok(CommandOutput::message(message, view))
     }
 }

@@ -3,7 +3,7 @@
 
 use super::{
     Context,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     run::Run,
 };
 use clap::Args;
@@ -12,7 +12,7 @@ use medproof_core::identity::MemberId;
 use medproof_node::{
     api::{
         code::Code,
-        fault::{self, Fault},
+        error::{self, NodeError},
         member::Role,
         text::check_name,
     },
@@ -65,7 +65,7 @@ pub(crate) struct Join {
 }
 
 impl Join {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         self.require_usable_names()?;
         let (data, mut file) = (&context.folder, self.read()?);
         let mut config = Config::load(data)?;
@@ -75,7 +75,7 @@ impl Join {
             file.require_chain_of(data, &self.file)?;
         }
         data.create()?;
-        let entry = self.enter(data, &mut file)?;
+        let entry = self.add_node(data, &mut file)?;
         let fingerprint = (file.missing() == 0).then(|| fingerprint(&file)).transpose()?;
         config.member.number = entry.member.unwrap_or(config.member.number);
         // Saving drops an operator's comments.
@@ -83,13 +83,13 @@ impl Join {
             config.save(data)?;
         }
         file.save(&self.file)?;
-        let told = match &fingerprint {
-            None => Told::new("cli.join.pass-on").with("count", file.missing()),
-            Some(print) => Told::new(if entry.validator.is_some() { "cli.join" } else { "cli.join.later" })
+        let message = match &fingerprint {
+            None => OutputMessage::new("cli.join.pass-on").with("count", file.missing()),
+            Some(print) => OutputMessage::new(if entry.validator.is_some() { "cli.join" } else { "cli.join.later" })
                 .with("fingerprint", print),
         };
         let view = json!({ "peer": entry.peer, "member": entry.member, "missing": file.missing(), "fingerprint": fingerprint });
-        let answer = Answer::told(told.with("path", self.file.display()), view);
+        let answer = CommandOutput::message(message.with("path", self.file.display()), view);
         if !self.run {
             return Ok(answer);
         }
@@ -98,26 +98,27 @@ impl Join {
     }
 
     /// Validates the names now, because the genesis cannot be corrected later.
-    fn require_usable_names(&self) -> fault::Result {
-        for (option, name, most_bytes) in
+    fn require_usable_names(&self) -> error::Result {
+        for (option, name, max_bytes) in
             [("--chain", &self.chain, 64), ("--name-zh", &self.name_zh, 200), ("--name-en", &self.name_en, 200)]
         {
-            if name.as_ref().is_some_and(|name| {
-                name.trim().is_empty() || name.len() > most_bytes || name.contains(char::is_control)
-            }) {
-                return Err(Fault::new(Code::CliJoinName).with("key", option).with("len", most_bytes));
+            if name
+                .as_ref()
+                .is_some_and(|name| name.trim().is_empty() || name.len() > max_bytes || name.contains(char::is_control))
+            {
+                return Err(NodeError::new(Code::CliJoinName).with("key", option).with("len", max_bytes));
             }
             check_name(option, name.as_deref().unwrap_or_default())?;
         }
         Ok(())
     }
 
-    fn read(&self) -> fault::Result<NetworkFile> {
+    fn read(&self) -> error::Result<NetworkFile> {
         let Some((name, founders)) = self.chain.as_ref().zip(self.founders) else {
             return if self.file.exists() {
                 NetworkFile::load(&self.file)
             } else {
-                Err(self.fault(Code::CliJoinNoFile))
+                Err(self.error(Code::CliJoinNoFile))
             };
         };
         if !self.file.exists() {
@@ -131,23 +132,23 @@ impl Join {
         if (&file.genesis.name, file.founders) == (name, founders) {
             Ok(file)
         } else {
-            Err(self.fault(Code::CliExists))
+            Err(self.error(Code::CliExists))
         }
     }
 
     /// Adds the node to `file`, or updates its existing entry.
-    fn enter(&self, data: &Folder, file: &mut NetworkFile) -> fault::Result<NodeEntry> {
+    fn add_node(&self, data: &Folder, file: &mut NetworkFile) -> error::Result<NodeEntry> {
         let name = peer_name(data)?;
         let before = file.node(name).cloned();
         file.nodes.retain(|node| node.name() != Some(name));
-        if file.nodes.iter().any(|node| node.peer().is_ok_and(|peer| peer.place() == self.address)) {
-            return Err(self.fault(Code::CliJoinAddressTaken).with("address", &self.address));
+        if file.nodes.iter().any(|node| node.peer().is_ok_and(|peer| peer.host_port() == self.address)) {
+            return Err(self.error(Code::CliJoinAddressTaken).with("address", &self.address));
         }
         let (member, validator) = before.map_or((None, None), |entry| (entry.member, entry.validator));
         let mut entry =
             NodeEntry { peer: format!("{name}@{}", self.address), member: self.member.or(member), validator };
         match (self.roles.is_empty(), file.missing()) {
-            (true, 1..) if entry.validator.is_none() => return Err(self.fault(Code::CliJoinFounder)),
+            (true, 1..) if entry.validator.is_none() => return Err(self.error(Code::CliJoinFounder)),
             (true, _) => {}
             (false, 0)
                 if file
@@ -155,14 +156,14 @@ impl Join {
                     .members
                     .iter()
                     .any(|known| Some(known.number) == member && *known == self.named(known.clone())) => {}
-            (false, 0) => return Err(self.fault(Code::CliJoinFounded)),
-            (false, _) => self.found(data, &mut file.genesis, &mut entry)?,
+            (false, 0) => return Err(self.error(Code::CliJoinFounded)),
+            (false, _) => self.add_founder(data, &mut file.genesis, &mut entry)?,
         }
         file.nodes.push(entry.clone());
         Ok(entry)
     }
 
-    fn found(&self, data: &Folder, genesis: &mut GenesisFile, entry: &mut NodeEntry) -> fault::Result {
+    fn add_founder(&self, data: &Folder, genesis: &mut GenesisFile, entry: &mut NodeEntry) -> error::Result {
         let highest = genesis.members.iter().map(|member| member.number).max().unwrap_or(0);
         let number = *entry.member.get_or_insert(highest.saturating_add(1));
         let (key, validator) = founding_keys(data, MemberId(number))?;
@@ -179,19 +180,19 @@ impl Join {
         MemberEntry { roles: self.roles.clone(), name_zh, name_en, ..member }
     }
 
-    fn fault(&self, code: Code) -> Fault {
-        Fault::new(code).with("path", self.file.display())
+    fn error(&self, code: Code) -> NodeError {
+        NodeError::new(code).with("path", self.file.display())
     }
 }
 
-fn fingerprint(file: &NetworkFile) -> fault::Result<String> {
+fn fingerprint(file: &NetworkFile) -> error::Result<String> {
     Ok(first_anchor(&file.genesis.genesis()?)?.fingerprint())
 }
 
 /// Derives the listen address from the advertised `address`. Unless that is loopback, binds all interfaces, since the
 /// node may be behind a router.
-fn listen_for(address: &str) -> fault::Result<SocketAddr> {
-    let wrong = || Fault::new(Code::CliJoinAddress).with("address", address);
+fn listen_for(address: &str) -> error::Result<SocketAddr> {
+    let wrong = || NodeError::new(Code::CliJoinAddress).with("address", address);
     let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<Peer>().is_ok()).ok_or_else(wrong)?;
     let is_name = !host.is_empty() && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));
     let ip: IpAddr = match address.parse::<SocketAddr>().map(|address| address.ip()) {
@@ -208,7 +209,7 @@ fn listen_for(address: &str) -> fault::Result<SocketAddr> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn a_node_listens_where_its_address_leads() {
+    fn derives_listen_address_from_advertised_address() {
         let listen = |address| super::listen_for(address).map(|listen| listen.to_string()).ok();
         for (address, expected) in [
             ("east.example:7411", "0.0.0.0:7411"),

@@ -2,18 +2,18 @@
 
 use super::{
     Context,
-    approval::ForApproval,
+    approval::ApprovalArgs,
     confirm::Confirmation,
     labels::Labels,
     node_client::NodeClient,
-    output::{Answer, Result},
+    output::{CommandOutput, Result},
     table::table,
     token::own_member,
 };
 use clap::{Args, Subcommand};
 use medproof_core::{encoding::Message, genesis::Genesis, identity::MemberId, keys::KeyNumber};
 use medproof_node::{
-    api::{fault::Fault, member::KeyUpdate},
+    api::{error::NodeError, member::KeyUpdate},
     ledger::{
         folder,
         keyring::{self, MemberKey, member_file, member_keys, to_hex},
@@ -46,14 +46,14 @@ pub(crate) enum Keys {
         #[arg(long)]
         signature: String,
         #[command(flatten)]
-        whose: Whose,
+        owner: KeyOwnerArgs,
     },
     /// Revoke a key; its signatures are invalid from now on.
     Revoke {
         /// The key's number.
         number: u16,
         #[command(flatten)]
-        whose: Whose,
+        owner: KeyOwnerArgs,
         #[command(flatten)]
         confirmation: Confirmation,
     },
@@ -66,7 +66,7 @@ pub(crate) enum Keys {
         #[arg(long)]
         since: jiff::Timestamp,
         #[command(flatten)]
-        whose: Whose,
+        owner: KeyOwnerArgs,
         #[command(flatten)]
         confirmation: Confirmation,
     },
@@ -74,18 +74,18 @@ pub(crate) enum Keys {
 
 /// The owner of a key.
 #[derive(Debug, Args)]
-pub(crate) struct Whose {
+pub(crate) struct KeyOwnerArgs {
     /// The member that owns the key; any but the node's own needs the validators' approval.
     #[arg(long)]
     member: Option<u32>,
     #[command(flatten)]
-    for_approval: ForApproval,
+    for_approval: ApprovalArgs,
 }
 
 impl Keys {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let (output, labels) = (&context.output, Labels::new(context));
-        let (whose, body, done, question) = match self {
+        let (owner, body, done, question) = match self {
             Self::List => return list(context),
             Self::New { member, number } => return new(context, member, KeyNumber(number)),
             Self::Rotate(confirmation) => {
@@ -94,20 +94,20 @@ impl Keys {
                 let receipt = node.post(&path(member), &[], &KeyUpdate::Rotate)?;
                 return Ok(output.recorded("done.key-rotate", &[("member", &labels.member(member))], receipt));
             }
-            Self::Register { key, signature, whose } => {
-                (whose, KeyUpdate::Register { key, signature, valid_from_ms: 0 }, "done.key-register", None)
+            Self::Register { key, signature, owner } => {
+                (owner, KeyUpdate::Register { key, signature, valid_from_ms: 0 }, "done.key-register", None)
             }
-            Self::Revoke { number, whose, confirmation } => {
-                (whose, KeyUpdate::Revoke { number }, "done.key-revoke", Some((confirmation, "ask.key-revoke")))
+            Self::Revoke { number, owner, confirmation } => {
+                (owner, KeyUpdate::Revoke { number }, "done.key-revoke", Some((confirmation, "ask.key-revoke")))
             }
-            Self::Compromised { number, since, whose, confirmation } => {
+            Self::Compromised { number, since, owner, confirmation } => {
                 // Clamp times before 1970 to zero.
                 let since_ms = since.as_millisecond().try_into().unwrap_or_default();
                 let question = Some((confirmation, "ask.key-compromised"));
-                (whose, KeyUpdate::Compromised { number, since_ms }, "done.key-compromised", question)
+                (owner, KeyUpdate::Compromised { number, since_ms }, "done.key-compromised", question)
             }
         };
-        let member = whose.member.map_or_else(|| own_member(&context.folder).map(|own| own.0), Ok)?;
+        let member = owner.member.map_or_else(|| own_member(&context.folder).map(|own| own.0), Ok)?;
         let node = NodeClient::new(context)?;
         let key = match &body {
             KeyUpdate::Revoke { number } | KeyUpdate::Compromised { number, .. } => number.to_string(),
@@ -115,10 +115,10 @@ impl Keys {
             KeyUpdate::Rotate => String::new(),
         };
         let target = || output.phrase("label.key", &[("key", &key), ("member", &labels.member(member))]);
-        if let Some((confirmation, question)) = question.filter(|_| whose.for_approval.is_immediate()) {
+        if let Some((confirmation, question)) = question.filter(|_| owner.for_approval.is_immediate()) {
             confirmation.require_for(output, question, target)?;
         }
-        whose
+        owner
             .for_approval
             .post(&node, &path(member), &body, |receipt| output.recorded(done, &[("target", &target())], receipt))
     }
@@ -128,22 +128,22 @@ fn path(member: u32) -> String {
     format!("/v1/members/{member}/keys")
 }
 
-fn list(context: &Context) -> Result<Answer> {
+fn list(context: &Context) -> Result<CommandOutput> {
     let keys = member_keys(&context.folder.keys())?;
     let labels = Labels::new(context);
     let cells = |(member, number, public): (u32, u32, String)| [labels.member(member), number.to_string(), public];
     let rows = || keys.iter().map(|key| (key.member.0, u32::from(key.number.0), to_hex(&key.public().0)));
     let views: Vec<Value> =
         rows().map(|(member, number, public)| json!({ "member": member, "key": number, "public": public })).collect();
-    Ok(Answer::lines(table(&context.output, "columns.keys", rows().map(cells)), json!({ "keys": views })))
+    Ok(CommandOutput::lines(table(&context.output, "columns.keys", rows().map(cells)), json!({ "keys": views })))
 }
 
 /// Generates a key and prints the public key and its registration signature.
-fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<Answer> {
+fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<CommandOutput> {
     let member = member.map_or_else(|| own_member(&context.folder), |number| Ok(MemberId(number)))?;
     let path = context.folder.genesis();
     let genesis = Genesis::from_bytes(&folder::read(&path)?)
-        .map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))?;
+        .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))?;
     let key = MemberKey::new(member, number, &keyring::random()?);
     let signature = to_hex(&key.register(&genesis.chain_id()).0);
     keyring::write_secret(&member_file(&context.folder.keys(), member, number), &key.secret())?;
@@ -157,5 +157,5 @@ fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<Answ
     );
     let lines = vec![format!("--key {public}"), format!("--signature {signature}")];
     let view = json!({ "member": member.0, "key": number.0, "public": public, "signature": signature });
-    Ok(Answer::lines(lines, view))
+    Ok(CommandOutput::lines(lines, view))
 }

@@ -5,7 +5,7 @@
 use super::{
     Context, confirm,
     node_client::{NodeClient, typed},
-    output::Told,
+    output::OutputMessage,
     token::own_member,
 };
 use medproof_node::{
@@ -82,7 +82,7 @@ impl<'a> Labels<'a> {
         let own = own_member(data).ok().filter(|_| is_own).map(|member| member.0);
         let peers = folder::read(&data.peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         let peers: BTreeMap<String, KnownPeer> = peers.unwrap_or_default();
-        let founders = NetworkFile::kept(data).ok().flatten().into_iter().flat_map(|file| file.nodes);
+        let founders = NetworkFile::load_from_folder(data).ok().flatten().into_iter().flat_map(|file| file.nodes);
         let founders = founders.map(|node| KnownPeer { member: node.member, validator: node.validator });
         let mut owners = founders.chain(peers.into_values()).filter(|peer| peer.validator.as_deref() == Some(key));
         let member = own.or_else(|| owners.find_map(|peer| peer.member));
@@ -93,7 +93,7 @@ impl<'a> Labels<'a> {
     pub(super) fn roles(&self, roles: &[Role]) -> String {
         let output = &self.context.output;
         let names: Vec<_> =
-            roles.iter().map(|role| output.title(&Told::new(format!("role.{}", *role as u8)))).collect();
+            roles.iter().map(|role| output.title(&OutputMessage::new(format!("role.{}", *role as u8)))).collect();
         names.join(&output.phrase("word.comma", &[]))
     }
 

@@ -6,7 +6,7 @@
 use medproof_node::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         config::Api,
@@ -24,25 +24,25 @@ use std::{
 /// Exposes the API to the local network with a certificate for `addresses`. Returns the certificate's SHA-256.
 pub(super) fn open(folder: &Folder, api: &mut Api, addresses: &[IpAddr]) -> Result<String> {
     let names = addresses.iter().map(ToString::to_string).chain(["localhost".to_owned()]).collect::<Vec<_>>();
-    let made = rcgen::generate_simple_self_signed(names);
-    let made = made.map_err(|cause| Fault::new(Code::CliLanCertificate).caused_by(cause))?;
+    let generated = rcgen::generate_simple_self_signed(names);
+    let generated = generated.map_err(|cause| NodeError::new(Code::CliLanCertificate).caused_by(cause))?;
     let (certificate, key) = (folder.path().join("lan.pem"), folder.keys().join("lan.pem"));
-    folder::write_public(&certificate, made.cert.pem().as_bytes())?;
-    folder::write_private(&key, made.key_pair.serialize_pem().as_bytes())?;
+    folder::write_public(&certificate, generated.cert.pem().as_bytes())?;
+    folder::write_private(&key, generated.key_pair.serialize_pem().as_bytes())?;
     api.listen = SocketAddr::from((Ipv4Addr::UNSPECIFIED, api.listen.port()));
     (api.tls_certificate, api.tls_key) = (Some(certificate), Some(key));
-    Ok(to_hex(&Sha256::digest(made.cert.der())))
+    Ok(to_hex(&Sha256::digest(generated.cert.der())))
 }
 
 /// Returns this machine's local network addresses.
 pub(super) fn addresses() -> Result<Vec<IpAddr>> {
-    let found = if_addrs::get_if_addrs().map_err(|cause| Fault::new(Code::CliLanNone).caused_by(cause))?;
+    let found = if_addrs::get_if_addrs().map_err(|cause| NodeError::new(Code::CliLanNone).caused_by(cause))?;
     let local = found.iter().map(if_addrs::Interface::ip).filter(is_local);
     let mut addresses: Vec<IpAddr> = local.collect();
     addresses.sort_unstable();
     addresses.dedup();
     if addresses.is_empty() {
-        return Err(Fault::new(Code::CliLanNone).with("cause", "no private IPv4 address"));
+        return Err(NodeError::new(Code::CliLanNone).with("cause", "no private IPv4 address"));
     }
     Ok(addresses)
 }
@@ -59,7 +59,7 @@ pub(super) fn invitation(url: &str, fingerprint: impl Display, certificate: &str
 
 /// Renders `url` as a QR code for a terminal with a dark background.
 pub(super) fn qr(url: &str) -> Result<String> {
-    let code = QrCode::new(url).map_err(|cause| Fault::new(Code::CliLanCertificate).caused_by(cause))?;
+    let code = QrCode::new(url).map_err(|cause| NodeError::new(Code::CliLanCertificate).caused_by(cause))?;
     Ok(code.render::<Dense1x2>().dark_color(Dense1x2::Light).light_color(Dense1x2::Dark).build())
 }
 
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_serves_tls_with_the_certificate_that_was_made() {
+    fn serves_tls_with_the_generated_certificate() {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path().join("data"));
         folder.create().expect("made");

@@ -4,12 +4,12 @@ use super::{
     Context,
     labels::Labels,
     node_client::{NodeClient, typed},
-    output::{Answer, Failure, Output, Result},
+    output::{CommandOutput, Failure, Output, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_node::api::{
-    fault::Fault,
+    error::NodeError,
     medicine::{Limits, Medicine as Found, MedicineInfo, Medicines, NewMedicine, NewProductAlias},
 };
 use medproof_rules::Rule;
@@ -85,7 +85,7 @@ pub(crate) struct Add {
 }
 
 impl Medicine {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let (output, labels) = (&context.output, Labels::new(context));
         match self {
@@ -102,7 +102,7 @@ impl Medicine {
             }
             Self::List { words } => {
                 let found = node.get("/v1/medicines", &[("q", &words.join(" "))])?;
-                Ok(Answer::lines(medicine_table(output, &typed::<Medicines>(&found)?.medicines), found))
+                Ok(CommandOutput::lines(medicine_table(output, &typed::<Medicines>(&found)?.medicines), found))
             }
             Self::Show { product } => show(output, &node, &product),
         }
@@ -133,20 +133,21 @@ impl Add {
     }
 }
 
-fn show(output: &Output, node: &NodeClient, product: &str) -> Result<Answer> {
+fn show(output: &Output, node: &NodeClient, product: &str) -> Result<CommandOutput> {
     let code = product.rsplit(':').next().unwrap_or_default();
     let found = node.get("/v1/medicines", &[("q", code)])?;
     let medicines = typed::<Medicines>(&found)?.medicines;
     // The search also matches names and holders that contain these digits.
     let is_code = |text: &String| text.rsplit(':').next() == Some(code);
-    let is_it = |Found { product, .. }: &Found| is_code(&product.product) || product.aliases.iter().any(is_code);
-    let place = medicines.iter().position(is_it).ok_or_else(|| Failure::from(Fault::new(Rule::ProductAbsent)))?;
-    let view = found.pointer(&format!("/medicines/{place}")).cloned().unwrap_or_default();
-    let medicine = medicines.get(place).into_iter();
+    let is_match = |Found { product, .. }: &Found| is_code(&product.product) || product.aliases.iter().any(is_code);
+    let index =
+        medicines.iter().position(is_match).ok_or_else(|| Failure::from(NodeError::new(Rule::ProductAbsent)))?;
+    let view = found.pointer(&format!("/medicines/{index}")).cloned().unwrap_or_default();
+    let medicine = medicines.get(index).into_iter();
     let lots = medicine.clone().flat_map(|medicine| &medicine.lots);
     let lots = lots.map(|lot| [lot.lot.clone(), lot.expiry.clone(), output.state(&lot.state)]);
     let lines = [medicine_table(output, medicine), vec![String::new()], table(output, "columns.lots", lots)].concat();
-    Ok(Answer::lines(lines, view))
+    Ok(CommandOutput::lines(lines, view))
 }
 
 fn medicine_table<'a>(output: &Output, medicines: impl IntoIterator<Item = &'a Found>) -> Vec<String> {

@@ -2,12 +2,12 @@
 
 use super::{
     Context,
-    approval::ForApproval,
+    approval::ApprovalArgs,
     choices::MEMBER_REASON,
     confirm::Confirmation,
     labels::Labels,
     node_client::{NodeClient, typed},
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -35,19 +35,19 @@ pub(crate) enum Member {
         #[arg(long = "role", value_enum, required = true)]
         roles: Vec<Role>,
         #[command(flatten)]
-        for_approval: ForApproval,
+        for_approval: ApprovalArgs,
     },
     /// Suspend a member; regulator only.
     Suspend {
         #[command(flatten)]
-        standing: Standing,
+        standing: StatusChangeArgs,
         #[command(flatten)]
         confirmation: Confirmation,
     },
     /// Lift a member's suspension; regulator only.
-    Resume(Standing),
+    Resume(StatusChangeArgs),
     /// Exclude a member permanently; needs the validators' approval.
-    Exclude(Standing),
+    Exclude(StatusChangeArgs),
 }
 
 /// A new member.
@@ -67,7 +67,7 @@ pub(crate) struct Add {
     #[arg(long)]
     signature: String,
     #[command(flatten)]
-    for_approval: ForApproval,
+    for_approval: ApprovalArgs,
 }
 
 /// A member's names and identifiers.
@@ -89,19 +89,19 @@ pub(crate) struct Names {
 
 /// The member whose status changes, and the reason.
 #[derive(Debug, Args)]
-pub(crate) struct Standing {
+pub(crate) struct StatusChangeArgs {
     /// The member's number.
     member: u32,
     /// The reason: 1 own request, 2 licence ended, 3 key incident, 4 order of an authority.
     #[arg(long, default_value_t = 0, value_parser = MEMBER_REASON)]
     reason: u8,
     #[command(flatten)]
-    for_approval: ForApproval,
+    for_approval: ApprovalArgs,
 }
 
 impl Member {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
-        let node = NodeClient::of_the_authority(context)?;
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+        let node = NodeClient::as_regulator(context)?;
         let path = |member: u32| format!("/v1/members/{member}");
         let (output, labels) = (&context.output, Labels::new(context));
         match self {
@@ -132,19 +132,25 @@ impl Member {
                 }
                 standing.post(context, &node, "done.member-suspend", |reason| MemberUpdate::Suspend { reason })
             }
-            Self::Resume(standing) => {
-                standing.post(context, &node, "done.member-resume", |reason| MemberUpdate::Resume { reason })
+            Self::Resume(args) => {
+                args.post(context, &node, "done.member-resume", |reason| MemberUpdate::Resume { reason })
             }
             // Exclusion needs the validators' approval, so `approval sign` and `approval send` ask instead.
-            Self::Exclude(standing) => {
-                standing.post(context, &node, "done.member-exclude", |reason| MemberUpdate::Exclude { reason })
+            Self::Exclude(args) => {
+                args.post(context, &node, "done.member-exclude", |reason| MemberUpdate::Exclude { reason })
             }
         }
     }
 }
 
-impl Standing {
-    fn post(&self, context: &Context, node: &NodeClient, done: &str, change: fn(u8) -> MemberUpdate) -> Result<Answer> {
+impl StatusChangeArgs {
+    fn post(
+        &self,
+        context: &Context,
+        node: &NodeClient,
+        done: &str,
+        change: fn(u8) -> MemberUpdate,
+    ) -> Result<CommandOutput> {
         MEMBER_REASON.warn_if_unknown(&context.output, "--reason", Some(self.reason));
         self.for_approval.post(node, &format!("/v1/members/{}", self.member), &change(self.reason), |receipt| {
             context.output.recorded(done, &[("member", &Labels::new(context).member(self.member))], receipt)
@@ -160,11 +166,11 @@ impl Add {
     }
 }
 
-fn list(context: &Context, node: &NodeClient) -> Result<Answer> {
+fn list(context: &Context, node: &NodeClient) -> Result<CommandOutput> {
     let (found, labels) = (node.get("/v1/members", &[])?, Labels::new(context));
     let rows = typed::<Members>(&found)?.members.into_iter().map(|member| {
-        let state = context.output.title(&Told::new(format!("axis.issuer.member.{}", member.state)));
+        let state = context.output.title(&OutputMessage::new(format!("axis.issuer.member.{}", member.state)));
         [member.member.to_string(), member.name_zh, member.name_en, labels.roles(&member.roles), state]
     });
-    Ok(Answer::lines(table(&context.output, "columns.members", rows), found))
+    Ok(CommandOutput::lines(table(&context.output, "columns.members", rows), found))
 }

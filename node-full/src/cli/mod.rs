@@ -31,6 +31,7 @@ mod capture;
 mod check;
 mod choices;
 mod confirm;
+mod connectivity;
 mod control;
 mod demo;
 mod dispensing;
@@ -56,7 +57,6 @@ mod patient;
 mod postgres;
 mod progress;
 mod proposal;
-mod reach;
 mod recall;
 mod run;
 mod run_file;
@@ -72,7 +72,7 @@ mod validator;
 use attempt::Attempt;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use medproof_node::{api::messages::Language, ledger::folder::Folder};
-use output::{Answer, Failure, Output};
+use output::{CommandOutput, Failure, Output};
 use std::{path::PathBuf, process::ExitCode, sync::Arc};
 
 /// A ledger of medicine packs that answers with proofs.
@@ -207,17 +207,17 @@ pub(crate) fn main() -> ExitCode {
     let context = Context { folder: Folder::new(data), output, attempt };
     let exit = match command.perform(&context) {
         Ok(answer) => context.output.show(&answer),
-        Err(Failure::Fault(fault)) => context.output.fail(&backup::with_path(fault, &context.folder.store()).into()),
+        Err(Failure::Local(fault)) => context.output.fail(&backup::with_path(fault, &context.folder.store()).into()),
         Err(failure) => context.output.fail(&failure),
     };
-    if let Some(told) = context.attempt.end().filter(|_| !json) {
-        eprintln!("{}", output.tell(&told));
+    if let Some(message) = context.attempt.end().filter(|_| !json) {
+        eprintln!("{}", output.render(&message));
     }
     exit
 }
 
 impl Command {
-    fn perform(self, context: &Context) -> output::Result<Answer> {
+    fn perform(self, context: &Context) -> output::Result<CommandOutput> {
         match self {
             Self::Init(init) => init.perform(context),
             Self::Entry(entry) => entry.perform(context),

@@ -9,7 +9,7 @@ use super::{
 };
 use medproof_core::identity::MemberId;
 use medproof_node::{
-    api::{code::Code, fault::Fault, messages::Language},
+    api::{code::Code, error::NodeError, messages::Language},
     service::access::{self, Endpoint, Verb},
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -37,52 +37,53 @@ impl NodeClient {
     pub(crate) fn for_member(context: &Context, member: Option<u32>) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
         let token = token::own(&context.folder, member.map(MemberId))?;
-        Ok(Self::of_command(context, run, token))
+        Ok(Self::for_command(context, run, token))
     }
 
     /// Connects with regulator permissions.
-    pub(crate) fn of_the_authority(context: &Context) -> Result<Self> {
+    pub(crate) fn as_regulator(context: &Context) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
-        Ok(Self::of_command(context, run, token::of_the_authority(&context.folder)?))
+        Ok(Self::for_command(context, run, token::for_regulator(&context.folder)?))
     }
 
     /// Connects as the node's operator, who reads the whole audit log.
-    pub(crate) fn of_the_operator(context: &Context) -> Result<Self> {
+    pub(crate) fn as_operator(context: &Context) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
-        Ok(Self::of_command(context, run, token::of_the_operator(&context.folder)?))
+        Ok(Self::for_command(context, run, token::for_operator(&context.folder)?))
     }
 
-    fn of_command(context: &Context, run: RunFile, token: String) -> Self {
+    fn for_command(context: &Context, run: RunFile, token: String) -> Self {
         Self { attempt: Some(Arc::clone(&context.attempt)), ..Self::with(run.local, token, context.output.language()) }
     }
 
     /// Builds a client for the node at `api` that authenticates with `token`.
     pub(crate) fn with(api: String, token: String, language: Language) -> Self {
         // Disable proxies and redirects so that the token never leaves this machine.
-        let agent = Agent::config_builder().http_status_as_error(false).timeout_global(Some(PATIENCE)).proxy(None);
+        let agent =
+            Agent::config_builder().http_status_as_error(false).timeout_global(Some(REQUEST_TIMEOUT)).proxy(None);
         Self { agent: agent.max_redirects(0).build().into(), api, token, language: language.tag(), attempt: None }
     }
 
     /// Sends a GET request and parses the JSON response.
     pub(crate) fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Value> {
-        read_json(&self.ask(path, query, "application/json")?)
+        read_json(&self.fetch(path, query, "application/json")?)
     }
 
     /// Sends a GET request for `media_type` and returns the raw body.
     pub(crate) fn get_bytes(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> Result<Vec<u8>> {
-        self.ask(path, query, media_type)
+        self.fetch(path, query, media_type)
     }
 
     /// Posts a change with its own idempotency key.
     pub(crate) fn post(&self, path: &str, query: &[(&str, &str)], body: &impl Serialize) -> Result<Value> {
-        let request = self.posting(path).query_pairs(query.iter().copied());
-        read_json(&self.send(path, request, &written(body)?)?.0)
+        let request = self.post_builder(path).query_pairs(query.iter().copied());
+        read_json(&self.send(path, request, &to_json_bytes(body)?)?.0)
     }
 
     /// Posts a query that is too long for a URL and returns the raw body in `media_type`.
     pub(crate) fn post_for_bytes(&self, path: &str, body: &impl Serialize, media_type: &str) -> Result<Vec<u8>> {
-        let request = self.posting(path).header("accept", media_type);
-        self.read(request.send(&written(body)?[..]))
+        let request = self.post_builder(path).header("accept", media_type);
+        self.read(request.send(&to_json_bytes(body)?[..]))
     }
 
     /// Posts a search as a form, so that the terms never appear in the URL.
@@ -96,21 +97,21 @@ impl NodeClient {
     }
 
     /// Posts a change with an empty body and discards the response.
-    pub(crate) fn order(&self, path: &str) -> Result<()> {
-        self.send(path, self.posting(path), b"{}").map(|_| ())
+    pub(crate) fn post_empty(&self, path: &str) -> Result<()> {
+        self.send(path, self.post_builder(path), b"{}").map(|_| ())
     }
 
     /// Posts a JSON document with `headers` and returns the response's `Location`.
     pub(crate) fn post_document(&self, path: &str, headers: &[(&str, &str)], bytes: &[u8]) -> Result<String> {
-        let mut request = self.posting(path);
+        let mut request = self.post_builder(path);
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
-        let (_, place) = self.send(path, request, bytes)?;
-        place.ok_or_else(|| Fault::new(Code::CliAnswer).with("cause", "no location").into())
+        let (_, location) = self.send(path, request, bytes)?;
+        location.ok_or_else(|| NodeError::new(Code::CliAnswer).with("cause", "no location").into())
     }
 
-    fn posting(&self, path: &str) -> RequestBuilder<WithBody> {
+    fn post_builder(&self, path: &str) -> RequestBuilder<WithBody> {
         self.agent
             .post(format!("{}{path}", self.api))
             .header("authorization", format!("Bearer {}", self.token))
@@ -131,15 +132,15 @@ impl NodeClient {
         }
         let sent = request.send(body);
         let header = |name| Some(sent.as_ref().ok()?.headers().get(name)?.to_str().ok()?.to_owned());
-        let (place, is_final) = (header("location"), sent.as_ref().is_ok_and(is_final));
-        let answer = self.read(sent);
-        if let Some(attempt) = attempt.filter(|_| is_final && !matches!(answer, Err(Failure::Fault(_)))) {
-            attempt.answered(answer.is_ok())?;
+        let (location, is_final) = (header("location"), sent.as_ref().is_ok_and(is_final));
+        let result = self.read(sent);
+        if let Some(attempt) = attempt.filter(|_| is_final && !matches!(result, Err(Failure::Local(_)))) {
+            attempt.answered(result.is_ok())?;
         }
-        Ok((answer?, place))
+        Ok((result?, location))
     }
 
-    fn ask(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> Result<Vec<u8>> {
+    fn fetch(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> Result<Vec<u8>> {
         let request = self
             .agent
             .get(format!("{}{path}", self.api))
@@ -151,16 +152,18 @@ impl NodeClient {
     }
 
     fn read(&self, response: std::result::Result<Response<Body>, ureq::Error>) -> Result<Vec<u8>> {
-        let unreached = |cause| Fault::new(Code::CliUnreachable).with("address", &self.api).caused_by(cause);
-        let mut response = response.map_err(unreached)?;
-        let bytes = response.body_mut().with_config().limit(MAX_ANSWER_BYTES).read_to_vec().map_err(unreached)?;
+        let unreachable_error =
+            |cause| NodeError::new(Code::CliUnreachable).with("address", &self.api).caused_by(cause);
+        let mut response = response.map_err(unreachable_error)?;
+        let bytes =
+            response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec().map_err(unreachable_error)?;
         if response.status().is_success() { Ok(bytes) } else { Err(Failure::Refused(read_json(&bytes)?)) }
     }
 }
 
 /// Deserializes a response. JSON output should use the original value, since a newer node may add fields.
-pub(crate) fn typed<T: DeserializeOwned>(answer: &Value) -> Result<T> {
-    T::deserialize(answer).map_err(|cause| Fault::new(Code::CliAnswer).caused_by(cause).into())
+pub(crate) fn typed<T: DeserializeOwned>(result: &Value) -> Result<T> {
+    T::deserialize(result).map_err(|cause| NodeError::new(Code::CliAnswer).caused_by(cause).into())
 }
 
 /// Returns true if retrying the request would not change the response.
@@ -170,14 +173,14 @@ fn is_final(response: &Response<Body>) -> bool {
 }
 
 fn read_json(bytes: &[u8]) -> Result<Value> {
-    serde_json::from_slice(bytes).map_err(|cause| Fault::new(Code::CliAnswer).caused_by(cause).into())
+    serde_json::from_slice(bytes).map_err(|cause| NodeError::new(Code::CliAnswer).caused_by(cause).into())
 }
 
-fn written(body: &impl Serialize) -> Result<Vec<u8>> {
-    serde_json::to_vec(body).map_err(|cause| Fault::new(Code::CliArguments).caused_by(cause).into())
+fn to_json_bytes(body: &impl Serialize) -> Result<Vec<u8>> {
+    serde_json::to_vec(body).map_err(|cause| NodeError::new(Code::CliArguments).caused_by(cause).into())
 }
 
 /// The request timeout. It is long because one request can carry 10,000 packs.
-const PATIENCE: Duration = Duration::from_secs(120);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
 
-const MAX_ANSWER_BYTES: u64 = 64 << 20;
+const MAX_RESPONSE_BYTES: u64 = 64 << 20;

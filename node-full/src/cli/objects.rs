@@ -3,12 +3,12 @@
 use super::{
     Context,
     control::{self, Request},
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     progress,
     run_file::RunFile,
 };
 use clap::Subcommand;
-use medproof_node::{ledger::joining::adopt, service::mirror};
+use medproof_node::{ledger::joining::adopt, service::replication};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -27,19 +27,19 @@ pub(crate) enum Objects {
 }
 
 impl Objects {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let data = &context.folder;
         let (code, done) = match self {
             Self::Snapshot => ("cli.objects.snapshot", control::perform(data, &Request::Snapshot)?),
             Self::Fetch { network, replay } => {
-                RunFile::absent(data)?;
+                RunFile::require_stopped(data)?;
                 network.map(|path| adopt(data, &path)).transpose()?;
                 let bar = progress::counter();
-                let fetched = mirror::objects::fetch(data, !replay, &mut |height| bar.set_position(height));
+                let fetched = replication::objects::fetch(data, !replay, &mut |height| bar.set_position(height));
                 bar.finish_and_clear();
                 ("cli.objects.fetched", serde_json::json!(fetched?))
             }
         };
-        Ok(Answer::told(Told::new(code).with("height", done.get("height").unwrap_or(&done)), done))
+        Ok(CommandOutput::message(OutputMessage::new(code).with("height", done.get("height").unwrap_or(&done)), done))
     }
 }

@@ -2,7 +2,7 @@
 
 use medproof_node::api::{
     code::Code,
-    fault::Fault,
+    error::NodeError,
     messages::{self, Language},
     phrases,
     text::{printable, printable_json},
@@ -24,11 +24,11 @@ pub(crate) struct Output {
 
 /// The result of a command that ran.
 #[derive(Debug)]
-pub(crate) struct Answer {
+pub(crate) struct CommandOutput {
     /// The JSON output.
     pub(crate) view: Value,
     /// The catalogue message for text output.
-    pub(crate) told: Option<Told>,
+    pub(crate) message: Option<OutputMessage>,
     /// Literal lines printed after the message in text output.
     pub(crate) lines: Vec<String>,
     /// The exit code.
@@ -37,7 +37,7 @@ pub(crate) struct Answer {
 
 /// A catalogue message code with its placeholder values.
 #[derive(Clone, Debug)]
-pub(crate) struct Told {
+pub(crate) struct OutputMessage {
     code: String,
     values: BTreeMap<String, String>,
 }
@@ -46,7 +46,7 @@ pub(crate) struct Told {
 #[derive(Debug)]
 pub(crate) enum Failure {
     /// An error in this process.
-    Fault(Fault),
+    Local(NodeError),
     /// The node refused the request with an RFC 9457 problem, in the caller's language.
     Refused(Value),
 }
@@ -70,19 +70,19 @@ impl Output {
     }
 
     /// Prints a command's result to standard output.
-    pub(crate) fn show(&self, answer: &Answer) -> ExitCode {
+    pub(crate) fn show(&self, answer: &CommandOutput) -> ExitCode {
         let mut lines = Vec::new();
         if self.is_json {
             lines.push(printable_json(&answer.view.to_string()));
         } else {
-            lines.extend(answer.told.iter().map(|told| self.tell(told)));
+            lines.extend(answer.message.iter().map(|msg| self.render(msg)));
             lines.extend(answer.lines.iter().map(|line| printable(line)));
         }
         lines.push(String::new());
         match io::stdout().write_all(lines.join("\n").as_bytes()) {
             // A broken pipe is not an error: the reader may want only the first lines.
             Err(cause) if cause.kind() != io::ErrorKind::BrokenPipe => {
-                self.fail(&Fault::new(Code::CliOutput).with("cause", cause).into())
+                self.fail(&NodeError::new(Code::CliOutput).with("cause", cause).into())
             }
             _ => ExitCode::from(answer.exit),
         }
@@ -91,8 +91,8 @@ impl Output {
     /// Prints a failure to standard error.
     pub(crate) fn fail(&self, failure: &Failure) -> ExitCode {
         let text = match (failure, self.is_json) {
-            (Failure::Fault(fault), true) => self.view(&fault.into()).to_string(),
-            (Failure::Fault(fault), false) => self.tell_with_file(fault),
+            (Failure::Local(error), true) => self.view(&error.into()).to_string(),
+            (Failure::Local(error), false) => self.tell_with_file(error),
             (Failure::Refused(problem), true) => problem.to_string(),
             (Failure::Refused(problem), false) => refused_lines(problem).join("\n"),
         };
@@ -101,16 +101,16 @@ impl Output {
     }
 
     /// Renders a message as text in the caller's language.
-    pub(crate) fn tell(&self, told: &Told) -> String {
-        let message = self.message(told);
+    pub(crate) fn render(&self, msg: &OutputMessage) -> String {
+        let message = self.message(msg);
         printable(&paragraph(&message.title, &message.detail, &message.next))
     }
 
     /// Describes an error, and names the input file at fault if it has one.
-    fn tell_with_file(&self, fault: &Fault) -> String {
+    fn tell_with_file(&self, fault: &NodeError) -> String {
         let files = fault.values().iter().filter(|(name, _)| *name == INPUT_FILE);
         let files = files.map(|(_, path)| self.phrase("label.file", &[("path", path)]));
-        [self.tell(&fault.into())].into_iter().chain(files).collect::<Vec<_>>().join("\n")
+        [self.render(&fault.into())].into_iter().chain(files).collect::<Vec<_>>().join("\n")
     }
 
     /// Renders a phrase in the user's language.
@@ -126,42 +126,42 @@ impl Output {
     }
 
     /// Reports a change to the ledger: the phrase `key` says what was done, and the `receipt` in which block.
-    pub(crate) fn recorded(&self, key: &str, values: &[(&str, &dyn Display)], receipt: Value) -> Answer {
+    pub(crate) fn recorded(&self, key: &str, values: &[(&str, &dyn Display)], receipt: Value) -> CommandOutput {
         let block = match receipt.get("height").and_then(Value::as_u64) {
             Some(height) => self.phrase("done.block", &[("height", &height)]),
             None => self.phrase("done.pending", &[]),
         };
-        Answer::lines(vec![self.phrase(key, values), block], receipt)
+        CommandOutput::lines(vec![self.phrase(key, values), block], receipt)
     }
 
     /// Returns the display name of a product's or lot's state.
     pub(crate) fn state(&self, state: &str) -> String {
-        self.title(&Told::new(format!("state-name.{state}")))
+        self.title(&OutputMessage::new(format!("state-name.{state}")))
     }
 
     /// Returns a message's title.
-    pub(crate) fn title(&self, told: &Told) -> String {
-        self.message(told).title
+    pub(crate) fn title(&self, msg: &OutputMessage) -> String {
+        self.message(msg).title
     }
 
     /// Returns a message's detail text.
-    pub(crate) fn detail(&self, told: &Told) -> String {
-        self.message(told).detail
+    pub(crate) fn detail(&self, msg: &OutputMessage) -> String {
+        self.message(msg).detail
     }
 
     /// Renders a message as JSON.
-    pub(crate) fn view(&self, told: &Told) -> Value {
-        let message = self.message(told);
-        json!({ "type": told.code, "title": message.title, "detail": message.detail, "next": message.next })
+    pub(crate) fn view(&self, msg: &OutputMessage) -> Value {
+        let message = self.message(msg);
+        json!({ "type": msg.code, "title": message.title, "detail": message.detail, "next": message.next })
     }
 
     /// Renders a message's title, detail and next step separately.
-    pub(crate) fn message(&self, told: &Told) -> messages::Message {
-        messages::tell(&told.code, &told.values, self.language)
+    pub(crate) fn message(&self, msg: &OutputMessage) -> messages::Message {
+        messages::render(&msg.code, &msg.values, self.language)
     }
 }
 
-impl Told {
+impl OutputMessage {
     /// Creates a message without values.
     pub(crate) fn new(code: impl Into<String>) -> Self {
         Self { code: code.into(), values: BTreeMap::new() }
@@ -174,27 +174,27 @@ impl Told {
     }
 }
 
-impl From<&Fault> for Told {
-    fn from(fault: &Fault) -> Self {
-        fault.values().iter().fold(Self::new(fault.code().as_str()), |told, (name, value)| told.with(name, value))
+impl From<&NodeError> for OutputMessage {
+    fn from(error: &NodeError) -> Self {
+        error.values().iter().fold(Self::new(error.code().as_str()), |msg, (name, value)| msg.with(name, value))
     }
 }
 
-impl Answer {
+impl CommandOutput {
     /// Creates output that consists of one catalogue message.
-    pub(crate) const fn told(told: Told, view: Value) -> Self {
-        Self { view, lines: Vec::new(), told: Some(told), exit: 0 }
+    pub(crate) const fn message(msg: OutputMessage, view: Value) -> Self {
+        Self { view, lines: Vec::new(), message: Some(msg), exit: 0 }
     }
 
     /// Creates output that consists of literal lines.
     pub(crate) const fn lines(lines: Vec<String>, view: Value) -> Self {
-        Self { view, lines, told: None, exit: 0 }
+        Self { view, lines, message: None, exit: 0 }
     }
 }
 
-impl From<Fault> for Failure {
-    fn from(fault: Fault) -> Self {
-        Self::Fault(fault)
+impl From<NodeError> for Failure {
+    fn from(error: NodeError) -> Self {
+        Self::Local(error)
     }
 }
 
@@ -210,9 +210,9 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
     let items = answer.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let refused = items.iter().zip(1..).filter(|(item, _)| !is_done(item));
     let mut lines: Vec<String> = refused.map(|(item, number)| format!("{number}: {}", item_text(item))).collect();
-    let more = lines.len().saturating_sub(MOST_LINES);
+    let more = lines.len().saturating_sub(MAX_LINES);
     if more > 0 {
-        lines.truncate(MOST_LINES);
+        lines.truncate(MAX_LINES);
         lines.push(format!("… +{more}"));
     }
     lines
@@ -222,7 +222,7 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
 pub(crate) const INPUT_FILE: &str = "input_file";
 
 /// Maximum number of refused items in text output; JSON output has all of them.
-const MOST_LINES: usize = 20;
+const MAX_LINES: usize = 20;
 
 /// Returns true if an item of a response succeeded.
 pub(crate) fn is_done(item: &Value) -> bool {

@@ -7,13 +7,13 @@ use super::{
     dispensing,
     labels::Labels,
     node_client::NodeClient,
-    output::{Answer, Output, Result, Told, is_done, item_lines},
+    output::{CommandOutput, Output, OutputMessage, Result, is_done, item_lines},
     progress, serials,
     serials::Source,
 };
 use clap::{Args, Subcommand};
 use medproof_node::{
-    api::{code::Code, dispensing::UndoDispensing, fault::Fault, goods::NewPacks},
+    api::{code::Code, dispensing::UndoDispensing, error::NodeError, goods::NewPacks},
     ledger::folder,
 };
 use serde_json::{Value, json};
@@ -33,10 +33,10 @@ pub(crate) enum Pack {
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
-        deed: Deed,
+        args: PackActionArgs,
     },
     /// Cancel a shipment that has not arrived.
-    ShipCancel(Deed),
+    ShipCancel(PackActionArgs),
     /// Return to another member.
     Return {
         /// The receiving member's number.
@@ -49,7 +49,7 @@ pub(crate) enum Pack {
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
-        deed: Deed,
+        args: PackActionArgs,
     },
     /// Receive packs or units that were sent here.
     Receive {
@@ -57,28 +57,28 @@ pub(crate) enum Pack {
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
-        deed: Deed,
+        args: PackActionArgs,
     },
     /// Put into storage.
-    PutAway(Deed),
+    PutAway(PackActionArgs),
     /// Issue to a ward.
-    WardIssue(Deed),
+    WardIssue(PackActionArgs),
     /// Dispense to a patient.
-    Dispense(Deed),
+    Dispense(PackActionArgs),
     /// List the dispensings from a pack.
     Dispensings {
         /// The code, as a scanner reads it or as printed on the pack.
         scan: String,
     },
     /// Take as a sample.
-    Sample(Deed),
+    Sample(PackActionArgs),
     /// Export to another country.
     Export {
         /// The country, two letters.
         #[arg(long)]
         country: String,
         #[command(flatten)]
-        deed: Deed,
+        args: PackActionArgs,
     },
     /// Record as destroyed; cannot be undone.
     Destroy {
@@ -86,14 +86,14 @@ pub(crate) enum Pack {
         #[arg(long, value_parser = DESTROY_REASON)]
         reason: Option<u8>,
         #[command(flatten)]
-        deed: Deed,
+        args: PackActionArgs,
         #[command(flatten)]
         confirmation: Confirmation,
     },
     /// Report as stolen; cannot be undone.
     Stolen {
         #[command(flatten)]
-        deed: Deed,
+        args: PackActionArgs,
         #[command(flatten)]
         confirmation: Confirmation,
     },
@@ -109,18 +109,18 @@ pub(crate) enum Pack {
         #[arg(long, requires = "dispensing")]
         amount: Option<NonZeroU16>,
         #[command(flatten)]
-        deed: Deed,
+        args: PackActionArgs,
     },
     /// Deregister packs that were registered by mistake and have not moved; their serials can be reused.
-    TakeBack(Deed),
+    TakeBack(PackActionArgs),
     /// Lock packs or units.
-    Lock(Reasoned),
+    Lock(ActionWithReasonArgs),
     /// Unlock packs or units.
-    Unlock(Deed),
+    Unlock(PackActionArgs),
     /// Quarantine packs or units.
-    Quarantine(Reasoned),
+    Quarantine(ActionWithReasonArgs),
     /// Release packs or units from quarantine.
-    Release(Deed),
+    Release(PackActionArgs),
 }
 
 /// Serials to register.
@@ -147,7 +147,7 @@ pub(crate) struct Register {
 
 /// The arguments shared by all pack actions.
 #[derive(Debug, Args)]
-pub(crate) struct Deed {
+pub(crate) struct PackActionArgs {
     #[command(flatten)]
     scans: Source,
     /// The site, as a GLN or the member's own number for it; defaults to the node's.
@@ -160,50 +160,54 @@ pub(crate) struct Deed {
 
 /// The arguments of a pack action that takes a reason.
 #[derive(Debug, Args)]
-pub(crate) struct Reasoned {
+pub(crate) struct ActionWithReasonArgs {
     /// The reason: 1 quality, 2 suspected falsification, 3 damaged, 4 documents, 5 recall expected, 6 temperature,
     /// 7 inspection.
     #[arg(long, value_parser = PACK_HOLD_REASON)]
     reason: Option<u8>,
     #[command(flatten)]
-    deed: Deed,
+    args: PackActionArgs,
 }
 
 impl Pack {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         self.warn_of_unknown_codes(&context.output);
         let mut question = None;
-        let (path, extra, deed) = match self {
+        let (path, extra, args) = match self {
             Self::Register(register) => return register.perform(context),
-            Self::Ship { to, trade, deed } => ("ship", sent(to, trade), deed),
-            Self::ShipCancel(deed) => ("ship-cancel", Vec::new(), deed),
-            Self::Return { to, reason, trade, deed } => {
-                ("return", sent(to, trade).into_iter().chain(named("reason", reason)).collect(), deed)
-            }
-            Self::Receive { trade, deed } => ("receive", named("trade", trade), deed),
-            Self::PutAway(deed) => ("put-away", Vec::new(), deed),
-            Self::WardIssue(deed) => ("ward-issue", Vec::new(), deed),
-            Self::Dispense(deed) => ("dispense", Vec::new(), deed),
-            Self::Sample(deed) => ("sample", Vec::new(), deed),
-            Self::Export { country, deed } => ("export", vec![("country", country)], deed),
-            Self::Destroy { reason, deed, confirmation } => {
+            Self::Ship { to, trade, args } => ("ship", shipment_params(to, trade), args),
+            Self::ShipCancel(args) => ("ship-cancel", Vec::new(), args),
+            Self::Return { to, reason, trade, args } => (
+                "return",
+                shipment_params(to, trade).into_iter().chain(optional_param("reason", reason)).collect(),
+                args,
+            ),
+            Self::Receive { trade, args } => ("receive", optional_param("trade", trade), args),
+            Self::PutAway(args) => ("put-away", Vec::new(), args),
+            Self::WardIssue(args) => ("ward-issue", Vec::new(), args),
+            Self::Dispense(args) => ("dispense", Vec::new(), args),
+            Self::Sample(args) => ("sample", Vec::new(), args),
+            Self::Export { country, args } => ("export", vec![("country", country)], args),
+            Self::Destroy { reason, args, confirmation } => {
                 question = Some((confirmation, "ask.destroy"));
-                ("destroy", named("reason", reason), deed)
+                ("destroy", optional_param("reason", reason), args)
             }
-            Self::Stolen { deed, confirmation } => {
+            Self::Stolen { args, confirmation } => {
                 question = Some((confirmation, "ask.stolen"));
-                ("stolen", Vec::new(), deed)
+                ("stolen", Vec::new(), args)
             }
             Self::Dispensings { scan } => return dispensing::list(&context.output, &NodeClient::new(context)?, &scan),
-            Self::Undo { dispensing: Some(id), amount, deed, .. } => return deed.undo_dispensing(context, id, amount),
-            Self::Undo { kind, deed, .. } => ("undo", named("kind", kind), deed),
-            Self::TakeBack(deed) => ("take-back", Vec::new(), deed),
-            Self::Lock(Reasoned { reason, deed }) => ("lock", named("reason", reason), deed),
-            Self::Unlock(deed) => ("unlock", Vec::new(), deed),
-            Self::Quarantine(Reasoned { reason, deed }) => ("quarantine", named("reason", reason), deed),
-            Self::Release(deed) => ("release", Vec::new(), deed),
+            Self::Undo { dispensing: Some(id), amount, args, .. } => return args.undo_dispensing(context, id, amount),
+            Self::Undo { kind, args, .. } => ("undo", optional_param("kind", kind), args),
+            Self::TakeBack(args) => ("take-back", Vec::new(), args),
+            Self::Lock(ActionWithReasonArgs { reason, args }) => ("lock", optional_param("reason", reason), args),
+            Self::Unlock(args) => ("unlock", Vec::new(), args),
+            Self::Quarantine(ActionWithReasonArgs { reason, args }) => {
+                ("quarantine", optional_param("reason", reason), args)
+            }
+            Self::Release(args) => ("release", Vec::new(), args),
         };
-        deed.perform(context, path, extra, question)
+        args.perform(context, path, extra, question)
     }
 
     fn warn_of_unknown_codes(&self, output: &Output) {
@@ -219,12 +223,17 @@ impl Pack {
     }
 }
 
-impl Deed {
-    fn undo_dispensing(self, context: &Context, dispensing: String, amount: Option<NonZeroU16>) -> Result<Answer> {
+impl PackActionArgs {
+    fn undo_dispensing(
+        self,
+        context: &Context,
+        dispensing: String,
+        amount: Option<NonZeroU16>,
+    ) -> Result<CommandOutput> {
         let Ok([code]) = <[String; 1]>::try_from(self.scans.required()?) else {
-            return Err(Fault::new(Code::CliOnePack).into());
+            return Err(NodeError::new(Code::CliOnePack).into());
         };
-        let query = [named("site", self.site), named("as", self.role)].concat();
+        let query = [optional_param("site", self.site), optional_param("as", self.role)].concat();
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
         dispensing::undo(&NodeClient::new(context)?, &query, &UndoDispensing { code, dispensing, amount })
     }
@@ -235,10 +244,10 @@ impl Deed {
         action: &str,
         mut query: Vec<(&'static str, String)>,
         question: Option<(Confirmation, &str)>,
-    ) -> Result<Answer> {
+    ) -> Result<CommandOutput> {
         let scans = self.scans.required()?;
-        query.extend(named("site", self.site));
-        query.extend(named("as", self.role));
+        query.extend(optional_param("site", self.site));
+        query.extend(optional_param("as", self.role));
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
         let node = NodeClient::new(context)?;
         let (output, path) = (&context.output, format!("/v1/packs/{action}"));
@@ -246,15 +255,15 @@ impl Deed {
             confirmation.require_for(output, question, || items_label(output, &scans, scans.len()))?;
         }
         let bar = progress::bar(scans.len() as u64);
-        let mut answers = Vec::new();
-        for part in scans.chunks(MOST_PER_CALL) {
-            answers.push(node.post(&path, &query, &part)?);
+        let mut responses = Vec::new();
+        for part in scans.chunks(MAX_ITEMS_PER_REQUEST) {
+            responses.push(node.post(&path, &query, &part)?);
             bar.inc(part.len() as u64);
         }
         bar.finish_and_clear();
         let consignee = query.iter().find(|(name, _)| *name == "consignee").and_then(|(_, number)| number.parse().ok());
         let member = consignee.map(|number| Labels::new(context).member(number)).unwrap_or_default();
-        Ok(summary(answers, |done| {
+        Ok(summary(responses, |done| {
             output.phrase(
                 &format!("done.{action}"),
                 &[("target", &items_label(output, &scans, done)), ("member", &member)],
@@ -264,50 +273,50 @@ impl Deed {
 }
 
 impl Register {
-    fn perform(self, context: &Context) -> Result<Answer> {
+    fn perform(self, context: &Context) -> Result<CommandOutput> {
         let serials = match self.count {
-            Some(count) => serials::random(&context.attempt.chance()?, count),
+            Some(count) => serials::random(&context.attempt.stable_random()?, count),
             None => self.serials.serials(&self.product, &self.lot)?,
         };
         // Save the serials first: once on the ledger, they cannot be recovered without a copy.
         if let Some(path) = &self.out {
             let list = (serials.join("\n") + "\n").into_bytes();
             if path.exists() && folder::read(path).ok().as_ref() != Some(&list) {
-                return Err(Fault::new(Code::CliExists).with("path", path.display()).into());
+                return Err(NodeError::new(Code::CliExists).with("path", path.display()).into());
             }
             folder::write_private(path, &list)?;
         }
         let node = NodeClient::new(context)?;
         let bar = progress::bar(serials.len() as u64);
         let mut receipts = Vec::new();
-        for part in serials.chunks(MOST_PER_CALL) {
+        for part in serials.chunks(MAX_ITEMS_PER_REQUEST) {
             let (product, lot, quantity) = (self.product.clone(), self.lot.clone(), self.quantity);
             let packs = NewPacks { product, lot, quantity, serials: part.to_vec() };
             receipts.push(node.post("/v1/packs/register", &[], &packs)?);
             bar.inc(part.len() as u64);
         }
         bar.finish_and_clear();
-        let told = Told::new("cli.registered").with("count", serials.len());
-        let told = told.with("name", Labels::new(context).lot(&self.product, Some(&self.lot)));
+        let message = OutputMessage::new("cli.registered").with("count", serials.len());
+        let message = message.with("name", Labels::new(context).lot(&self.product, Some(&self.lot)));
         let mut view = json!({ "count": serials.len(), "receipts": receipts });
         if let (Some(_), None, Value::Object(members)) = (self.count, &self.out, &mut view) {
             members.insert("serials".into(), json!(serials));
         }
         let lines = if self.count.is_some() && self.out.is_none() { serials } else { Vec::new() };
-        Ok(Answer { lines, ..Answer::told(told, view) })
+        Ok(CommandOutput { lines, ..CommandOutput::message(message, view) })
     }
 }
 
 /// Summarises how many items succeeded and why the others failed.
-fn summary(answers: Vec<Value>, describe: impl FnOnce(usize) -> String) -> Answer {
-    let items = answers.iter().filter_map(|answer| answer.get("items")?.as_array()).flatten();
+fn summary(responses: Vec<Value>, describe: impl FnOnce(usize) -> String) -> CommandOutput {
+    let items = responses.iter().filter_map(|answer| answer.get("items")?.as_array()).flatten();
     let (done, all) = items.fold((0, 0), |(done, all), item| (done + usize::from(is_done(item)), all + 1));
-    let refused = answers.iter().flat_map(item_lines);
-    let is_pending = answers.iter().any(|answer| answer.get("ledger").is_some_and(|ledger| ledger == "pending"));
-    let told = is_pending.then(|| Told::new("cli.pending").with("done", done).with("count", all));
+    let refused = responses.iter().flat_map(item_lines);
+    let is_pending = responses.iter().any(|answer| answer.get("ledger").is_some_and(|ledger| ledger == "pending"));
+    let message = is_pending.then(|| OutputMessage::new("cli.pending").with("done", done).with("count", all));
     let lines = (!is_pending).then(|| describe(done)).into_iter().chain(refused).collect();
-    let view = json!({ "done": done, "count": all, "answers": answers });
-    Answer { view, lines, told, exit: u8::from(done < all) }
+    let view = json!({ "done": done, "count": all, "answers": responses });
+    CommandOutput { view, lines, message, exit: u8::from(done < all) }
 }
 
 /// Names a single item by its code, and several by their number.
@@ -321,13 +330,13 @@ fn items_label(output: &Output, scans: &[String], done: usize) -> String {
 }
 
 /// Builds the query parameters for a shipment's consignee and trade.
-fn sent(to: u32, trade: Option<String>) -> Vec<(&'static str, String)> {
-    [("consignee", to.to_string())].into_iter().chain(named("trade", trade)).collect()
+fn shipment_params(to: u32, trade: Option<String>) -> Vec<(&'static str, String)> {
+    [("consignee", to.to_string())].into_iter().chain(optional_param("trade", trade)).collect()
 }
 
-fn named(name: &'static str, value: Option<impl ToString>) -> Vec<(&'static str, String)> {
+fn optional_param(name: &'static str, value: Option<impl ToString>) -> Vec<(&'static str, String)> {
     value.into_iter().map(|value| (name, value.to_string())).collect()
 }
 
 /// Maximum number of items that the node accepts in one request.
-const MOST_PER_CALL: usize = 10_000;
+const MAX_ITEMS_PER_REQUEST: usize = 10_000;

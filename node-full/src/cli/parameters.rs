@@ -2,13 +2,13 @@
 
 use super::{
     Context,
-    approval::written,
+    approval::save_request,
     node_client::{NodeClient, typed},
-    output::{Answer, Output, Result},
+    output::{CommandOutput, Output, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::api::chain::{InForce, NewParameters, ParametersView};
+use medproof_node::api::chain::{CurrentParameters, NewParameters, ParametersView};
 use std::path::PathBuf;
 
 /// The chain's parameters.
@@ -41,17 +41,17 @@ pub(crate) struct Change {
 }
 
 impl Parameters {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
             Self::Show => {
                 let found = node.get("/v1/parameters", &[])?;
-                let (InForce { parameters, rules_version }, output) = (typed(&found)?, &context.output);
+                let (CurrentParameters { parameters, rules_version }, output) = (typed(&found)?, &context.output);
                 let version = [output.phrase("parameter.rules-version", &[]), rules_version.to_string()];
                 let rows = rows(output, &parameters).into_iter().chain([version]);
-                Ok(Answer::lines(table(output, "columns.parameters", rows), found))
+                Ok(CommandOutput::lines(table(output, "columns.parameters", rows), found))
             }
-            Self::Change(change) => written(&change.file, node.post("/v1/parameters", &[], &change.parameters())?),
+            Self::Change(change) => save_request(&change.file, node.post("/v1/parameters", &[], &change.parameters())?),
         }
     }
 }

@@ -5,7 +5,7 @@ use super::{
     confirm::Confirmation,
     dispensing, lan,
     node_client::NodeClient,
-    output::{Answer, Output, Result, Told},
+    output::{CommandOutput, Output, OutputMessage, Result},
     run_file::RunFile,
     table::table,
 };
@@ -17,7 +17,7 @@ use medproof_core::{
     plain::{Client, Problem},
 };
 use medproof_node::{
-    api::{code::Code, dispensing::NewDispensing, fault::Fault},
+    api::{code::Code, dispensing::NewDispensing, error::NodeError},
     ledger::{anchors, clock::Clock, folder, keyring::to_hex},
 };
 use serde_json::{Value, json};
@@ -137,11 +137,11 @@ pub(crate) struct Disclose {
 }
 
 impl Patient {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let output = &context.output;
         match self {
-            Self::Add(add) => entered(output, &node, "Patient", &add.document()?),
+            Self::Add(add) => create_resource(output, &node, "Patient", &add.document()?),
             Self::Find(find) => find.perform(output, &node),
             Self::Show { patient } => show(output, &node, &patient),
             Self::Dispense { patient, scan, amount } => {
@@ -152,15 +152,15 @@ impl Patient {
                 // Some Windows programs add a byte-order mark.
                 let document = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&bytes);
                 let resource: Value =
-                    serde_json::from_slice(document).map_err(|cause| Fault::invalid_file(&file, cause))?;
-                entered(output, &node, text(&resource, "/resourceType"), &bytes)
+                    serde_json::from_slice(document).map_err(|cause| NodeError::invalid_file(&file, cause))?;
+                create_resource(output, &node, text(&resource, "/resourceType"), &bytes)
             }
             Self::Disclose(disclose) => disclose.perform(context, &node),
             Self::Invite { patient } => invite(context, &node, &patient),
             Self::WithLot { product, lot } => with_lot(output, &node, &product, &lot),
             Self::Accesses { patient } => {
-                let found = all(&node, "AuditEvent", &[("patient", &patient)])?;
-                Ok(Answer::lines(
+                let found = search_all(&node, "AuditEvent", &[("patient", &patient)])?;
+                Ok(CommandOutput::lines(
                     table(output, "columns.accesses", found.iter().map(access_cells)),
                     json!({ "accesses": found }),
                 ))
@@ -170,14 +170,17 @@ impl Patient {
                     let found = node.get(&format!("/fhir/Patient/{patient}"), &[]);
                     found.map_or_else(|_| patient.clone(), |found| patient_label(&found))
                 })?;
-                node.order(&format!("/fhir/Patient/{patient}/$erase"))?;
-                Ok(Answer::told(Told::new("cli.patient.erased").with("key", &patient), json!({ "patient": patient })))
+                node.post_empty(&format!("/fhir/Patient/{patient}/$erase"))?;
+                Ok(CommandOutput::message(
+                    OutputMessage::new("cli.patient.erased").with("key", &patient),
+                    json!({ "patient": patient }),
+                ))
             }
             Self::GiveUpLost(confirmation) => {
                 confirmation.require(|| output.phrase("ask.patient-give-up", &[]))?;
                 let given_up = node.post("/fhir/$give-up-lost", &[], &json!({}))?;
                 let count = given_up.get("count").cloned().unwrap_or_default();
-                Ok(Answer::told(Told::new("cli.patient.given-up").with("count", count), given_up))
+                Ok(CommandOutput::message(OutputMessage::new("cli.patient.given-up").with("count", count), given_up))
             }
         }
     }
@@ -202,7 +205,7 @@ impl Add {
 }
 
 impl Find {
-    fn perform(self, output: &Output, node: &NodeClient) -> Result<Answer> {
+    fn perform(self, output: &Output, node: &NodeClient) -> Result<CommandOutput> {
         let name = self.name.join(" ");
         let mut form = vec![("name", name.as_str())];
         form.extend(self.identifier.as_deref().map(|text| ("identifier", text)));
@@ -210,34 +213,34 @@ impl Find {
         form.retain(|(_, value)| !value.is_empty());
         let found = node.search("/fhir/Patient/_search", &form)?;
         let lines = table(output, "columns.patients", resources(&found).map(patient_cells));
-        let told = Told::new("cli.patient.found").with("count", found.get("total").unwrap_or(&Value::Null));
-        Ok(Answer { lines, ..Answer::told(told, found) })
+        let message = OutputMessage::new("cli.patient.found").with("count", found.get("total").unwrap_or(&Value::Null));
+        Ok(CommandOutput { lines, ..CommandOutput::message(message, found) })
     }
 }
 
 impl Disclose {
-    fn perform(self, context: &Context, node: &NodeClient) -> Result<Answer> {
+    fn perform(self, context: &Context, node: &NodeClient) -> Result<CommandOutput> {
         let path = format!("/fhir/{}/$disclose", self.record);
         let bytes =
             node.get_bytes(&path, &[("fields", &self.fields.join(","))], "application/vnd.medproof.disclosure")?;
         let disclosure = Disclosure::from_bytes(&bytes)
-            .map_err(|cause| Fault::new(Code::CliAnswer).with("cause", cause.code()).with_source(cause))?;
+            .map_err(|cause| NodeError::new(Code::CliAnswer).with("cause", cause.code()).with_source(cause))?;
         let record = to_hex(disclosure.record_id());
         let proof = check::proof(node, &anchors::stored(&context.folder)?, ("record", &record))?;
         folder::write_private(&self.out, &bytes)?;
         folder::write_public(&self.proof, &proof)?;
-        let told = Told::new("cli.patient.disclosed").with("path", self.out.display());
+        let message = OutputMessage::new("cli.patient.disclosed").with("path", self.out.display());
         let view = json!({ "path": self.out, "proof": self.proof, "record": record });
-        Ok(Answer { lines: field_lines(&context.output, &disclosure), ..Answer::told(told, view) })
+        Ok(CommandOutput { lines: field_lines(&context.output, &disclosure), ..CommandOutput::message(message, view) })
     }
 }
 
 /// Verifies disclosed fields against the record's commitment on the ledger.
-pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]) -> Result<Answer> {
+pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]) -> Result<CommandOutput> {
     let bytes = folder::read(record)?;
     let disclosure =
-        Disclosure::from_bytes(&bytes).map_err(|cause| Fault::contents(record, cause.code()).with_source(cause))?;
-    let refused = |code| move |cause: Problem| Fault::new(code).with("cause", cause.code);
+        Disclosure::from_bytes(&bytes).map_err(|cause| NodeError::contents(record, cause.code()).with_source(cause))?;
+    let refused = |code| move |cause: Problem| NodeError::new(code).with("cause", cause.code);
     let mut client = Client::new(anchor).map_err(refused(Code::CliAnchor))?;
     let is_committed =
         client.verify_record(&bytes, proof, Clock::wall().now().0).map_err(refused(Code::CliRecordProof))?;
@@ -246,18 +249,18 @@ pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]
             let fields =
                 disclosure.fields().iter().map(|field| (field.name.clone(), String::from_utf8_lossy(&field.value)));
             let view = json!({ "fields": fields.collect::<std::collections::BTreeMap<_, _>>() });
-            Ok(Answer {
+            Ok(CommandOutput {
                 lines: field_lines(output, &disclosure),
-                ..Answer::told(Told::new("cli.record.committed"), view)
+                ..CommandOutput::message(OutputMessage::new("cli.record.committed"), view)
             })
         }
-        Some(false) => Err(Fault::new(Code::CliRecordOther).into()),
-        None => Err(Fault::new(Code::CliRecordAbsent).into()),
+        Some(false) => Err(NodeError::new(Code::CliRecordOther).into()),
+        None => Err(NodeError::new(Code::CliRecordAbsent).into()),
     }
 }
 
 /// Creates a resource and prints its reference.
-fn entered(output: &Output, node: &NodeClient, kind: &str, document: &[u8]) -> Result<Answer> {
+fn create_resource(output: &Output, node: &NodeClient, kind: &str, document: &[u8]) -> Result<CommandOutput> {
     let place = node.post_document(&format!("/fhir/{kind}"), &[], document)?;
     let mut words = place.trim_start_matches("/fhir/").split('/');
     let (kind, id) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
@@ -267,39 +270,40 @@ fn entered(output: &Output, node: &NodeClient, kind: &str, document: &[u8]) -> R
         Ok(patient) if kind == "Patient" => output.phrase("done.patient-add", &[("patient", &patient_label(&patient))]),
         _ => output.phrase("done.patient-record", &[("name", &format!("{kind}/{id}"))]),
     });
-    Ok(Answer::lines(vec![name], json!({ "resourceType": kind, "id": id })))
+    Ok(CommandOutput::lines(vec![name], json!({ "resourceType": kind, "id": id })))
 }
 
-fn show(output: &Output, node: &NodeClient, patient: &str) -> Result<Answer> {
+fn show(output: &Output, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let found = node.get(&format!("/fhir/Patient/{patient}"), &[])?;
     let mut lines = table(output, "columns.patients", [patient_cells(&found)]);
-    let mut records = all(node, "MedicationDispense", &[("patient", patient)])?;
-    records.extend(all(node, "Immunization", &[("patient", patient)])?);
+    let mut records = search_all(node, "MedicationDispense", &[("patient", patient)])?;
+    records.extend(search_all(node, "Immunization", &[("patient", patient)])?);
     lines.push(String::new());
     lines.extend(table(output, "columns.records", records.iter().map(record_cells)));
-    Ok(Answer::lines(lines, json!({ "patient": found, "records": records })))
+    Ok(CommandOutput::lines(lines, json!({ "patient": found, "records": records })))
 }
 
 /// Returns all results of a search, following pagination.
-fn all(node: &NodeClient, kind: &str, query: &[(&str, &str)]) -> Result<Vec<Value>> {
+fn search_all(node: &NodeClient, kind: &str, query: &[(&str, &str)]) -> Result<Vec<Value>> {
     let mut bundle = node.get(&format!("/fhir/{kind}"), query)?;
     let mut found: Vec<Value> = resources(&bundle).cloned().collect();
-    while let Some(next) = next_of(&bundle) {
+    while let Some(next) = next_page_url(&bundle) {
         bundle = node.get(next, &[])?;
         found.extend(resources(&bundle).cloned());
     }
     Ok(found)
 }
 
-fn next_of(bundle: &Value) -> Option<&str> {
+fn next_page_url(bundle: &Value) -> Option<&str> {
     let links = bundle.get("link")?.as_array()?;
     links.iter().find(|link| text(link, "/relation") == "next").map(|link| text(link, "/url"))
 }
 
 /// Lists the patients affected by a recall and what each received.
-fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Result<Answer> {
-    let mut records = all(node, "MedicationDispense", &[("medication.code", product), ("medication.lot-number", lot)])?;
-    records.extend(all(node, "Immunization", &[("vaccine-code", product), ("lot-number", lot)])?);
+fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Result<CommandOutput> {
+    let mut records =
+        search_all(node, "MedicationDispense", &[("medication.code", product), ("medication.lot-number", lot)])?;
+    records.extend(search_all(node, "Immunization", &[("vaccine-code", product), ("lot-number", lot)])?);
     let mut given: BTreeMap<String, Vec<Value>> = BTreeMap::new();
     for record in records {
         let patient = [text(&record, "/subject/reference"), text(&record, "/patient/reference")].concat();
@@ -316,17 +320,17 @@ fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Res
         patients.push(json!({ "patient": patient, "records": records }));
     }
     let lines = table(output, "columns.lot-patients", rows);
-    let told = Told::new("cli.patient.with-lot").with("count", patients.len()).with("lot", lot);
-    Ok(Answer { lines, ..Answer::told(told, json!({ "patients": patients })) })
+    let message = OutputMessage::new("cli.patient.with-lot").with("count", patients.len()).with("lot", lot);
+    Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "patients": patients })) })
 }
 
-fn invite(context: &Context, node: &NodeClient, patient: &str) -> Result<Answer> {
+fn invite(context: &Context, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let invitation = node.post(&format!("/fhir/Patient/{patient}/$invite"), &[], &json!({}))?;
     // Browsers do not send the URL fragment, so the code stays on the phone.
     let link = format!("{}/my/#code={}", RunFile::required(&context.folder)?.api, text(&invitation, "/code"));
-    let told = Told::new("cli.patient.invited").with("code", text(&invitation, "/code"));
+    let message = OutputMessage::new("cli.patient.invited").with("code", text(&invitation, "/code"));
     let lines = vec![link.clone(), lan::qr(&link)?];
-    Ok(Answer { lines, ..Answer::told(told, json!({ "link": link, "invitation": invitation })) })
+    Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "link": link, "invitation": invitation })) })
 }
 
 fn identifier(text: &str) -> Value {
@@ -387,14 +391,14 @@ fn record_cells(record: &Value) -> [String; 5] {
         "/vaccineCode/text",
         "/vaccineCode/coding/0/code",
     ];
-    let what = places.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
+    let subject = places.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
     let when = [text(record, "/whenHandedOver"), text(record, "/occurrenceDateTime")].concat();
     let quantity = record.pointer("/quantity/value").map(ToString::to_string).unwrap_or_default();
-    [name, day_here(&when), what.to_owned(), quantity, text(record, "/status").to_owned()]
+    [name, local_date(&when), subject.to_owned(), quantity, text(record, "/status").to_owned()]
 }
 
 /// Returns the local date of a timestamp, or the input unchanged if it is not one.
-fn day_here(moment: &str) -> String {
+fn local_date(moment: &str) -> String {
     let here = |time: Timestamp| TimeZone::system().to_datetime(time).date().to_string();
     moment.parse().map_or_else(|_| moment.to_owned(), here)
 }

@@ -3,7 +3,7 @@
 use super::{
     Context,
     control::{self, Request},
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Subcommand;
 
@@ -14,10 +14,13 @@ pub(crate) enum Postgres {
 }
 
 impl Postgres {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let done = match self {
             Self::Rebuild => control::perform(&context.folder, &Request::Rebuild)?,
         };
-        Ok(Answer::told(Told::new("cli.postgres.rebuilt").with("height", done.get("height").unwrap_or(&done)), done))
+        Ok(CommandOutput::message(
+            OutputMessage::new("cli.postgres.rebuilt").with("height", done.get("height").unwrap_or(&done)),
+            done,
+        ))
     }
 }

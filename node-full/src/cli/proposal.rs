@@ -6,20 +6,20 @@ use super::{Context, labels::Labels, parameters};
 use medproof_core::validators::Validator;
 use medproof_node::{
     api::{chain::ParametersView, member::Role, text::printable_name},
-    ledger::{clock::written, keyring::to_hex},
-    service::approval::Asked,
+    ledger::{clock::format_time, keyring::to_hex},
+    service::approval::DecodedRequest,
 };
-use medproof_rules::body::{Act, MemberStanding};
+use medproof_rules::body::{Act, MemberStatusChange};
 use std::fmt::Display;
 
 /// Returns one line for each part of the change.
-pub(super) fn describe(context: &Context, request: &Asked) -> Vec<String> {
+pub(super) fn describe(context: &Context, request: &DecodedRequest) -> Vec<String> {
     let (output, labels) = (&context.output, Labels::new(context));
     let about = |key: &str, member: u32, more: &[(&str, &dyn Display)]| {
         let member = labels.member(member);
         vec![output.phrase(key, &[&[("member", &member as &dyn Display)], more].concat())]
     };
-    let standing = |key, fields: &MemberStanding| {
+    let standing = |key, fields: &MemberStatusChange| {
         let reason = output.phrase(&format!("member-reason.{}", fields.reason as u8), &[]);
         about(key, fields.member.0, &[("reason", &reason)])
     };
@@ -43,14 +43,14 @@ pub(super) fn describe(context: &Context, request: &Asked) -> Vec<String> {
         Act::MemberResume(fields) => standing("change.member-resume", fields),
         Act::MemberExclude(fields) => standing("change.member-exclude", fields),
         Act::KeyRegister(fields) => {
-            let (key, time) = (to_hex(&fields.new.key.0), written(fields.new.valid_from));
+            let (key, time) = (to_hex(&fields.new.key.0), format_time(fields.new.valid_from));
             about("change.key-register", fields.new.member.0, &[("key", &key), ("time", &time)])
         }
         Act::KeyRevoke(fields) => about("change.key-revoke", fields.member.0, &[("number", &fields.number.0)]),
         Act::KeyCompromised(fields) => about(
             "change.key-compromised",
             fields.member.0,
-            &[("number", &fields.number.0), ("time", &written(fields.since))],
+            &[("number", &fields.number.0), ("time", &format_time(fields.since))],
         ),
         Act::Validators(fields) => validators(context, &labels, request.set.validators(), fields.set.validators()),
         Act::Parameters(fields) => {

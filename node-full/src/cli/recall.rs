@@ -6,14 +6,14 @@ use super::{
     confirm::Confirmation,
     labels::Labels,
     node_client::{NodeClient, typed},
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     table::table,
 };
 use clap::{Args, Subcommand, ValueEnum};
 use medproof_node::api::{
     medicine::Names,
     member::{Me, Role},
-    recall::{Impact, Measure, Measures, NewMeasure, TakenMeasure},
+    recall::{Impact, NewRestriction, RecordedRestriction, RestrictionAction, Restrictions},
     stock::StockRow,
 };
 use serde_json::{Value, json};
@@ -24,14 +24,14 @@ pub(crate) enum Recall {
     /// List the recalls, withdrawals and holds in force.
     List,
     /// Show who has how many packs of a product or lot.
-    Impact(Of),
+    Impact(TargetArgs),
     /// Order a recall, withdrawal or hold, and see who is affected.
     Add {
         /// The action to take.
-        #[arg(long, value_enum, default_value_t = Measure::Recall)]
-        measure: Measure,
+        #[arg(long, value_enum, default_value_t = RestrictionAction::Recall)]
+        measure: RestrictionAction,
         #[command(flatten)]
-        of: Of,
+        target: TargetArgs,
         /// The severity: 1 highest, 3 lowest, 0 unspecified.
         #[arg(long, default_value_t = 0, value_parser = SEVERITY)]
         severity: u8,
@@ -55,7 +55,7 @@ pub(crate) enum Recall {
 
 /// The product or lot to act on.
 #[derive(Debug, Args)]
-pub(crate) struct Of {
+pub(crate) struct TargetArgs {
     /// The medicine's code.
     #[arg(long)]
     product: String,
@@ -86,44 +86,46 @@ pub(crate) enum Cause {
 }
 
 impl Recall {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let is_named = matches!(&self, Self::Add { role: Some(role), .. } if role == "regulator");
         let is_authority = is_named || typed::<Me>(&node.get("/v1/me", &[])?)?.member_roles == [Role::Regulator];
-        let node = if is_authority { NodeClient::of_the_authority(context)? } else { node };
+        let node = if is_authority { NodeClient::as_regulator(context)? } else { node };
         match self {
             Self::List => list(context, node.get("/v1/recalls", &[])?),
-            Self::Impact(of) => impact(context, of.impact(&node)?),
-            Self::Add { measure, of, severity, depth, reason, cause, role, confirmation } => {
+            Self::Impact(target) => impact(context, target.impact(&node)?),
+            Self::Add { measure, target, severity, depth, reason, cause, role, confirmation } => {
                 let output = &context.output;
                 SEVERITY.warn_if_unknown(output, "--severity", Some(severity));
                 DEPTH.warn_if_unknown(output, "--depth", Some(depth));
                 LOT_HOLD_REASON.warn_if_unknown(output, "--reason", Some(reason));
-                let target = Labels::new(context).lot(&of.product, of.lot.as_deref());
+                let label = Labels::new(context).lot(&target.product, target.lot.as_deref());
                 let (done, question) = phrases(measure);
                 if let Some(question) = question {
-                    confirmation.require_for(output, question, || target.clone())?;
+                    confirmation.require_for(output, question, || label.clone())?;
                 }
-                let (product, lot, cause) = (of.product.clone(), of.lot.clone(), cause.map_or(0, |cause| cause as u8));
-                let asks = NewMeasure { measure, product, lot, severity, depth, reason, cause };
+                let (product, lot, cause) =
+                    (target.product.clone(), target.lot.clone(), cause.map_or(0, |cause| cause as u8));
+                let request = NewRestriction { measure, product, lot, severity, depth, reason, cause };
                 // Regulator-only actions need a regulator token.
-                let sender = if is_the_authoritys(measure) { &NodeClient::of_the_authority(context)? } else { &node };
-                let receipt = sender.post("/v1/recalls", role.as_deref().map(|role| ("as", role)).as_slice(), &asks)?;
-                let taken: TakenMeasure = typed(&receipt)?;
-                let mut lines = output.recorded(done, &[("target", &target)], receipt.clone()).lines;
-                let reached = of.impact(&node)?;
-                if taken.cause_recorded == Some(false) {
-                    lines.push(output.title(&Told::new("cli.cause-missing")));
+                let sender = if is_regulator_only(measure) { &NodeClient::as_regulator(context)? } else { &node };
+                let receipt =
+                    sender.post("/v1/recalls", role.as_deref().map(|role| ("as", role)).as_slice(), &request)?;
+                let restriction: RecordedRestriction = typed(&receipt)?;
+                let mut lines = output.recorded(done, &[("target", &label)], receipt.clone()).lines;
+                let affected = target.impact(&node)?;
+                if restriction.cause_recorded == Some(false) {
+                    lines.push(output.title(&OutputMessage::new("cli.cause-missing")));
                 }
                 lines.push(String::new());
-                lines.extend(impact(context, reached.clone())?.lines);
-                Ok(Answer::lines(lines, json!({ "receipt": receipt, "impact": reached })))
+                lines.extend(impact(context, affected.clone())?.lines);
+                Ok(CommandOutput::lines(lines, json!({ "receipt": receipt, "impact": affected })))
             }
         }
     }
 }
 
-impl Of {
+impl TargetArgs {
     fn impact(&self, node: &NodeClient) -> Result<Value> {
         let lot = self.lot.iter().map(|lot| ("lot", lot.as_str()));
         let query: Vec<(&str, &str)> = std::iter::once(("product", self.product.as_str())).chain(lot).collect();
@@ -132,35 +134,35 @@ impl Of {
 }
 
 /// Returns the phrase that reports a measure, and the question for one that is hard to reverse.
-const fn phrases(measure: Measure) -> (&'static str, Option<&'static str>) {
+const fn phrases(measure: RestrictionAction) -> (&'static str, Option<&'static str>) {
     match measure {
-        Measure::Recall => ("done.recall", Some("ask.recall")),
-        Measure::Withdraw => ("done.withdraw", Some("ask.withdraw")),
-        Measure::Lift => ("done.lift", Some("ask.lift")),
-        Measure::Quarantine => ("done.quarantine", None),
-        Measure::ReleaseQuarantine => ("done.release", None),
-        Measure::Lock => ("done.lock", None),
-        Measure::Unlock => ("done.unlock", None),
+        RestrictionAction::Recall => ("done.recall", Some("ask.recall")),
+        RestrictionAction::Withdraw => ("done.withdraw", Some("ask.withdraw")),
+        RestrictionAction::Lift => ("done.lift", Some("ask.lift")),
+        RestrictionAction::Quarantine => ("done.quarantine", None),
+        RestrictionAction::ReleaseQuarantine => ("done.release", None),
+        RestrictionAction::Lock => ("done.lock", None),
+        RestrictionAction::Unlock => ("done.unlock", None),
     }
 }
 
-const fn is_the_authoritys(measure: Measure) -> bool {
-    matches!(measure, Measure::Lock | Measure::Unlock | Measure::Lift)
+const fn is_regulator_only(measure: RestrictionAction) -> bool {
+    matches!(measure, RestrictionAction::Lock | RestrictionAction::Unlock | RestrictionAction::Lift)
 }
 
-fn list(context: &Context, found: Value) -> Result<Answer> {
-    let Measures { products, lots } = typed(&found)?;
+fn list(context: &Context, found: Value) -> Result<CommandOutput> {
+    let Restrictions { products, lots } = typed(&found)?;
     let line = |product: &str, names: &Names, lot: &str, state: &str| {
         [product, &names.name_zh, &names.name_en, lot, &context.output.state(state)].map(String::from)
     };
-    let products = products.iter().map(|of| line(&of.product, &of.names, "", &of.state));
-    let lots = lots.iter().map(|of| line(&of.product, &of.names, &of.lot, &of.state));
-    Ok(Answer::lines(table(&context.output, "columns.recalls", products.chain(lots)), found))
+    let products = products.iter().map(|target| line(&target.product, &target.names, "", &target.state));
+    let lots = lots.iter().map(|target| line(&target.product, &target.names, &target.lot, &target.state));
+    Ok(CommandOutput::lines(table(&context.output, "columns.recalls", products.chain(lots)), found))
 }
 
 /// Formats one line per member and status.
-fn impact(context: &Context, found: Value) -> Result<Answer> {
-    let (reached, labels): (Impact, _) = (typed(&found)?, Labels::new(context));
+fn impact(context: &Context, found: Value) -> Result<CommandOutput> {
+    let (affected, labels): (Impact, _) = (typed(&found)?, Labels::new(context));
     let line = |StockRow { product, lot, member, standing, packs, .. }: &StockRow| {
         let standing = match standing.as_str() {
             "held" => "cli.standing.held",
@@ -168,8 +170,8 @@ fn impact(context: &Context, found: Value) -> Result<Answer> {
             "dispensed" => "cli.standing.dispensed",
             _ => "cli.standing.out",
         };
-        let standing = context.output.title(&Told::new(standing));
+        let standing = context.output.title(&OutputMessage::new(standing));
         [product.clone(), lot.clone(), labels.member(*member), standing, packs.to_string()]
     };
-    Ok(Answer::lines(table(&context.output, "columns.impact", reached.stock.iter().map(line)), found))
+    Ok(CommandOutput::lines(table(&context.output, "columns.impact", affected.stock.iter().map(line)), found))
 }

@@ -3,29 +3,28 @@
 use super::{
     Context,
     control::Control,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     run_file::RunFile,
 };
 use clap::Args;
 use medproof_consensus::{Handle, QUIET, QUIET_ALONE, Role};
 use medproof_node::{
-    api::{code::Code, fault::Fault},
+    api::{code::Code, error::NodeError},
     http::{
         AppState, Shared,
-        server::{Serving, serve},
+        server::{RunningServer, serve},
     },
     ledger::{
         clock::Clock,
         config::{Api, Config},
-        genesis_file,
+        consensus_errors, genesis_file,
         joining::adopt,
         keyring::{public_key, to_hex},
         node::{Node, peers, validator_key},
-        silence,
     },
-    service::{dispensing, mirror, network},
+    service::{dispensing, network, replication},
 };
-use medproof_store::{Mark, write_newest};
+use medproof_store::{HeaderRef, write_newest};
 use serde_json::json;
 use std::{
     io::IsTerminal,
@@ -51,20 +50,20 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let data = &context.folder;
-        RunFile::absent(data)?;
+        RunFile::require_stopped(data)?;
         if let Some(path) = &self.network {
             adopt(data, path)?;
         }
         if !data.genesis().exists() {
-            return Err(Fault::new(Code::CliNoNode).with("path", data.path().display()).into());
+            return Err(NodeError::new(Code::CliNoNode).with("path", data.path().display()).into());
         }
         if self.clock_shift != 0 && !genesis_file::stored(data)?.demo {
-            return Err(Fault::new(Code::CliClockShift).into());
+            return Err(NodeError::new(Code::CliClockShift).into());
         }
         let (config, clock) = (Config::load(data)?, Clock::shifted(i64::from(self.clock_shift) * 1_000));
-        write_log(context, &config);
+        init_logging(context, &config);
         block_on(async {
             let node = Arc::new(Node::open(data.clone(), config, clock)?);
             let consensus = node.start().await?;
@@ -74,36 +73,40 @@ impl Run {
 }
 
 /// Runs `work` on a runtime with one thread per core.
-pub(super) fn block_on(work: impl Future<Output = Result<Answer>>) -> Result<Answer> {
-    let runtime = tokio::runtime::Runtime::new().map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))?;
+pub(super) fn block_on(work: impl Future<Output = Result<CommandOutput>>) -> Result<CommandOutput> {
+    let runtime = tokio::runtime::Runtime::new().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
     runtime.block_on(work)
 }
 
 /// Serves the API of a started node until a stop signal arrives or consensus ends.
-pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut consensus: Handle) -> Result<Answer> {
+pub(super) async fn serve_until_stopped(
+    context: &Context,
+    node: Arc<Node>,
+    mut consensus: Handle,
+) -> Result<CommandOutput> {
     let app = AppState::new(Arc::clone(&node))?;
     let serving = serve(app.router(), &node.config().api).await?;
     let local = serve_locally(&app, &node.config().api).await?;
-    let chores = [
-        tokio::spawn(Arc::clone(&app.services).keep()),
-        tokio::spawn(Arc::clone(&app.services).keep_commitments()),
+    let background_tasks = [
+        tokio::spawn(Arc::clone(&app.services).run_maintenance()),
+        tokio::spawn(Arc::clone(&app.services).run_record_commitments()),
         tokio::spawn(dispensing::sync::run(Arc::clone(&app.services))),
-        tokio::spawn(Arc::clone(&app.subscriptions).keep()),
-        tokio::spawn(Arc::clone(&app.gate).keep()),
-        tokio::spawn(Arc::clone(&app.witnesses).keep()),
+        tokio::spawn(Arc::clone(&app.subscriptions).run()),
+        tokio::spawn(Arc::clone(&app.gate).run_cleanup()),
+        tokio::spawn(Arc::clone(&app.witnesses).run()),
         tokio::spawn(network::watch(Arc::clone(&node), Arc::clone(&app.witnesses))),
-        tokio::spawn(mirror::postgres::keep(Arc::clone(&node))),
-        tokio::spawn(mirror::objects::keep(Arc::clone(&node), Arc::clone(&app.witnesses))),
-        tokio::spawn(keep_marks(Arc::clone(&node))),
-        tokio::spawn(Arc::clone(&app.services).keep_anchors()),
+        tokio::spawn(replication::postgres::run(Arc::clone(&node))),
+        tokio::spawn(replication::objects::run(Arc::clone(&node), Arc::clone(&app.witnesses))),
+        tokio::spawn(save_mark_on_each_block(Arc::clone(&node))),
+        tokio::spawn(Arc::clone(&app.services).run_anchor_renewal()),
     ];
     let control = Control::listen(Arc::clone(&node));
     // Install the handlers before announcing the process, so that an immediate signal stops it cleanly.
-    let told = StopSignals::listen().map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))?;
+    let signals = StopSignals::listen().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
     let ended = tokio::select! {
         ended = consensus.ended() => Err(ended_early(ended)),
-        () = told.asked() => Ok(()),
+        () = signals.recv() => Ok(()),
     };
     RunFile::remove(&context.folder);
     serving.stop().await;
@@ -111,16 +114,16 @@ pub(super) async fn serve_until_stopped(context: &Context, node: Arc<Node>, mut 
         local.stop().await;
     }
     drop(control);
-    chores.iter().for_each(JoinHandle::abort);
-    let stopped = consensus.stop().await.map_err(silence::of_error);
+    background_tasks.iter().for_each(JoinHandle::abort);
+    let stopped = consensus.stop().await.map_err(consensus_errors::from_error);
     ended.and(stopped)?;
-    keep_mark(&node);
-    Ok(Answer::told(Told::new("cli.run.stopped"), json!({ "height": height(&node) })))
+    save_mark(&node);
+    Ok(CommandOutput::message(OutputMessage::new("cli.run.stopped"), json!({ "height": height(&node) })))
 }
 
 /// Starts a plain loopback listener for the CLI if the main API is public or uses TLS, so that the CLI needs no
 /// certificate.
-async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<Serving>> {
+async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<RunningServer>> {
     if config.listen.ip().is_loopback() && config.tls_certificate.is_none() {
         return Ok(None);
     }
@@ -129,10 +132,10 @@ async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<Serving>> {
 }
 
 /// The main listener, and the separate CLI listener if there is one.
-type Servings<'a> = (&'a Serving, Option<&'a Serving>);
+type Listeners<'a> = (&'a RunningServer, Option<&'a RunningServer>);
 
 /// Prints the node's address and writes it to the run file for other commands.
-fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local): Servings<'_>) -> Result<()> {
+fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local): Listeners<'_>) -> Result<()> {
     let is_tls = node.config().api.tls_certificate.is_some() && node.config().api.tls_key.is_some();
     let api = format!("{}://{}", if is_tls { "https" } else { "http" }, serving.address());
     let local = local.map_or_else(|| api.clone(), |local| format!("http://{}", local.address()));
@@ -146,11 +149,13 @@ fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local)
     if context.output.is_json() {
         println!("{}", json!(run));
     } else {
-        println!("{}", context.output.tell(&running(&run.api, serving.address())));
+        println!("{}", context.output.render(&listening_message(&run.api, serving.address())));
         if !node.is_alone() {
             println!(
                 "{}",
-                context.output.detail(&Told::new("cli.run.chain").with("fingerprint", node.anchor().fingerprint()))
+                context
+                    .output
+                    .detail(&OutputMessage::new("cli.run.chain").with("fingerprint", node.anchor().fingerprint()))
             );
         }
     }
@@ -158,16 +163,17 @@ fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local)
 }
 
 /// Builds the message with the API's address. Shows only the port for `0.0.0.0`, which a browser cannot open.
-fn running(url: &str, address: SocketAddr) -> Told {
+fn listening_message(url: &str, address: SocketAddr) -> OutputMessage {
     if address.ip().is_unspecified() {
-        return Told::new("cli.run.everywhere").with("port", address.port());
+        return OutputMessage::new("cli.run.everywhere").with("port", address.port());
     }
-    Told::new("cli.run").with("address", url)
+    OutputMessage::new("cli.run").with("address", url)
 }
 
 /// Builds the error for consensus ending unexpectedly.
-pub(super) fn ended_early(ended: std::result::Result<(), medproof_consensus::Error>) -> Fault {
-    ended.map_or_else(silence::of_error, |()| Fault::new(Code::NodeConsensus).with("cause", "it stopped"))
+pub(super) fn ended_early(ended: std::result::Result<(), medproof_consensus::Error>) -> NodeError {
+    ended
+        .map_or_else(consensus_errors::from_error, |()| NodeError::new(Code::NodeConsensus).with("cause", "it stopped"))
 }
 
 /// Listeners for SIGTERM and SIGINT.
@@ -182,7 +188,7 @@ impl StopSignals {
     }
 
     /// Waits for a stop signal, including one received since `listen`.
-    pub(super) async fn asked(mut self) {
+    pub(super) async fn recv(mut self) {
         tokio::select! {
             _ = self.terminate.recv() => (),
             _ = self.interrupt.recv() => (),
@@ -191,17 +197,17 @@ impl StopSignals {
 }
 
 /// Saves the newest header outside the store after each block, so that a rolled-back store is detected.
-async fn keep_marks(node: Arc<Node>) {
+async fn save_mark_on_each_block(node: Arc<Node>) {
     let mut tip = node.ledger().tip();
     while tip.changed().await.is_ok() {
         let node = Arc::clone(&node);
-        // `keep_mark` logs failed writes.
-        let _ = tokio::task::spawn_blocking(move || keep_mark(&node)).await;
+        // `save_mark` logs failed writes.
+        let _ = tokio::task::spawn_blocking(move || save_mark(&node)).await;
     }
 }
 
-fn keep_mark(node: &Node) {
-    let Some(mark): Option<Mark> = node.view().mark() else { return };
+fn save_mark(node: &Node) {
+    let Some(mark): Option<HeaderRef> = node.view().mark() else { return };
     if let Err(error) = write_newest(&node.folder().newest(), &mark) {
         tracing::error!(%error, "the newest header was not kept");
     }
@@ -212,14 +218,15 @@ fn height(node: &Node) -> Option<u64> {
 }
 
 /// Sets up logging to standard error, filtered by `MEDPROOF_LOG`.
-pub(super) fn write_log(context: &Context, config: &Config) {
-    let quiet = if peers(&context.folder, config).is_ok_and(|peers| peers.is_empty()) { QUIET_ALONE } else { QUIET };
-    let asked = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| "info".into());
+pub(super) fn init_logging(context: &Context, config: &Config) {
+    let quiet_filter =
+        if peers(&context.folder, config).is_ok_and(|peers| peers.is_empty()) { QUIET_ALONE } else { QUIET };
+    let requested = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| "info".into());
     // Suppress the engine's spurious warnings at the lower verbosity levels too.
-    let filter = match asked.to_ascii_lowercase().as_str() {
-        "info" | "warn" => format!("{asked},{quiet}"),
-        "error" => format!("{asked},{}", quiet.replace("=warn", "=error")),
-        _ => asked,
+    let filter = match requested.to_ascii_lowercase().as_str() {
+        "info" | "warn" => format!("{requested},{quiet_filter}"),
+        "error" => format!("{requested},{}", quiet_filter.replace("=warn", "=error")),
+        _ => requested,
     };
     let log = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(filter)).with_writer(std::io::stderr);
     let log = log.with_ansi(std::io::stderr().is_terminal());
@@ -233,18 +240,18 @@ pub(super) fn write_log(context: &Context, config: &Config) {
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
-    use super::{super::output::Output, running};
+    use super::{super::output::Output, listening_message};
     use medproof_node::api::messages::Language;
 
     #[test]
-    fn nobody_is_told_to_open_the_address_that_means_every_address() {
-        let told = |address: &str| {
-            let told = running(&format!("https://{address}"), address.parse().expect("an address"));
-            Output::new(false, Language::English).detail(&told)
+    fn unspecified_address_is_not_shown_as_a_url() {
+        let message = |address: &str| {
+            let message = listening_message(&format!("https://{address}"), address.parse().expect("an address"));
+            Output::new(false, Language::English).detail(&message)
         };
-        assert_eq!(told("127.0.0.1:7410"), "Its interface is at https://127.0.0.1:7410.");
+        assert_eq!(message("127.0.0.1:7410"), "Its interface is at https://127.0.0.1:7410.");
         for address in ["0.0.0.0:7410", "[::]:7410"] {
-            assert_eq!(told(address), "Its interface is on port 7410 of every address of this machine.");
+            assert_eq!(message(address), "Its interface is on port 7410 of every address of this machine.");
         }
     }
 }

@@ -3,7 +3,7 @@
 use medproof_node::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::folder::{self, Folder},
 };
@@ -40,7 +40,7 @@ impl RunFile {
         if !path.exists() {
             return Ok(None);
         }
-        serde_json::from_slice(&folder::read(&path)?).map_err(|cause| Fault::invalid_file(&path, cause))
+        serde_json::from_slice(&folder::read(&path)?).map_err(|cause| NodeError::invalid_file(&path, cause))
     }
 
     /// Returns true if the process exists and is another instance of this program. The pid may have been reused, even
@@ -55,21 +55,21 @@ impl RunFile {
 
     /// Returns the run file, or an error if no node is running on `folder`.
     pub(crate) fn required(folder: &Folder) -> Result<Self> {
-        Self::find(folder)?.ok_or_else(|| Fault::new(Code::CliNotRunning).with("path", folder.path().display()))
+        Self::find(folder)?.ok_or_else(|| NodeError::new(Code::CliNotRunning).with("path", folder.path().display()))
     }
 
     /// Fails if a node is running on `folder`.
-    pub(crate) fn absent(folder: &Folder) -> Result {
+    pub(crate) fn require_stopped(folder: &Folder) -> Result {
         match Self::find(folder)? {
             None => Ok(()),
-            Some(run) => Err(Fault::new(Code::CliRunning).with("pid", run.pid)),
+            Some(run) => Err(NodeError::new(Code::CliRunning).with("pid", run.pid)),
         }
     }
 
     /// Writes the file.
     pub(crate) fn write(&self, folder: &Folder) -> Result {
         let path = folder.run_file();
-        let text = serde_json::to_vec(self).map_err(|cause| Fault::invalid_file(&path, cause))?;
+        let text = serde_json::to_vec(self).map_err(|cause| NodeError::invalid_file(&path, cause))?;
         folder::write_public(&path, &text)
     }
 

@@ -7,7 +7,7 @@ use medproof_lists::{Code as ListCode, Options, product_text};
 use medproof_node::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
         json,
     },
     ledger::folder,
@@ -37,7 +37,7 @@ impl Source {
             let listed = medproof_lists::codes(&read_file(path)?, &Options::default());
             codes.extend(
                 listed
-                    .map_err(|fault| import::fault(&fault).with(INPUT_FILE, path.display()))?
+                    .map_err(|error| import::to_node_error(&error).with(INPUT_FILE, path.display()))?
                     .into_iter()
                     .map(|(_, code)| code),
             );
@@ -51,15 +51,15 @@ impl Source {
         let mut serials = self.codes.clone();
         if let Some(path) = &self.file {
             let listed = serials_of(&read_file(path)?, product, lot);
-            serials.extend(listed.map_err(|fault| import::fault(&fault).with(INPUT_FILE, path.display()))?);
+            serials.extend(listed.map_err(|error| import::to_node_error(&error).with(INPUT_FILE, path.display()))?);
         }
-        if serials.is_empty() { Err(Fault::new(Code::CliNoCodes)) } else { Ok(serials) }
+        if serials.is_empty() { Err(NodeError::new(Code::CliNoCodes)) } else { Ok(serials) }
     }
 
     /// Returns the codes, or an error if there are none.
     pub(crate) fn required(&self) -> Result<Vec<String>> {
         let codes = self.read()?;
-        if codes.is_empty() { Err(Fault::new(Code::CliNoCodes)) } else { Ok(codes) }
+        if codes.is_empty() { Err(NodeError::new(Code::CliNoCodes)) } else { Ok(codes) }
     }
 }
 
@@ -76,19 +76,20 @@ pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>> {
 
 /// Reads a JSON file. An error names the file and the field at fault.
 pub(super) fn read_json<T: DeserializeOwned>(context: &Context, path: &Path) -> Result<T> {
-    json::parse(&folder::read(path)?).map_err(|error| Fault::contents(path, error.describe(context.output.language())))
+    json::parse(&folder::read(path)?)
+        .map_err(|error| NodeError::contents(path, error.describe(context.output.language())))
 }
 
 fn serials_of(bytes: &[u8], product: &str, lot: &str) -> medproof_lists::Result<Vec<String>> {
     let product = medproof_lists::product_code(product)?;
     let options = Options { product: Some(product.clone()), lot: Lot::new(lot).ok(), ..Options::default() };
     let list = medproof_lists::read(bytes, &options)?;
-    if let Some(fault) = list.faults.into_iter().next() {
-        return Err(fault);
+    if let Some(error) = list.faults.into_iter().next() {
+        return Err(error);
     }
     let differs = |row, column, found: &str, other: &str| {
-        let fault = medproof_lists::Fault::new(ListCode::OtherLot).with("column", column);
-        Err(fault.with("found", found).with("other", other).in_row(row))
+        let error = medproof_lists::ListError::new(ListCode::OtherLot).with("column", column);
+        Err(error.with("found", found).with("other", other).in_row(row))
     };
     if let Some(other) = list.products.iter().find(|listed| listed.code != product) {
         return differs(other.row, "GTIN", &product_text(&other.code), &product_text(&product));
@@ -101,7 +102,7 @@ fn serials_of(bytes: &[u8], product: &str, lot: &str) -> medproof_lists::Result<
 
 fn standard_input(path: &Path) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    std::io::stdin().read_to_end(&mut bytes).map_err(|cause| Fault::file(path, &cause))?;
+    std::io::stdin().read_to_end(&mut bytes).map_err(|cause| NodeError::file(path, &cause))?;
     Ok(bytes)
 }
 
@@ -120,7 +121,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn random_serials_are_serials_and_differ() {
+    fn random_serials_are_valid_and_unique() {
         let serials = random(&[7; 32], 1_000);
         assert!(serials.iter().all(|serial| medproof_core::identity::Serial::new(serial).is_ok()));
         assert_eq!(serials.iter().collect::<BTreeSet<_>>().len(), 1_000);
@@ -137,12 +138,12 @@ mod tests {
         assert_eq!(source.required(), Ok(vec!["C3".into(), "A1".into(), "B2".into()]));
         let refused = |text: &[u8]| {
             folder::write_public(&path, text).expect("written");
-            source.serials("09504000059101", "L1").map_err(|fault| fault.code().as_str())
+            source.serials("09504000059101", "L1").map_err(|error| error.code().as_str())
         };
         assert_eq!(refused(b"No;Serial;Lot\n1;A1;L1\n"), Ok(vec!["C3".into(), "A1".into()]));
         assert_eq!(refused(b"Serial;Lot\nA1;L2\n"), Err("list.other-lot"));
         assert_eq!(refused(b"(01)09504000059125(21)A1\n"), Err("list.other-lot"));
         let none = Source { codes: Vec::new(), file: None };
-        assert_eq!(none.required().map_err(|fault| fault.code().as_str()), Err("cli.no-codes"));
+        assert_eq!(none.required().map_err(|error| error.code().as_str()), Err("cli.no-codes"));
     }
 }

@@ -3,20 +3,21 @@
 use super::{
     Context,
     node_client::{NodeClient, typed},
-    output::{Answer, Failure, Output, Result, Told},
+    output::{CommandOutput, Failure, Output, OutputMessage, Result},
     table::align,
 };
 use medproof_node::api::network::{Finding, NetworkHealth, PeerHealth};
 use serde_json::{Value, json};
 
-pub(super) fn perform(context: &Context) -> Result<Answer> {
+pub(super) fn perform(context: &Context) -> Result<CommandOutput> {
     let (network, output) = (network(context)?, &context.output);
-    let is_well = network.findings.is_empty();
-    let mut lines = vec![output.title(&Told::new(if is_well { "cli.status" } else { "cli.status.faults" }))];
+    let is_healthy = network.findings.is_empty();
+    let mut lines =
+        vec![output.title(&OutputMessage::new(if is_healthy { "cli.status" } else { "cli.status.faults" }))];
     lines.extend(network.findings.iter().map(|found| format!("- {}\n  {}", found.detail, found.next)));
     lines.push(String::new());
     lines.extend(table(output, &network.nodes));
-    Ok(Answer { exit: u8::from(!is_well), ..Answer::lines(lines, json!(network)) })
+    Ok(CommandOutput { exit: u8::from(!is_healthy), ..CommandOutput::lines(lines, json!(network)) })
 }
 
 /// Fetches the network health from the running node, whether it is ready or not.
@@ -41,7 +42,7 @@ fn of_unready_node(problem: Value) -> Result<NetworkHealth> {
 }
 
 fn table(output: &Output, nodes: &[PeerHealth]) -> Vec<String> {
-    let legend = output.message(&Told::new("cli.status.columns"));
+    let legend = output.message(&OutputMessage::new("cli.status.columns"));
     let head = legend.title.split(", ").map(String::from).collect();
     let rows: Vec<Vec<String>> = [head].into_iter().chain(nodes.iter().map(cells)).collect();
     align(&rows).into_iter().chain([legend.detail]).collect()
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_that_is_not_ready_is_never_well() {
+    fn unready_node_always_has_a_finding() {
         let network = json!({ "quorum": true, "nodes": [], "findings": [] });
         let found = of_unready_node(json!({ "type": "node.not-ready", "title": "Not ready", "network": network }));
         let codes = found.ok().map(|network| network.findings.into_iter().map(|finding| finding.code).collect());

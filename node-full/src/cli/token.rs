@@ -2,13 +2,13 @@
 
 use super::{
     Context,
-    output::{Answer, Result},
+    output::{CommandOutput, Result},
     run_file::RunFile,
 };
 use clap::Args;
 use medproof_core::identity::MemberId;
 use medproof_node::{
-    api::fault,
+    api::error,
     ledger::{clock::Clock, config::Config, folder::Folder, genesis_file},
     service::{
         access::{Caller, Purpose, Staff},
@@ -41,7 +41,7 @@ pub(crate) struct Token {
 }
 
 impl Token {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         medproof_node::api::text::check_name("--subject", &self.subject)?;
         let member = self.member.map_or_else(|| own_member(&context.folder), |number| Ok(MemberId(number)))?;
         let caller = Caller { subject: self.subject, member, staff: self.staff, purpose: self.purpose };
@@ -49,15 +49,15 @@ impl Token {
         if self.link {
             // Browsers do not send the URL fragment, so the token stays out of requests.
             let link = format!("{}/console/#token={token}", RunFile::required(&context.folder)?.api);
-            return Ok(Answer::lines(vec![link.clone()], json!({ "link": link, "hours": self.hours })));
+            return Ok(CommandOutput::lines(vec![link.clone()], json!({ "link": link, "hours": self.hours })));
         }
-        Ok(Answer::lines(vec![token.clone()], json!({ "token": token, "hours": self.hours })))
+        Ok(CommandOutput::lines(vec![token.clone()], json!({ "token": token, "hours": self.hours })))
     }
 }
 
 /// Issues a short-lived token for `member` (by default the node's own) with every staff role except regulator and
 /// patient. Read access to the data folder is all that this needs.
-pub(crate) fn own(folder: &Folder, member: Option<MemberId>) -> fault::Result<String> {
+pub(crate) fn own(folder: &Folder, member: Option<MemberId>) -> error::Result<String> {
     let staff = Staff::ALL.into_iter().filter(|staff| !matches!(staff, Staff::Regulator | Staff::Patient)).collect();
     let member = member.map_or_else(|| own_member(folder), Ok)?;
     let caller = Caller { subject: "cli".into(), member, staff, purpose: Some(Purpose::Treat) };
@@ -65,24 +65,24 @@ pub(crate) fn own(folder: &Folder, member: Option<MemberId>) -> fault::Result<St
 }
 
 /// Issues a short-lived regulator token, which is effective only if the folder's member is a regulator.
-pub(super) fn of_the_authority(folder: &Folder) -> fault::Result<String> {
+pub(super) fn for_regulator(folder: &Folder) -> error::Result<String> {
     let staff = vec![Staff::Regulator, Staff::Admin];
     let caller = Caller { subject: "cli".into(), member: own_member(folder)?, staff, purpose: Some(Purpose::Hoperat) };
     issue(folder, &caller, 1)
 }
 
 /// Issues a short-lived token that reads the audit entries of all members.
-pub(super) fn of_the_operator(folder: &Folder) -> fault::Result<String> {
+pub(super) fn for_operator(folder: &Folder) -> error::Result<String> {
     let caller =
         Caller { subject: "cli".into(), member: own_member(folder)?, staff: vec![Staff::Auditor], purpose: None };
     issuer_in(folder, &genesis_file::stored(folder)?)?.issue_for_operator(&caller, Clock::wall().now(), 1)
 }
 
-fn issue(folder: &Folder, caller: &Caller, hours: u8) -> fault::Result<String> {
+fn issue(folder: &Folder, caller: &Caller, hours: u8) -> error::Result<String> {
     issuer_in(folder, &genesis_file::stored(folder)?)?.issue(caller, Clock::wall().now(), hours)
 }
 
 /// Returns the member that the folder's node acts for.
-pub(super) fn own_member(folder: &Folder) -> fault::Result<MemberId> {
+pub(super) fn own_member(folder: &Folder) -> error::Result<MemberId> {
     Ok(Config::load(folder)?.member.id())
 }

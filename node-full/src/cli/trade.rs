@@ -4,7 +4,7 @@ use super::{
     Context,
     labels::Labels,
     node_client::{NodeClient, typed},
-    output::{Answer, Result, Told, item_text},
+    output::{CommandOutput, OutputMessage, Result, item_text},
     serials::{Source, read_json},
     table::table,
 };
@@ -12,8 +12,8 @@ use clap::{Args, Subcommand};
 use medproof_node::api::{
     self,
     code::Code,
-    fault::Fault,
-    trade::{Delivery as Found, Step, TakenStep, TradeStep, Trades},
+    error::NodeError,
+    trade::{Delivery as Found, RecordedStep, Step, TradeStep, Trades},
 };
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -31,14 +31,14 @@ pub(crate) enum Order {
 #[derive(Debug, Subcommand)]
 pub(crate) enum Delivery {
     /// List missing, extra and mismatched packs; do this before you unpack the cases.
-    Check(Count),
+    Check(DeliveryArgs),
     /// Compare, and send the result to the sender as a discrepancy report.
     Report {
         /// The id of the delivery that the report follows.
         #[arg(long)]
         follows: String,
         #[command(flatten)]
-        count: Count,
+        count: DeliveryArgs,
     },
 }
 
@@ -61,7 +61,7 @@ pub(crate) struct NewStep {
 
 /// The scans of a delivery and its despatch advice.
 #[derive(Debug, Args)]
-pub(crate) struct Count {
+pub(crate) struct DeliveryArgs {
     /// The id of the despatch advice.
     #[arg(long)]
     advice: String,
@@ -70,7 +70,7 @@ pub(crate) struct Count {
 }
 
 impl Order {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
             Self::List => {
@@ -78,53 +78,53 @@ impl Order {
                 let (Trades { steps, .. }, labels) = (typed(&found)?, Labels::new(context));
                 let lines =
                     table(&context.output, "columns.orders", steps.iter().map(|step| cells(context, &labels, step)));
-                Ok(Answer::lines(lines, found))
+                Ok(CommandOutput::lines(lines, found))
             }
             Self::Add(NewStep { step, with, follows, document }) => {
-                taken(context, &node, (step, with, follows), read_json(context, &document)?)
+                record_step(context, &node, (step, with, follows), read_json(context, &document)?)
             }
         }
     }
 }
 
 impl Delivery {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
-            Self::Check(count) => checked(count.check(&node)?),
+            Self::Check(count) => report_output(count.check(&node)?),
             Self::Report { follows, count } => {
                 let report = count.check(&node)?;
                 let sender = typed::<Found>(&report)?.from.first().copied();
-                let sender = sender.ok_or_else(|| Fault::new(Code::CliDeliveryNobody))?;
-                let taken = taken(context, &node, (Step::Discrepancy, sender, Some(follows)), report.clone())?;
-                let checked = checked(report)?;
+                let sender = sender.ok_or_else(|| NodeError::new(Code::CliDeliveryNobody))?;
+                let taken = record_step(context, &node, (Step::Discrepancy, sender, Some(follows)), report.clone())?;
+                let checked = report_output(report)?;
                 let lines = taken.lines.into_iter().chain(checked.lines).collect();
                 let view = json!({ "receipt": taken.view, "report": checked.view });
-                Ok(Answer { lines, view, ..checked })
+                Ok(CommandOutput { lines, view, ..checked })
             }
         }
     }
 }
 
-impl Count {
+impl DeliveryArgs {
     fn check(&self, node: &NodeClient) -> Result<Value> {
         node.post("/v1/deliveries/check", &[("advice", &self.advice)], &json!(self.scans.required()?))
     }
 }
 
 /// Records a step and prints its id, which the next step refers to.
-fn taken(
+fn record_step(
     context: &Context,
     node: &NodeClient,
     (step, with, follows): (Step, u32, Option<String>),
     document: Value,
-) -> Result<Answer> {
+) -> Result<CommandOutput> {
     let receipt = node.post(
         "/v1/orders",
         &[],
-        &api::trade::NewStep { step, counterparty: with, follows, trade: None, document },
+        &api::trade::NewTradeStep { step, counterparty: with, follows, trade: None, document },
     )?;
-    let TakenStep { trade, .. } = typed(&receipt)?;
+    let RecordedStep { trade, .. } = typed(&receipt)?;
     let (step, member) = (step_name(context, json!(step).as_str()), Labels::new(context).member(with));
     let mut answer = context.output.recorded("done.order", &[("step", &step), ("member", &member)], receipt);
     answer.lines.extend([context.output.phrase("done.order-id", &[]), trade]);
@@ -132,11 +132,11 @@ fn taken(
 }
 
 /// Formats the number of matching packs and each mismatch.
-fn checked(report: Value) -> Result<Answer> {
+fn report_output(report: Value) -> Result<CommandOutput> {
     let Found { missing, over, misaligned, agreed, advised, .. } = typed(&report)?;
     let differ = missing.len() + over.len() + misaligned.len();
     let code = if differ == 0 { "cli.delivery.agrees" } else { "cli.delivery.differs" };
-    let told = Told::new(code).with("done", agreed).with("count", advised);
+    let message = OutputMessage::new(code).with("done", agreed).with("count", advised);
     let name = |item: &Value| {
         let texts = ["product", "lot", "serial", "sscc"].map(|name| item.get(name).and_then(Value::as_str));
         texts.into_iter().flatten().filter(|text| !text.is_empty()).collect::<Vec<_>>().join("  ")
@@ -144,7 +144,7 @@ fn checked(report: Value) -> Result<Answer> {
     let mut lines: Vec<String> = missing.into_iter().map(|item| format!("-  {}", name(&item.into()))).collect();
     lines.extend(over.iter().map(|item| format!("+  {}  {}", name(item), item_text(item))));
     lines.extend(misaligned.iter().map(|item| format!("≠  {}  {}", name(item), item_text(item))));
-    Ok(Answer { lines, exit: u8::from(differ > 0), ..Answer::told(told, report) })
+    Ok(CommandOutput { lines, exit: u8::from(differ > 0), ..CommandOutput::message(message, report) })
 }
 
 fn cells(context: &Context, labels: &Labels<'_>, step: &TradeStep) -> [String; 5] {

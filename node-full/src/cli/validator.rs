@@ -2,11 +2,11 @@
 
 use super::{
     Context,
-    approval::written,
+    approval::save_request,
     confirm::Confirmation,
     labels::Labels,
     node_client::{NodeClient, typed},
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     run_file::RunFile,
     table::table,
 };
@@ -15,7 +15,7 @@ use medproof_node::{
     api::{
         chain::{NewValidators, SigningSet, ValidatorView},
         code::Code,
-        fault::Fault,
+        error::NodeError,
     },
     ledger::{config::Config, folder::Folder, keyring, node},
 };
@@ -50,30 +50,32 @@ pub(crate) struct Change {
 }
 
 impl Validator {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         match self {
             Self::List => list(context),
             Self::Own => own(context),
             Self::New(confirmation) => new(context, &confirmation),
-            Self::Change(change) => change.ask(context),
+            Self::Change(change) => change.request_approval(context),
         }
     }
 }
 
 impl Change {
-    fn ask(&self, context: &Context) -> Result<Answer> {
+    fn request_approval(&self, context: &Context) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
-        let mut powers = in_force(&node.get("/v1/validators", &[])?)?;
+        let mut powers = voting_powers(&node.get("/v1/validators", &[])?)?;
         for key in &self.removed {
-            powers.remove(&key.to_lowercase()).ok_or_else(|| Fault::new(Code::CliValidatorAbsent).with("key", key))?;
+            powers
+                .remove(&key.to_lowercase())
+                .ok_or_else(|| NodeError::new(Code::CliValidatorAbsent).with("key", key))?;
         }
         powers.extend(self.added.iter().cloned());
         let validators = powers.into_iter().map(|(key, power)| ValidatorView { key, power }).collect();
-        written(&self.file, node.post("/v1/validators", &[], &NewValidators { validators })?)
+        save_request(&self.file, node.post("/v1/validators", &[], &NewValidators { validators })?)
     }
 }
 
-fn own(context: &Context) -> Result<Answer> {
+fn own(context: &Context) -> Result<CommandOutput> {
     let key = own_key(&context.folder)?;
     let listen = match RunFile::find(&context.folder)? {
         Some(run) => run.p2p,
@@ -81,37 +83,37 @@ fn own(context: &Context) -> Result<Answer> {
     };
     let peer = format!("{}@{listen}", node::peer_name(&context.folder)?);
     let lines = vec![key.clone(), peer.clone()];
-    Ok(Answer::lines(lines, json!({ "key": key, "peer": peer })))
+    Ok(CommandOutput::lines(lines, json!({ "key": key, "peer": peer })))
 }
 
 fn own_key(folder: &Folder) -> Result<String> {
     Ok(keyring::to_hex(&keyring::public_key(&node::validator_key(folder)?.key).0))
 }
 
-fn list(context: &Context) -> Result<Answer> {
+fn list(context: &Context) -> Result<CommandOutput> {
     let found = NodeClient::new(context)?.get("/v1/validators", &[])?;
     let own = own_key(&context.folder)?;
     let labels = Labels::new(context);
-    let rows = in_force(&found)?.into_iter().map(|(key, power)| {
+    let rows = voting_powers(&found)?.into_iter().map(|(key, power)| {
         let member = labels.validator_owner(&key) + if key == own { " *" } else { "" };
         [key, power.to_string(), member]
     });
     let lines = table(&context.output, "columns.validators", rows);
-    Ok(Answer::lines(
+    Ok(CommandOutput::lines(
         lines,
         json!({ "own": own, "validators": found.get("validators"), "height": found.get("height") }),
     ))
 }
 
-fn new(context: &Context, confirmation: &Confirmation) -> Result<Answer> {
-    RunFile::absent(&context.folder)?;
+fn new(context: &Context, confirmation: &Confirmation) -> Result<CommandOutput> {
+    RunFile::require_stopped(&context.folder)?;
     confirmation.require_for(&context.output, "ask.validator-new", || context.folder.path().display().to_string())?;
     let key = keyring::to_hex(&node::new_validator_key(&context.folder)?.0);
-    Ok(Answer::told(Told::new("cli.validator.new").with("key", &key), json!({ "key": key })))
+    Ok(CommandOutput::message(OutputMessage::new("cli.validator.new").with("key", &key), json!({ "key": key })))
 }
 
 /// Returns each validator's voting power, by key.
-fn in_force(found: &Value) -> Result<BTreeMap<String, u32>> {
+fn voting_powers(found: &Value) -> Result<BTreeMap<String, u32>> {
     let validators = typed::<SigningSet>(found)?.validators;
     Ok(validators.into_iter().map(|ValidatorView { key, power }| (key, power)).collect())
 }

@@ -9,7 +9,7 @@ pub mod year;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         clock::Clock,
@@ -30,7 +30,7 @@ pub const AUTHORITY: MemberId = MemberId(1);
 /// Creates the data folder of a demo chain that starts one year ago.
 pub fn create(folder: &Folder, config: Config) -> Result {
     let now = jiff::Timestamp::now().as_millisecond();
-    let begin = jiff::Timestamp::from_millisecond(now - YEAR_MS).map_err(|_| Fault::new(Code::NodeDemoCode))?;
+    let begin = jiff::Timestamp::from_millisecond(now - YEAR_MS).map_err(|_| NodeError::new(Code::NodeDemoCode))?;
     create_at(folder, config, begin)
 }
 
@@ -42,7 +42,7 @@ pub fn create_at(folder: &Folder, mut config: Config, begin: jiff::Timestamp) ->
     config.records.window_minutes = 0;
     config.save(folder)?;
     let keys = folder.demo_keys();
-    fs::create_dir_all(&keys).map_err(|cause| Fault::file(&keys, &cause))?;
+    fs::create_dir_all(&keys).map_err(|cause| NodeError::file(&keys, &cause))?;
     for party in region::parties() {
         let file = keyring::member_file(&keys, party.member, KeyNumber(1));
         keyring::write_secret(&file, &region::key(party.member).secret())?;

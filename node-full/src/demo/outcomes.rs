@@ -1,13 +1,13 @@
 //! The demo's sample scans and the light client's verdicts on them.
 
 use super::{
-    region::{self, Dice},
+    region::{self, SeededRng},
     year::{Batch, Year},
 };
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{node::Node, proofs},
 };
@@ -56,12 +56,12 @@ pub fn outcomes(node: &Node, year: &Year) -> Result<BTreeMap<String, Outcome>> {
     let mut outcomes = BTreeMap::new();
     for (name, purpose, expected) in EXPECTED {
         let Some((scan, packs)) = scans.get(name) else {
-            return Err(Fault::new(Code::NodeDemoOutcome).with("field", name));
+            return Err(NodeError::new(Code::NodeDemoOutcome).with("field", name));
         };
         let (overall, reasons) = verdict(node, scan, purpose)?;
         if overall != expected {
-            let fault = Fault::new(Code::NodeDemoOutcome).with("field", name);
-            return Err(fault.with("cause", format!("{expected} was expected, {overall} {reasons:?} found")));
+            let error = NodeError::new(Code::NodeDemoOutcome).with("field", name);
+            return Err(error.with("cause", format!("{expected} was expected, {overall} {reasons:?} found")));
         }
         let (scan, purpose) = (scan.clone(), purpose.to_owned());
         outcomes.insert(name.to_owned(), Outcome { scan, purpose, overall, reasons, packs: packs.clone() });
@@ -71,8 +71,9 @@ pub fn outcomes(node: &Node, year: &Year) -> Result<BTreeMap<String, Outcome>> {
 
 /// Returns the light client's verdict and reasons for a scan, using this node's proof.
 pub fn verdict(node: &Node, scan: &str, purpose: &str) -> Result<(String, Vec<String>)> {
-    let proof = proofs::prove(&node.view(), &[proofs::questions(scan)?], Some(Height(0)))?;
-    let failed = |problem: medproof_core::plain::Problem| Fault::new(Code::NodeDemoOutcome).with("cause", problem.code);
+    let proof = proofs::prove(&node.view(), &[proofs::keys_for_scan(scan)?], Some(Height(0)))?;
+    let failed =
+        |problem: medproof_core::plain::Problem| NodeError::new(Code::NodeDemoOutcome).with("cause", problem.code);
     let mut client = Client::new(&node.anchor().to_bytes()).map_err(failed)?;
     let policy = Policy {
         purpose: purpose.to_owned(),
@@ -86,21 +87,21 @@ pub fn verdict(node: &Node, scan: &str, purpose: &str) -> Result<(String, Vec<St
 }
 
 /// A scan and the packs to check with it.
-type Question = (String, Vec<String>);
+type Sample = (String, Vec<String>);
 
-fn scans(year: &Year) -> Result<BTreeMap<&'static str, Question>> {
+fn scans(year: &Year) -> Result<BTreeMap<&'static str, Sample>> {
     let batches = year.batches();
-    let batch = |number: usize| batches.get(number).ok_or_else(|| Fault::new(Code::NodeDemoCode));
+    let batch = |number: usize| batches.get(number).ok_or_else(|| NodeError::new(Code::NodeDemoCode));
     let last = |number: usize| batch(batches.len().saturating_sub(number));
     let pack = |batch: &Batch, number: usize| {
         batch
             .packs
             .get(number)
             .map(|pack| scan(batch, pack, batch.lot.as_str()))
-            .ok_or_else(|| Fault::new(Code::NodeDemoCode))
+            .ok_or_else(|| NodeError::new(Code::NodeDemoCode))
     };
     let usual = batch(3)?;
-    let invented = PackId { product: usual.medicine.code.clone(), serial: Dice::new("absent").serial()? };
+    let invented = PackId { product: usual.medicine.code.clone(), serial: SeededRng::new("absent").serial()? };
     let wrong_lot = usual.packs.get(CLOSED).map(|pack| scan(usual, pack, OTHER_LOT)).unwrap_or_default();
     let unknown = format!("]d201{}21ABC123", region::gtin(999_999));
     let pallet = last(1)?;

@@ -9,10 +9,10 @@ use super::{
 use crate::{
     api::{
         caller::{Caller, Purpose, Staff},
-        fault::Result,
+        error::Result,
     },
     ledger::{index::Index, node::Node, rows::Rows},
-    service::records::{By, Given, Kind, Records, Resource},
+    service::records::{AccessContext, DispensedPack, Kind, Records, Resource},
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::PackId, leaf::Leaf};
 use serde_json::json;
@@ -31,24 +31,28 @@ pub fn enter(node: &Node, year: &Year) -> Result {
         purpose: Some(Purpose::Treat),
     };
     let enter = |now, kind, document: serde_json::Value| {
-        records.create(By { caller: &caller, now }, &Digest::ZERO, Resource::read(kind, &document.to_string())?)
+        records.create(
+            AccessContext { caller: &caller, now },
+            &Digest::ZERO,
+            Resource::read(kind, &document.to_string())?,
+        )
     };
     let first = node.genesis().time;
     for (number, (family, given, gender, born)) in PATIENTS.into_iter().enumerate() {
         let patient = json!({
             "resourceType": "Patient", "gender": gender, "birthDate": born,
-            "identifier": [{ "system": NUMBERS, "value": format!("{}", 10_001 + number) }],
+            "identifier": [{ "system": PATIENT_NUMBER_SYSTEM, "value": format!("{}", 10_001 + number) }],
             "name": [{ "family": family, "given": [given] }],
         });
         let patient = enter(first, Kind::Patient, patient)?.id.to_string();
-        for batch in year.batches().iter().take(MOST_RECORDS) {
-            let Some(pack) = given_out(batch, number) else { continue };
+        for batch in year.batches().iter().take(MAX_RECORDS) {
+            let Some(pack) = dispensed_pack(batch, number) else { continue };
             let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { continue };
             let time = UnixMillis(u64::from(leaf.since.0) * 86_400_000 + MORNING_MS + number as u64 * 600_000);
             let info = &batch.medicine.info;
             let name = format!("{} {} {}", info.name_zh, info.name_en, info.strength);
             let (lot, expiry) = (Some(batch.lot.as_str()), Some(batch.expiry));
-            let given = Given { patient: &patient, pack, name: &name, lot, expiry, time };
+            let given = DispensedPack { patient: &patient, pack, name: &name, lot, expiry, time };
             enter(time, Kind::MedicationDispense, given.to_fhir())?;
         }
     }
@@ -61,7 +65,7 @@ pub fn loose(year: &Year) -> Vec<String> {
     let loose = own.flat_map(|(batch, packs)| {
         packs.iter().skip(CASE + CASE / 2).take(CASE / 2).map(move |pack| scan(batch, pack, batch.lot.as_str()))
     });
-    loose.take(MOST_LOOSE).collect()
+    loose.take(MAX_LOOSE).collect()
 }
 
 /// Returns the packs of a lot that the hospital bought.
@@ -71,7 +75,7 @@ fn share(batch: &Batch) -> Option<&[PackId]> {
 }
 
 /// Returns the pack of this lot dispensed to `patient`, if any. Each patient gets a different pack.
-fn given_out(batch: &Batch, patient: usize) -> Option<&PackId> {
+fn dispensed_pack(batch: &Batch, patient: usize) -> Option<&PackId> {
     // Skip some combinations, so that patients' records differ.
     let last = batch.lot.as_str().bytes().last().map_or(0, usize::from);
     let is_given = !(patient + last).is_multiple_of(3);
@@ -95,11 +99,11 @@ const PATIENTS: [(&str, &str, &str, &str); 12] = [
 ];
 
 /// The identifier system for the hospital's patient numbers, as used by the console.
-const NUMBERS: &str = "urn:medproof:patient-number";
+const PATIENT_NUMBER_SYSTEM: &str = "urn:medproof:patient-number";
 
 /// 09:00 UTC.
 const MORNING_MS: u64 = 9 * 3_600_000;
 
 /// Maximum number of lots for which records are created.
-const MOST_RECORDS: usize = 30;
-const MOST_LOOSE: usize = 20;
+const MAX_RECORDS: usize = 30;
+const MAX_LOOSE: usize = 20;

@@ -5,7 +5,7 @@ use super::{
     year::{Batch, CASE, SHARE, Year},
 };
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{genesis_file::Role, keyring},
     service::documents,
 };
@@ -30,7 +30,7 @@ pub(super) struct Purchase<'a> {
 
 /// The party that takes a step.
 #[derive(Clone, Copy)]
-pub(super) enum By {
+pub(super) enum Side {
     Buyer,
     Seller,
 }
@@ -64,24 +64,24 @@ impl<'a> Purchase<'a> {
     }
 
     /// Builds the event for the next step.
-    fn step(&mut self, year: &Year, (by, act): (By, fn(TradeStep) -> Act)) -> Result<(MemberId, Role, Body)> {
-        self.step_with(year, (by, act), &self.document())
+    fn step(&mut self, year: &Year, (side, act): (Side, fn(TradeStep) -> Act)) -> Result<(MemberId, Role, Body)> {
+        self.step_with(year, (side, act), &self.document())
     }
 
     fn step_with(
         &mut self,
         year: &Year,
-        (by, act): (By, fn(TradeStep) -> Act),
+        (side, act): (Side, fn(TradeStep) -> Act),
         document: &Value,
     ) -> Result<(MemberId, Role, Body)> {
         let (buyer, seller) = (self.customer.member, self.batch.wholesaler);
-        let (member, role, counterparty) = match by {
-            By::Buyer => (buyer, self.customer.role, seller),
-            By::Seller => (seller, Role::Wholesaler, buyer),
+        let (member, role, counterparty) = match side {
+            Side::Buyer => (buyer, self.customer.role, seller),
+            Side::Seller => (seller, Role::Wholesaler, buyer),
         };
         let trade = TradeId(keyring::random()?);
         let follows = self.last.replace(trade);
-        let commitment = documents::keep(&**year.node.ledger(), document)?;
+        let commitment = documents::store(&**year.node.ledger(), document)?;
         let body = Body::new(Digest::ZERO, act(TradeStep { trade, follows, counterparty }));
         Ok((member, role, body.with_documents(vec![commitment])))
     }
@@ -89,15 +89,15 @@ impl<'a> Purchase<'a> {
 
 impl Year {
     /// Records the same step for all purchases concurrently.
-    pub(super) async fn step(&self, purchases: &mut [Purchase<'_>], by: By, act: fn(TradeStep) -> Act) -> Result {
-        let events = purchases.iter_mut().map(|purchase| purchase.step(self, (by, act))).collect::<Result<_>>()?;
-        self.events(events).await
+    pub(super) async fn step(&self, purchases: &mut [Purchase<'_>], side: Side, act: fn(TradeStep) -> Act) -> Result {
+        let events = purchases.iter_mut().map(|purchase| purchase.step(self, (side, act))).collect::<Result<_>>()?;
+        self.submit_events(events).await
     }
 
     /// Records a customer's report of a pack with the wrong lot printed on it.
     pub(super) async fn misprint(&self, purchase: &mut Purchase<'_>, serial: &str, lot: &str) -> Result {
         let document = json!({ "missing": [], "over": [], "misaligned": [{ "serial": serial, "lot_printed": lot }] });
-        let event = purchase.step_with(self, (By::Buyer, Act::Discrepancy), &document)?;
-        self.events(vec![event]).await
+        let event = purchase.step_with(self, (Side::Buyer, Act::Discrepancy), &document)?;
+        self.submit_events(vec![event]).await
     }
 }

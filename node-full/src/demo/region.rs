@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         genesis_file::{GenesisFile, MemberEntry, Role},
@@ -23,29 +23,29 @@ pub const SEED: u64 = 20_260_101;
 
 /// A deterministic pseudorandom generator.
 #[derive(Clone, Debug)]
-pub struct Dice {
+pub struct SeededRng {
     seed: u64,
-    thrown: u64,
+    counter: u64,
 }
 
-impl Dice {
+impl SeededRng {
     /// Creates a generator for the purpose named by `label`.
     pub fn new(label: &str) -> Self {
         let [a, b, c, d, e, f, g, h, ..] = sha256(&[label.as_bytes(), &SEED.to_be_bytes()].concat()).0;
-        Self { seed: u64::from_be_bytes([a, b, c, d, e, f, g, h]), thrown: 0 }
+        Self { seed: u64::from_be_bytes([a, b, c, d, e, f, g, h]), counter: 0 }
     }
 
     /// Returns the next 32 bytes.
     pub fn bytes(&mut self) -> [u8; 32] {
-        self.thrown += 1;
-        sha256(&[self.seed.to_be_bytes(), self.thrown.to_be_bytes()].concat()).0
+        self.counter += 1;
+        sha256(&[self.seed.to_be_bytes(), self.counter.to_be_bytes()].concat()).0
     }
 
     /// Returns a serial of 16 characters (80 bits).
     pub fn serial(&mut self) -> Result<Serial> {
         let symbol = |byte: &u8| SYMBOLS.get(usize::from(byte % 32)).copied().map(char::from);
         let text: String = self.bytes().iter().take(16).filter_map(symbol).collect();
-        Serial::new(&text).map_err(|_| Fault::new(Code::NodeDemoCode))
+        Serial::new(&text).map_err(|_| NodeError::new(Code::NodeDemoCode))
     }
 }
 
@@ -138,7 +138,7 @@ pub struct Medicine {
 
 /// Returns the first `count` of the region's products, at most 200. At least one needs cold storage.
 pub fn medicines(count: usize) -> Result<Vec<Medicine>> {
-    let rows = include_str!("medicines.csv").lines().skip(1).take(MOST_MEDICINES).enumerate();
+    let rows = include_str!("medicines.csv").lines().skip(1).take(MAX_MEDICINES).enumerate();
     let (mut chosen, rest): (Vec<_>, Vec<_>) = rows.partition(|(number, _)| *number < count);
     let is_cold = |row: &(usize, &str)| row.1.ends_with(",cold");
     if !chosen.iter().any(is_cold) {
@@ -149,11 +149,11 @@ pub fn medicines(count: usize) -> Result<Vec<Medicine>> {
 }
 
 /// Maximum number of products in the demo.
-pub const MOST_MEDICINES: usize = 200;
+pub const MAX_MEDICINES: usize = 200;
 
 fn medicine(number: usize, row: &str) -> Result<Medicine> {
     let [name_en, name_zh, atc, form, strength, pack_size, storage] = row.split(',').collect::<Vec<_>>()[..] else {
-        return Err(Fault::new(Code::NodeDemoCode));
+        return Err(NodeError::new(Code::NodeDemoCode));
     };
     let gtin = gtin(number as u32 + 1);
     let cold = StorageLimits { min_decicelsius: 20, max_decicelsius: 80, cumulative_minutes: 600 };
@@ -168,7 +168,7 @@ fn medicine(number: usize, row: &str) -> Result<Medicine> {
         atc: atc.to_owned(),
         limits: (storage == "cold").then_some(cold),
     };
-    let code = ProductCode::from_gtin14(&gtin).map_err(|_| Fault::new(Code::NodeDemoCode))?;
+    let code = ProductCode::from_gtin14(&gtin).map_err(|_| NodeError::new(Code::NodeDemoCode))?;
     Ok(Medicine { code, gtin, info })
 }
 
@@ -185,7 +185,7 @@ pub fn gln(member: MemberId) -> String {
 
 /// Builds the SSCC for `number`.
 pub fn sscc(number: u64) -> Result<Sscc> {
-    Sscc::new(&with_check_digit(format!("0950400{number:010}"))).map_err(|_| Fault::new(Code::NodeDemoCode))
+    Sscc::new(&with_check_digit(format!("0950400{number:010}"))).map_err(|_| NodeError::new(Code::NodeDemoCode))
 }
 
 fn with_check_digit(digits: String) -> String {

@@ -2,13 +2,13 @@
 
 use super::{
     HOSPITAL,
-    purchase::{By, Purchase},
-    region::{self, Dice, Medicine, Party},
+    purchase::{Purchase, Side},
+    region::{self, Medicine, Party, SeededRng},
 };
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         genesis_file::Role,
@@ -26,9 +26,9 @@ use medproof_core::{
 use medproof_rules::{
     Rule,
     body::{
-        Act, Aggregate, AtSite, Body, Capacity, Depth, Dissolve, Items, LotMeasure, LotRecallReason, LotRelease,
-        PackRegister, Packs, ProductRegister, Reading, RecallReason, Receive, Severity, Ship, Site, Suspicion,
-        SuspicionReason, Temperature, TradeId,
+        Act, Aggregate, Body, Capacity, Dissolve, Items, ItemsAtSite, LotRecallReason, LotRelease, LotRestriction,
+        PackRegister, Packs, ProductRegister, Reading, RecallDepth, RecallReason, Receive, Severity, Ship, Site,
+        Suspicion, SuspicionReason, Temperature, TradeId,
     },
 };
 use std::{num::NonZero, sync::Arc};
@@ -82,7 +82,7 @@ pub struct Year {
 
 /// The role that a lot plays in the demo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
+enum LotPlan {
     /// Sold and partly dispensed.
     Usual,
     /// Its pallet stays with the wholesaler.
@@ -99,13 +99,13 @@ impl Year {
         let begin_ms = node.clock().now().0;
         let parties = region::parties();
         let medicines = region::medicines(scale.products.max(1))?;
-        let batches = batches(scale.lots.max(FEWEST_LOTS), &medicines, &parties, begin_ms)?;
+        let batches = batches(scale.lots.max(MIN_LOTS), &medicines, &parties, begin_ms)?;
         let year = Self { node, begin_ms, batches, parties };
         let register = medicines.into_iter().enumerate().map(|(number, medicine)| {
             let act = ProductRegister { product: medicine.code, info: medicine.info, random_serials: true };
             (maker(number), Role::Manufacturer, Act::ProductRegister(act))
         });
-        year.deeds(register.collect()).await?;
+        year.submit_acts(register.collect()).await?;
         Ok(year)
     }
 
@@ -134,30 +134,33 @@ impl Year {
         let Some(batch) = self.batches.get(3) else { return Ok(()) };
         let (Some(customer), Some(pack)) = (batch.customers.first(), batch.packs.get(2 * CASE)) else { return Ok(()) };
         let items = self.items(vec![Subject::Pack(pack.clone())])?;
-        let act = Act::PutAway(AtSite { site: site(customer.member), items });
-        self.deeds(vec![(customer.member, customer.role, act)]).await
+        let act = Act::PutAway(ItemsAtSite { site: site(customer.member), items });
+        self.submit_acts(vec![(customer.member, customer.role, act)]).await
     }
 
     async fn wave(&self, day: u64, batches: &[(usize, &Batch)]) -> Result {
-        self.day(day);
+        self.set_day(day);
         self.make(batches).await?;
-        self.day(day + 1);
+        self.set_day(day + 1);
         self.pack(batches).await?;
-        self.day(day + 2);
+        self.set_day(day + 2);
         self.sell_pallets(batches).await?;
-        let sold: Vec<&Batch> =
-            batches.iter().filter(|(number, _)| self.fate(*number) == Fate::Usual).map(|(_, batch)| *batch).collect();
-        self.day(day + 3);
+        let sold: Vec<&Batch> = batches
+            .iter()
+            .filter(|(number, _)| self.lot_plan(*number) == LotPlan::Usual)
+            .map(|(_, batch)| *batch)
+            .collect();
+        self.set_day(day + 3);
         let mut purchases = Purchase::all(&sold);
-        self.step(&mut purchases, By::Buyer, Act::Order).await?;
-        self.step(&mut purchases, By::Seller, Act::Confirmation).await?;
-        self.day(day + 5);
-        self.step(&mut purchases, By::Seller, Act::Sale).await?;
-        self.step(&mut purchases, By::Seller, Act::DespatchAdvice).await?;
+        self.step(&mut purchases, Side::Buyer, Act::Order).await?;
+        self.step(&mut purchases, Side::Seller, Act::Confirmation).await?;
+        self.set_day(day + 5);
+        self.step(&mut purchases, Side::Seller, Act::Sale).await?;
+        self.step(&mut purchases, Side::Seller, Act::DespatchAdvice).await?;
         self.sell_cases(&sold, &purchases).await?;
-        self.step(&mut purchases, By::Buyer, Act::Delivery).await?;
+        self.step(&mut purchases, Side::Buyer, Act::Delivery).await?;
         self.report(&mut purchases).await?;
-        self.day(day + 8);
+        self.set_day(day + 8);
         self.dispense(&sold).await
     }
 
@@ -166,14 +169,14 @@ impl Year {
             let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
             (batch.maker, Role::Manufacturer, Act::LotRelease(LotRelease { product, lot, expiry: batch.expiry }))
         };
-        self.deeds(batches.iter().map(|(_, batch)| release(batch)).collect()).await?;
+        self.submit_acts(batches.iter().map(|(_, batch)| release(batch)).collect()).await?;
         let register = |batch: &Batch| {
             let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
             let serials = batch.packs.iter().map(|pack| pack.serial.clone()).collect();
             let quantity = NonZero::<u16>::MIN;
             (batch.maker, Role::Manufacturer, Act::PackRegister(PackRegister { product, lot, quantity, serials }))
         };
-        self.deeds(batches.iter().map(|(_, batch)| register(batch)).collect()).await
+        self.submit_acts(batches.iter().map(|(_, batch)| register(batch)).collect()).await
     }
 
     async fn pack(&self, batches: &[(usize, &Batch)]) -> Result {
@@ -184,13 +187,13 @@ impl Year {
                 acts.push((batch.maker, Role::Manufacturer, aggregate(*case, items)));
             }
         }
-        self.deeds(acts).await?;
+        self.submit_acts(acts).await?;
         let mut acts = Vec::new();
         for (_, batch) in batches {
             let items = self.items(batch.cases.iter().copied().map(Subject::Unit).collect())?;
             acts.push((batch.maker, Role::Manufacturer, aggregate(batch.pallet, items)));
         }
-        self.deeds(acts).await
+        self.submit_acts(acts).await
     }
 
     async fn sell_pallets(&self, batches: &[(usize, &Batch)]) -> Result {
@@ -202,13 +205,13 @@ impl Year {
                 self.ship(batch.maker, batch.wholesaler, vec![batch.pallet], None)?,
             ));
         }
-        self.deeds(acts).await?;
+        self.submit_acts(acts).await?;
         let mut acts = Vec::new();
         for (number, batch) in batches {
-            match self.fate(*number) {
-                Fate::InTransit => {}
-                Fate::Warm => acts.push((batch.wholesaler, Role::Wholesaler, self.warm(batch)?)),
-                Fate::Usual | Fate::Pallet => {
+            match self.lot_plan(*number) {
+                LotPlan::InTransit => {}
+                LotPlan::Warm => acts.push((batch.wholesaler, Role::Wholesaler, self.warm(batch)?)),
+                LotPlan::Usual | LotPlan::Pallet => {
                     acts.push((
                         batch.wholesaler,
                         Role::Wholesaler,
@@ -217,22 +220,22 @@ impl Year {
                 }
             }
         }
-        self.deeds(acts).await
+        self.submit_acts(acts).await
     }
 
     async fn sell_cases(&self, batches: &[&Batch], purchases: &[Purchase<'_>]) -> Result {
         let unpack = batches.iter().map(|batch| Ok((batch.wholesaler, Role::Wholesaler, self.dissolve(batch.pallet)?)));
-        self.deeds(unpack.collect::<Result<_>>()?).await?;
+        self.submit_acts(unpack.collect::<Result<_>>()?).await?;
         let ship = purchases.iter().map(|purchase| {
             let (from, to) = (purchase.batch.wholesaler, purchase.customer.member);
             Ok((from, Role::Wholesaler, self.ship(from, to, purchase.cases.to_vec(), purchase.trade())?))
         });
-        self.deeds(ship.collect::<Result<_>>()?).await?;
+        self.submit_acts(ship.collect::<Result<_>>()?).await?;
         let receive = purchases.iter().map(|purchase| {
             let Party { member, role, .. } = purchase.customer;
             Ok((*member, *role, self.receive(*member, purchase.cases.to_vec(), purchase.trade())?))
         });
-        self.deeds(receive.collect::<Result<_>>()?).await
+        self.submit_acts(receive.collect::<Result<_>>()?).await
     }
 
     /// Has the customer that received the misprinted pack report it.
@@ -253,38 +256,38 @@ impl Year {
                 }
             }
         }
-        self.deeds(unpack).await?;
+        self.submit_acts(unpack).await?;
         let mut acts = Vec::new();
         for batch in batches {
             for (customer, packs) in batch.customers.iter().zip(batch.packs.chunks(SHARE * CASE)) {
                 for given in packs.get(..CASE + CASE / 2).unwrap_or_default().chunks(25) {
                     let items = self.items(given.iter().cloned().map(Subject::Pack).collect())?;
-                    let act = Act::Dispense(AtSite { site: site(customer.member), items });
+                    let act = Act::Dispense(ItemsAtSite { site: site(customer.member), items });
                     acts.push((customer.member, customer.role, act));
                 }
             }
         }
-        self.deeds(acts).await
+        self.submit_acts(acts).await
     }
 
     async fn recall(&self) -> Result {
-        self.day(340);
+        self.set_day(340);
         let Some(batch) = self.batches.first() else { return Ok(()) };
         let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
-        let measure = LotMeasure { product, lot, severity: Severity::One, depth: Depth::Patients };
+        let measure = LotRestriction { product, lot, severity: Severity::One, depth: RecallDepth::Patients };
         let recall = LotRecallReason { measure, reason: RecallReason::Contaminated };
-        self.deeds(vec![(batch.maker, Role::Manufacturer, Act::LotRecallReason(recall))]).await
+        self.submit_acts(vec![(batch.maker, Role::Manufacturer, Act::LotRecallReason(recall))]).await
     }
 
     /// Has pharmacies report ten cloned serials (dispensed a second time elsewhere) and ten invented ones.
     async fn suspicions(&self) -> Result {
-        self.day(350);
+        self.set_day(350);
         let Some(batch) = self.batches.get(2) else { return Ok(()) };
         let pharmacies: Vec<&Party> = self.parties.iter().filter(|party| party.role == Role::Pharmacy).collect();
-        let (mut dice, mut acts) = (Dice::new("invented"), Vec::new());
+        let (mut rng, mut acts) = (SeededRng::new("invented"), Vec::new());
         for (number, pharmacy) in pharmacies.iter().cycle().take(10).enumerate() {
             let cloned = batch.packs.get(number).cloned().into_iter().collect();
-            let invented = vec![PackId { product: batch.medicine.code.clone(), serial: dice.serial()? }];
+            let invented = vec![PackId { product: batch.medicine.code.clone(), serial: rng.serial()? }];
             for (reason, packs) in
                 [(SuspicionReason::DispensedTwice, cloned), (SuspicionReason::NotRegistered, invented)]
             {
@@ -292,16 +295,16 @@ impl Year {
                 acts.push((pharmacy.member, pharmacy.role, act));
             }
         }
-        self.deeds(acts).await
+        self.submit_acts(acts).await
     }
 
     /// Returns a lot's role. The last three lots are special.
-    fn fate(&self, number: usize) -> Fate {
+    fn lot_plan(&self, number: usize) -> LotPlan {
         match self.batches.len() - number {
-            1 => Fate::Pallet,
-            2 => Fate::InTransit,
-            3 => Fate::Warm,
-            _ => Fate::Usual,
+            1 => LotPlan::Pallet,
+            2 => LotPlan::InTransit,
+            3 => LotPlan::Warm,
+            _ => LotPlan::Usual,
         }
     }
 
@@ -318,7 +321,7 @@ impl Year {
     fn dissolve(&self, unit: Sscc) -> Result<Act> {
         let view = self.node.view();
         let item = items::unit_item(&Index::new(&view), Capacity::Holder, unit)?;
-        let salt = item.salt.ok_or_else(|| Fault::new(Rule::UnitAbsent))?;
+        let salt = item.salt.ok_or_else(|| NodeError::new(Rule::UnitAbsent))?;
         Ok(Act::Dissolve(Dissolve { unit: item.unit, salt }))
     }
 
@@ -336,31 +339,31 @@ impl Year {
 
     fn items(&self, subjects: Vec<Subject>) -> Result<Items> {
         let view = self.node.view();
-        let named = items::name(&Index::new(&view), Capacity::Holder, &subjects)?;
+        let named = items::resolve(&Index::new(&view), Capacity::Holder, &subjects)?;
         named.found.into_iter().collect::<Result<Vec<_>>>()?;
         Ok(named.items)
     }
 
     /// Sets the clock to `day` days after the start.
-    fn day(&self, day: u64) {
+    fn set_day(&self, day: u64) {
         self.node.clock().set(UnixMillis(self.begin_ms + day * DAY_MS));
     }
 
     /// Submits independent acts concurrently.
-    async fn deeds(&self, acts: Vec<(MemberId, Role, Act)>) -> Result {
+    async fn submit_acts(&self, acts: Vec<(MemberId, Role, Act)>) -> Result {
         let events = acts.into_iter().map(|(member, role, act)| (member, role, Body::new(Digest::ZERO, act)));
-        self.events(events.collect()).await
+        self.submit_events(events.collect()).await
     }
 
     /// Submits independent events concurrently.
-    pub(super) async fn events(&self, events: Vec<(MemberId, Role, Body)>) -> Result {
+    pub(super) async fn submit_events(&self, events: Vec<(MemberId, Role, Body)>) -> Result {
         let mut running = JoinSet::new();
         for (member, role, body) in events {
             let node = Arc::clone(&self.node);
             running.spawn(async move { node.act(member, role, &body).await });
         }
         while let Some(done) = running.join_next().await {
-            done.map_err(|cause| Fault::new(Code::NodeStopped).caused_by(cause))??;
+            done.map_err(|cause| NodeError::new(Code::NodeStopped).caused_by(cause))??;
         }
         Ok(())
     }
@@ -372,7 +375,7 @@ fn batches(count: usize, medicines: &[Medicine], parties: &[Party], begin_ms: u6
     let customers: Vec<Party> = of(Role::Hospital).chain(of(Role::Pharmacy)).collect();
     let first_day = (begin_ms / DAY_MS) as u32;
     let cold = medicines.iter().position(|medicine| medicine.info.limits.is_some());
-    let mut dice = Dice::new("serials");
+    let mut rng = SeededRng::new("serials");
     let mut batches = Vec::with_capacity(count);
     for number in 0..count {
         let medicine = match (count - number, cold) {
@@ -380,12 +383,12 @@ fn batches(count: usize, medicines: &[Medicine], parties: &[Party], begin_ms: u6
             _ => number % medicines.len(),
         };
         let Some(chosen) = medicines.get(medicine) else { continue };
-        let serials = (0..PALLET).map(|_| dice.serial()).collect::<Result<Vec<_>>>()?;
+        let serials = (0..PALLET).map(|_| rng.serial()).collect::<Result<Vec<_>>>()?;
         let first_unit = number as u64 * 100 + 1;
         batches.push(Batch {
             packs: serials.into_iter().map(|serial| PackId { product: chosen.code.clone(), serial }).collect(),
             medicine: chosen.clone(),
-            lot: Lot::new(&format!("D{number:04}")).map_err(|_| Fault::new(Code::NodeDemoCode))?,
+            lot: Lot::new(&format!("D{number:04}")).map_err(|_| NodeError::new(Code::NodeDemoCode))?,
             // The second lot has expired by the end of the year.
             expiry: Day(first_day + if number == 1 { 335 } else { 900 }),
             cases: (0..PALLET / CASE).map(|case| region::sscc(first_unit + case as u64)).collect::<Result<_>>()?,
@@ -435,4 +438,4 @@ const MISPRINTED: usize = 3;
 /// The number of lots made at a time.
 const WAVE: usize = 10;
 /// Minimum number of lots that the demo needs.
-const FEWEST_LOTS: usize = 8;
+const MIN_LOTS: usize = 8;

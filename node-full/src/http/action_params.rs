@@ -2,28 +2,28 @@
 
 use super::{
     app_state::Shared,
-    ask::{Asked, parameter},
+    request::{RequestContext, parameter},
 };
 use crate::{
     api::problem::Problem,
-    service::{deed::Said, trade},
+    service::{pack_action::ActionParams, trade},
 };
 use medproof_core::{event::EventKind, identity::MemberId};
 use medproof_rules::body::{Country, Site, TradeId, number};
 
 /// The parameters of an action. Each is parsed only when the action needs it.
 #[derive(Clone, Copy)]
-pub(super) struct Query<'a> {
-    asked: &'a Asked,
+pub(super) struct QueryParams<'a> {
+    context: &'a RequestContext,
     /// The node's own site, used if the query names none.
     own_site: u64,
     /// The event kind to undo if the query names none.
     default_undone: EventKind,
 }
 
-impl<'a> Query<'a> {
-    pub(super) fn new(app: &Shared, asked: &'a Asked) -> Self {
-        Self { asked, own_site: app.node.config().member.site, default_undone: number::DISPENSE }
+impl<'a> QueryParams<'a> {
+    pub(super) fn new(app: &Shared, context: &'a RequestContext) -> Self {
+        Self { context, own_site: app.node.config().member.site, default_undone: number::DISPENSE }
     }
 
     /// Sets the event kind to undo if the query names none.
@@ -32,36 +32,36 @@ impl<'a> Query<'a> {
     }
 }
 
-impl Said for Query<'_> {
+impl ActionParams for QueryParams<'_> {
     type Error = Problem;
 
     fn site(&self) -> Result<Site, Problem> {
-        Ok(Site(self.asked.optional("site")?.unwrap_or(self.own_site)))
+        Ok(Site(self.context.optional("site")?.unwrap_or(self.own_site)))
     }
 
     fn consignee(&self) -> Result<MemberId, Problem> {
-        self.asked.required("consignee").map(MemberId)
+        self.context.required("consignee").map(MemberId)
     }
 
     fn trade(&self) -> Result<Option<TradeId>, Problem> {
-        self.asked.text("trade").map(|text| trade::id(text).ok_or_else(|| parameter("trade"))).transpose()
+        self.context.text("trade").map(|text| trade::id(text).ok_or_else(|| parameter("trade"))).transpose()
     }
 
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Problem> {
-        let number = self.asked.optional("reason")?;
+        let number = self.context.optional("reason")?;
         number.map(|number| from_number(number).ok_or_else(|| parameter("reason"))).transpose()
     }
 
     fn country(&self) -> Result<Country, Problem> {
-        let letters = self.asked.text("country").and_then(|text| text.as_bytes().try_into().ok());
+        let letters = self.context.text("country").and_then(|text| text.as_bytes().try_into().ok());
         letters.and_then(|letters| Country::new(letters).ok()).ok_or_else(|| parameter("country"))
     }
 
     fn undone(&self) -> Result<EventKind, Problem> {
-        Ok(EventKind(self.asked.optional("kind")?.unwrap_or(self.default_undone.0)))
+        Ok(EventKind(self.context.optional("kind")?.unwrap_or(self.default_undone.0)))
     }
 
     fn allowance_minutes(&self) -> Result<u16, Problem> {
-        Ok(self.asked.optional("allowance_minutes")?.unwrap_or(0))
+        Ok(self.context.optional("allowance_minutes")?.unwrap_or(0))
     }
 }

@@ -1,7 +1,7 @@
 //! The optional Android app, which the start page offers for download with its hash.
 
 use crate::{
-    api::fault::{Fault, Result},
+    api::error::{NodeError, Result},
     ledger::{config::Api, keyring::to_hex},
 };
 use sha2::{Digest, Sha256};
@@ -22,12 +22,12 @@ impl AndroidApp {
 
     /// Loads the configured APK, or else the one in the web folder. Returns `None` if there is neither.
     pub fn find(api: &Api) -> Result<Option<Self>> {
-        let beside = || api.web_dir.as_ref().map(|folder| folder.join(Self::NAME)).filter(|path| path.is_file());
-        api.android_app.clone().or_else(beside).map(Self::read).transpose()
+        let in_web_dir = || api.web_dir.as_ref().map(|folder| folder.join(Self::NAME)).filter(|path| path.is_file());
+        api.android_app.clone().or_else(in_web_dir).map(Self::read).transpose()
     }
 
     fn read(path: PathBuf) -> Result<Self> {
-        let contents = fs::read(&path).map_err(|cause| Fault::file(&path, &cause))?;
+        let contents = fs::read(&path).map_err(|cause| NodeError::file(&path, &cause))?;
         let hash = to_hex(&Sha256::digest(&contents));
         Ok(Self { contents, hash })
     }
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_named_file_comes_before_the_one_beside_the_pages() {
+    fn configured_apk_takes_precedence_over_web_dir() {
         let place = tempfile::tempdir().expect("a folder");
         let found = |api: &Api| AndroidApp::find(api).expect("readable").map(|app| app.contents);
         let mut api = Api { web_dir: Some(place.path().into()), ..Api::default() };

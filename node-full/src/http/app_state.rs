@@ -2,19 +2,19 @@
 
 use super::{
     android_app::AndroidApp,
-    body::{MEMORY_BYTES, Memory, OPEN_MEMORY_BYTES},
-    gate::{Directory, Gate, MOST_RUNNING},
+    body::{MEMORY_BYTES, MemoryBudget, OPEN_MEMORY_BYTES},
     guarded,
+    idempotency::IdempotencyStore,
     limits::Limits,
     metrics::Metrics,
+    middleware::{AuthMiddleware, Directory, MAX_CONCURRENT_REQUESTS},
     pages::Pages,
-    replay::Replay,
     routes::routes,
 };
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{genesis_file::Role, node::Node},
     service::{
@@ -34,7 +34,7 @@ pub struct AppState {
     /// The node's services.
     pub services: Arc<Services>,
     /// The auth middleware, with its rate limits, metrics and logs.
-    pub gate: Arc<Gate>,
+    pub gate: Arc<AuthMiddleware>,
     /// The static files of the web pages.
     pub pages: Pages,
 }
@@ -46,16 +46,16 @@ impl AppState {
     /// Builds the state for `node`.
     pub fn new(node: Arc<Node>) -> Result<Shared> {
         let services = Arc::new(Services::new(Arc::clone(&node))?);
-        let gate = Gate {
+        let auth = AuthMiddleware {
             tokens: issuer(&node)?.verifier(),
             directory: Arc::new(Members(Arc::clone(&services))),
             clock: node.clock().clone(),
             limits: Limits::new(&node.config().api.limits),
-            running: Semaphore::new(MOST_RUNNING),
-            memory: Memory::new(MEMORY_BYTES),
-            open_memory: Memory::new(OPEN_MEMORY_BYTES),
+            running: Semaphore::new(MAX_CONCURRENT_REQUESTS),
+            memory: MemoryBudget::new(MEMORY_BYTES),
+            open_memory: MemoryBudget::new(OPEN_MEMORY_BYTES),
             body_time: node.config().api.timeouts.body_s.duration(),
-            replay: Replay::new(Arc::clone(&services.rows)),
+            replay: IdempotencyStore::new(Arc::clone(&services.rows)),
             audit: Arc::clone(&services.audit),
             metrics: Metrics::default(),
             is_behind_proxy: node.config().api.behind_proxy,
@@ -63,10 +63,10 @@ impl AppState {
         let api = &node.config().api;
         let pages = Pages::load(api.web_dir.as_deref())?;
         let pages = match AndroidApp::find(api)? {
-            Some(app) => pages.offering(app),
+            Some(app) => pages.with_android_app(app),
             None => pages,
         };
-        Ok(Arc::new(Self { services, gate: Arc::new(gate), pages }))
+        Ok(Arc::new(Self { services, gate: Arc::new(auth), pages }))
     }
 
     /// Builds the router with all routes behind the auth middleware.
@@ -90,7 +90,7 @@ struct Members(Arc<Services>);
 impl Directory for Members {
     fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
         match self.0.node.roles(member) {
-            Err(fault) if fault.code() == Code::Rule(Rule::MemberAbsent) => Ok(Vec::new()),
+            Err(error) if error.code() == Code::Rule(Rule::MemberAbsent) => Ok(Vec::new()),
             roles => roles,
         }
     }
@@ -101,6 +101,6 @@ impl Directory for Members {
 }
 
 /// Builds a not-found error.
-pub(super) fn absent() -> Fault {
-    Fault::new(Code::RequestNotFound)
+pub(super) fn not_found() -> NodeError {
+    NodeError::new(Code::RequestNotFound)
 }

@@ -18,7 +18,7 @@ use tokio::{
 
 /// The memory budget shared by request bodies.
 #[derive(Clone, Debug)]
-pub struct Memory(Arc<Semaphore>);
+pub struct MemoryBudget(Arc<Semaphore>);
 
 /// The hash of a body that was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,9 +26,9 @@ pub struct Digest(pub [u8; 32]);
 
 /// The share of the budget that a request holds until its response is ready.
 #[derive(Clone, Debug)]
-pub(super) struct Held(#[expect(dead_code, reason = "released on drop")] Arc<OwnedSemaphorePermit>);
+pub(super) struct MemoryPermit(#[expect(dead_code, reason = "released on drop")] Arc<OwnedSemaphorePermit>);
 
-impl Memory {
+impl MemoryBudget {
     /// Creates a budget of `len_bytes`.
     pub fn new(len_bytes: usize) -> Self {
         Self(Arc::new(Semaphore::new(len_bytes / PAGE_BYTES)))
@@ -44,13 +44,18 @@ impl Memory {
 /// Buffers the request's body, which must fit in `limit_bytes` and arrive within `time`.
 ///
 /// An oversized body is discarded.
-pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: &Memory) -> Result<Request, Problem> {
+pub async fn read(
+    request: Request,
+    limit_bytes: usize,
+    time: Duration,
+    memory: &MemoryBudget,
+) -> Result<Request, Problem> {
     let too_large = || Problem::new(Code::RequestTooLarge).with("most", limit_bytes);
     let stated = request.headers().get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
     if stated.is_some_and(|stated: usize| stated > limit_bytes) {
         // A client that sent `Expect` is waiting for a response, so reject it without draining.
         if !request.headers().contains_key(header::EXPECT) && limit_bytes > 0 {
-            let _ = timeout(time, skip(request.into_body())).await;
+            let _ = timeout(time, drain(request.into_body())).await;
         }
         return Err(too_large());
     }
@@ -60,7 +65,7 @@ pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: 
     // Bodies are never decompressed, so they use no more memory than was charged.
     let encodings = request.headers().get_all(header::CONTENT_ENCODING);
     if encodings.iter().any(|value| value.to_str().is_ok_and(is_compression)) {
-        let _ = timeout(time, skip(request.into_body())).await;
+        let _ = timeout(time, drain(request.into_body())).await;
         return Err(Problem::new(Code::RequestCompressed));
     }
     let (mut parts, body) = request.into_parts();
@@ -72,31 +77,35 @@ pub async fn read(request: Request, limit_bytes: usize, time: Duration, memory: 
 }
 
 /// Returns a buffered request's memory permit. The memory stays reserved while the permit lives.
-pub(super) fn held(request: &Request) -> Option<Held> {
+pub(super) fn permit(request: &Request) -> Option<MemoryPermit> {
     request.extensions().get().cloned()
 }
 
 /// Collects a body and its memory permit. Returns `None` if it is too long.
-async fn collect(mut body: Body, limit_bytes: usize, memory: &Memory) -> Result<Option<(Bytes, Held)>, Problem> {
+async fn collect(
+    mut body: Body,
+    limit_bytes: usize,
+    memory: &MemoryBudget,
+) -> Result<Option<(Bytes, MemoryPermit)>, Problem> {
     let (mut bytes, mut held) = (Vec::new(), memory.take(0)?);
     while let Some(frame) = body.frame().await {
         let data = frame.map_err(|_| Problem::new(Code::RequestBroken))?.into_data().unwrap_or_default();
         if bytes.len() + data.len() > limit_bytes {
-            skip(body).await;
+            drain(body).await;
             return Ok(None);
         }
         let pages = (bytes.len() + data.len()).div_ceil(PAGE_BYTES);
         held.merge(memory.take(pages.saturating_sub(held.num_permits()))?);
         bytes.extend_from_slice(&data);
     }
-    Ok(Some((bytes.into(), Held(Arc::new(held)))))
+    Ok(Some((bytes.into(), MemoryPermit(Arc::new(held)))))
 }
 
 /// Drains and discards a body, giving up on a stalled client. Most clients send the whole body before reading the
 /// response, and would otherwise see only a broken connection.
-async fn skip(mut body: Body) {
-    let mut left = MOST_SKIPPED;
-    while let Ok(Some(Ok(frame))) = timeout(SILENCE, body.frame()).await {
+async fn drain(mut body: Body) {
+    let mut left = MAX_DRAINED_BYTES;
+    while let Ok(Some(Ok(frame))) = timeout(DRAIN_IDLE_TIMEOUT, body.frame()).await {
         left = left.saturating_sub(frame.data_ref().map_or(0, Bytes::len));
         if left == 0 {
             break;
@@ -117,8 +126,8 @@ fn without_body(request: Request) -> Result<Request, Problem> {
 }
 
 /// Maximum number of bytes drained from a rejected body.
-const MOST_SKIPPED: usize = 256 << 20;
-const SILENCE: Duration = Duration::from_secs(1);
+const MAX_DRAINED_BYTES: usize = 256 << 20;
+const DRAIN_IDLE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The unit of memory accounting.
 const PAGE_BYTES: usize = 16 << 10;
@@ -147,8 +156,8 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn memory_is_for_what_was_sent_and_until_it_is_answered() {
-        let memory = Memory::new(4 * PAGE_BYTES);
+    async fn memory_is_charged_for_received_bytes_until_the_request_is_dropped() {
+        let memory = MemoryBudget::new(4 * PAGE_BYTES);
         let read = async |request| read(request, 4 * PAGE_BYTES, Duration::from_secs(15), &memory).await;
         {
             let mut silent = Box::pin(read(unfinished(0, 4)));

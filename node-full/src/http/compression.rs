@@ -27,7 +27,7 @@ pub(super) fn gzip(contents: &[u8], level: Compression) -> Option<Bytes> {
 }
 
 /// Returns true if a media type compresses well. Proofs consist of hashes and do not.
-pub(super) fn is_worth_it(media_type: &str) -> bool {
+pub(super) fn is_compressible(media_type: &str) -> bool {
     let name = media_type.split(';').next().unwrap_or_default();
     let kinds = ["text/", "application/json", "application/javascript", "application/wasm", "image/svg"];
     name.ends_with("+json") || name != "text/event-stream" && kinds.iter().any(|kind| name.starts_with(kind))
@@ -42,9 +42,10 @@ pub(super) fn mark_gzip(headers: &mut HeaderMap) {
 /// Compresses a response if that is worthwhile. Streamed responses, such as long exports, pass through unchanged.
 pub(super) async fn compress(response: Response) -> Response {
     let media_type = response.headers().get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
-    let is_whole = response.body().size_hint().exact().is_some_and(|len| (LEAST_BYTES..MOST_BYTES).contains(&len));
+    let has_suitable_size =
+        response.body().size_hint().exact().is_some_and(|len| (MIN_BYTES..MAX_BYTES).contains(&len));
     let is_compressed = response.headers().contains_key(header::CONTENT_ENCODING);
-    if is_compressed || !is_whole || !media_type.is_some_and(is_worth_it) {
+    if is_compressed || !has_suitable_size || !media_type.is_some_and(is_compressible) {
         return response;
     }
     let (mut parts, body) = response.into_parts();
@@ -62,17 +63,17 @@ pub(super) async fn compress(response: Response) -> Response {
 }
 
 /// Smaller responses already fit in one packet.
-const LEAST_BYTES: u64 = 1_000;
+const MIN_BYTES: u64 = 1_000;
 
 /// Larger responses would block a thread for too long.
-const MOST_BYTES: u64 = 4_000_000;
+const MAX_BYTES: u64 = 4_000_000;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn gzip_goes_to_those_who_read_it() {
+    fn parses_accept_encoding() {
         let reads = |value: &str| {
             let mut headers = HeaderMap::new();
             headers.extend(HeaderValue::from_str(value).map(|value| (header::ACCEPT_ENCODING, value)));
@@ -84,13 +85,13 @@ mod tests {
     }
 
     #[test]
-    fn what_gets_no_smaller_stays_as_it_is() {
+    fn incompressible_content_is_left_unchanged() {
         assert!(
             ["application/json", "text/html; charset=utf-8", "application/fhir+json", "application/wasm"]
                 .into_iter()
-                .all(is_worth_it)
+                .all(is_compressible)
         );
-        assert!(!["text/event-stream", "image/png", "application/vnd.medproof.proof"].into_iter().any(is_worth_it));
+        assert!(!["text/event-stream", "image/png", "application/vnd.medproof.proof"].into_iter().any(is_compressible));
         assert_eq!(gzip(b"ab", Compression::best()), None);
     }
 }

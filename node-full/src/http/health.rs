@@ -1,13 +1,13 @@
 //! Health checks and metrics for operators.
 
 use super::{
-    answer,
     app_state::Shared,
-    ask::Asked,
     metrics::{self, Gauge},
+    request::RequestContext,
+    response,
 };
 use crate::{
-    api::{chain::Live, messages::Language, problem::Problem},
+    api::{chain::Liveness, messages::Language, problem::Problem},
     ledger::clock::Clock,
     service::{
         network,
@@ -18,20 +18,20 @@ use axum::{extract::State, response::Response};
 
 /// Reports that the process is running.
 pub(super) async fn live() -> Response {
-    answer::json(&Live { status: "live".into() })
+    response::json(&Liveness { status: "live".into() })
 }
 
 /// Reports whether the node is ready: the store is readable, the newest header is recent, and the clock agrees with the
 /// other nodes.
 ///
 /// A lost quorum alone leaves the node ready: its proofs stay fresh for minutes, and it queues dispensings.
-pub(super) async fn ready(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    Ok(answer::json(&status::readiness(&app, app.gate.clock.now(), asked.language)?))
+pub(super) async fn ready(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&status::readiness(&app, app.gate.clock.now(), context.language)?))
 }
 
 /// Reports block, disk and backup status for administrators.
-pub(super) async fn node(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    Ok(answer::json(&status::node_health(&app, app.gate.clock.now(), asked.language)?))
+pub(super) async fn node(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&status::node_health(&app, app.gate.clock.now(), context.language)?))
 }
 
 /// Returns the metrics in Prometheus format.
@@ -43,7 +43,7 @@ pub(super) async fn metrics(State(app): State<Shared>) -> Result<Response, Probl
         Gauge {
             name: "witness_faults",
             about: "Witnesses that do not cosign.",
-            value: app.witnesses.faults(log_size).len() as u64,
+            value: app.witnesses.errors(log_size).len() as u64,
         },
         Gauge {
             name: "servers_late",
@@ -77,5 +77,5 @@ pub(super) async fn metrics(State(app): State<Shared>) -> Result<Response, Probl
         });
     }
     let text = app.gate.metrics.render(&gauges) + &metrics::peers(&network.nodes);
-    Ok(answer::bytes(text.into_bytes(), "text/plain; version=0.0.4; charset=utf-8"))
+    Ok(response::bytes(text.into_bytes(), "text/plain; version=0.0.4; charset=utf-8"))
 }

@@ -111,7 +111,7 @@ fn check(limiter: &Limiter, key: &Key, calls: NonZeroU32) -> Result<(), Problem>
             Err(Problem::new(Code::AccessLimit).with("seconds", seconds).retry_after_s(seconds))
         }
         // The request exceeds the whole quota, so waiting would not help.
-        Err(most) => Err(Problem::new(Code::AccessLimitKeys).with("most", most.0)),
+        Err(limit) => Err(Problem::new(Code::AccessLimitKeys).with("most", limit.0)),
     }
 }
 
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn who_asks_too_often_waits_and_nobody_else() {
+    fn limits_each_caller_separately() {
         let limits = Limits::new(&Quotas { report: 4, ..Quotas::default() });
         let check = |key: &Key| limits.check(Rate::Report, key).map_err(|problem| problem.code().to_owned());
         assert_eq!([check(&address("192.0.2.1")), check(&address("192.0.2.1"))], [Ok(()), Ok(())]);
@@ -135,13 +135,13 @@ mod tests {
     }
 
     #[test]
-    fn a_network_of_ipv6_is_one_caller() {
+    fn ipv6_prefix_counts_as_one_caller() {
         assert_eq!(address("2001:db8::1"), address("2001:db8::ffff:1"));
         assert_ne!(address("2001:db8::1"), address("2001:db8:0:1::1"));
     }
 
     #[test]
-    fn serials_that_can_be_guessed_have_a_quota_of_their_own() {
+    fn guessable_serials_have_their_own_quota() {
         let limits = Limits::new(&Quotas::default());
         let guesses = (0..1_000).filter(|_| limits.check_exact(&address("192.0.2.1"), 1).is_ok()).count();
         assert!((60..=62).contains(&guesses), "{guesses}");

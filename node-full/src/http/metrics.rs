@@ -143,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn calls_are_counted_by_row_and_buckets_add_up() {
+    fn requests_are_counted_per_endpoint_with_cumulative_buckets() {
         let metrics = Metrics::default();
         metrics.count(&Method::GET, "/v1/proofs", 200, Duration::from_millis(3));
         metrics.count(&Method::GET, "/v1/proofs", 200, Duration::from_secs(60));

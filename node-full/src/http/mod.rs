@@ -8,48 +8,48 @@
 
 mod action_params;
 pub mod android_app;
-mod answer;
 mod api_keys;
 mod app_state;
-mod ask;
 pub mod body;
 mod compression;
+mod connection;
 mod epcis;
 mod fhir;
-pub mod gate;
 mod headers;
 mod health;
+mod idempotency;
 pub mod limits;
 mod login;
 pub mod metrics;
+pub mod middleware;
 mod observe;
 mod open;
 pub mod openapi;
 pub mod pages;
 mod params;
-mod replay;
+mod request;
+mod response;
 mod route;
 pub(crate) mod routes;
 pub mod server;
 mod staff;
-mod stream;
 
 pub use app_state::{AppState, Shared};
 pub use epcis::capture::encoded as path_segment;
+pub use idempotency::{IdempotencyStore, RequestDigest};
 pub use pages::Pages;
-pub use replay::{Call, Replay};
 
 use crate::api::code::Code;
-use axum::{Router, extract::DefaultBodyLimit, middleware};
-use gate::Gate;
+use axum::{Router, extract::DefaultBodyLimit, middleware::from_fn_with_state};
+use middleware::AuthMiddleware;
 use std::sync::Arc;
 
 /// Wraps `routes` in the auth and logging middleware.
-pub fn guarded(routes: Router, gate: &Arc<Gate>) -> Router {
+pub fn guarded(routes: Router, auth: &Arc<AuthMiddleware>) -> Router {
     routes
         // The auth middleware enforces each endpoint's own body limit.
         .layer(DefaultBodyLimit::disable())
         .fallback(|| async { crate::api::problem::Problem::new(Code::RequestPath) })
-        .layer(middleware::from_fn_with_state(Arc::clone(gate), gate::pass))
-        .layer(middleware::from_fn_with_state(Arc::clone(gate), observe::observe))
+        .layer(from_fn_with_state(Arc::clone(auth), middleware::pass))
+        .layer(from_fn_with_state(Arc::clone(auth), observe::observe))
 }

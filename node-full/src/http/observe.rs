@@ -3,9 +3,8 @@
 //! The log records the route pattern and never the actual path, which may contain serials.
 
 use super::{
-    compression, epcis,
-    gate::{Gate, PAGES, RequestId},
-    headers,
+    compression, epcis, headers,
+    middleware::{AuthMiddleware, PAGES, RequestId},
 };
 use crate::{
     api::{messages::Language, problem::Problem},
@@ -20,13 +19,13 @@ use axum::{
 use std::{sync::Arc, time::Instant};
 
 /// Runs a request through the inner layers and records the result.
-pub(super) async fn observe(State(gate): State<Arc<Gate>>, mut request: Request, next: Next) -> Response {
+pub(super) async fn observe(State(auth): State<Arc<AuthMiddleware>>, mut request: Request, next: Next) -> Response {
     let started = Instant::now();
     let id = request_id();
     let path = request.extensions().get::<MatchedPath>().map_or(PAGES, MatchedPath::as_str).to_owned();
     let (method, uri) = (request.method().clone(), request.uri().path().to_owned());
     let language = language(&request);
-    let reads_gzip = compression::accepts_gzip(request.headers());
+    let accepts_gzip = compression::accepts_gzip(request.headers());
     request.extensions_mut().insert(RequestId(id.clone()));
     request.extensions_mut().insert(language);
     let mut response = match method {
@@ -37,22 +36,22 @@ pub(super) async fn observe(State(gate): State<Arc<Gate>>, mut request: Request,
     let problem = response.extensions_mut().remove::<Problem>();
     let code = problem.as_ref().map_or_else(String::new, |problem| problem.code().to_owned());
     if let Some(problem) = problem {
-        let mut told = problem.to_response(&uri, &id, language);
+        let mut rendered = problem.to_response(&uri, &id, language);
         // Preserve the other headers set by the handler or by a cached response.
         for (name, value) in response.headers().iter().filter(|(name, _)| *name != header::CONTENT_LENGTH) {
-            told.headers_mut().entry(name).or_insert_with(|| value.clone());
+            rendered.headers_mut().entry(name).or_insert_with(|| value.clone());
         }
-        response = told;
+        response = rendered;
     }
     headers::add(&path, &mut response);
-    if reads_gzip {
+    if accepts_gzip {
         response = compression::compress(response).await;
     }
     if let Ok(value) = HeaderValue::from_str(&id) {
         response.headers_mut().insert("x-request-id", value);
     }
     let (status, elapsed) = (response.status().as_u16(), started.elapsed());
-    gate.metrics.count(&method, &path, status, elapsed);
+    auth.metrics.count(&method, &path, status, elapsed);
     let micros = u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX);
     tracing::info!(target: "medproof::http", %method, path, status, micros, request = id, code);
     response

@@ -3,7 +3,7 @@
 mod content;
 
 use super::{
-    answer::{self, set},
+    response::{self, set},
     route::Route,
     routes,
 };
@@ -13,8 +13,8 @@ use content::Schemas;
 use serde_json::{Map, Value, json};
 
 /// Serves the OpenAPI document.
-pub(super) async fn answer() -> Response {
-    answer::kept_for(300, answer::json(&document()))
+pub(super) async fn serve() -> Response {
+    response::cacheable_for(300, response::json(&document()))
 }
 
 /// Builds the OpenAPI 3.1 document.
@@ -56,30 +56,30 @@ pub fn document() -> Value {
 }
 
 fn operation(route: &Route, schemas: &mut Schemas) -> Value {
-    let row = &route.endpoint;
+    let endpoint = &route.endpoint;
     let mut operation = json!({
-        "summary": row.about,
-        "operationId": operation_id(row),
-        "tags": [tag(row.path)],
+        "summary": endpoint.about,
+        "operationId": operation_id(endpoint),
+        "tags": [tag(endpoint.path)],
         "parameters": parameters(route),
         "responses": schemas.responses(route),
     });
-    if row.body_limit_bytes > 0 {
+    if endpoint.body_limit_bytes > 0 {
         set(
             &mut operation,
             "requestBody",
             json!({
                 "required": true,
-                "description": format!("At most {} bytes.", row.body_limit_bytes),
+                "description": format!("At most {} bytes.", endpoint.body_limit_bytes),
                 "content": schemas.request_content(route),
             }),
         );
     }
-    if let Access::Staff(staff) = row.access {
+    if let Access::Staff(staff) = endpoint.access {
         set(&mut operation, "security", json!([{ "token": [] }]));
         set(&mut operation, "x-staff-roles", staff.iter().copied().map(Staff::name).collect::<Vec<_>>());
-        set(&mut operation, "x-member-roles", row.members.iter().copied().map(page_role).collect::<Vec<_>>());
-        set(&mut operation, "x-purposes", row.purposes.iter().copied().map(Purpose::name).collect::<Vec<_>>());
+        set(&mut operation, "x-member-roles", endpoint.members.iter().copied().map(page_role).collect::<Vec<_>>());
+        set(&mut operation, "x-purposes", endpoint.purposes.iter().copied().map(Purpose::name).collect::<Vec<_>>());
     } else {
         set(&mut operation, "security", json!([]));
     }
@@ -87,13 +87,13 @@ fn operation(route: &Route, schemas: &mut Schemas) -> Value {
 }
 
 fn parameters(route: &Route) -> Vec<Value> {
-    let row = &route.endpoint;
-    let in_path = row.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
+    let endpoint = &route.endpoint;
+    let in_path = endpoint.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
     let mut parameters: Vec<Value> =
         in_path.map(|name| parameter("path", name.trim_start_matches('*'), true, "")).collect();
     parameters
         .extend(route.query.iter().map(|param| parameter("query", param.name, param.is_required, param.description)));
-    if row.is_change() {
+    if endpoint.is_change() {
         parameters.push(parameter(
             "header",
             "Idempotency-Key",
@@ -104,13 +104,14 @@ fn parameters(route: &Route) -> Vec<Value> {
     parameters
 }
 
-fn parameter(place: &str, name: &str, is_required: bool, about: &str) -> Value {
-    json!({ "in": place, "name": name, "required": is_required, "description": about, "schema": { "type": "string" } })
+fn parameter(location: &str, name: &str, is_required: bool, about: &str) -> Value {
+    json!({ "in": location, "name": name, "required": is_required, "description": about, "schema": { "type": "string" } })
 }
 
-fn operation_id(row: &Endpoint) -> String {
-    let words = row.path.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty() && *word != "v1");
-    words.fold(row.verb.name().to_lowercase(), |id, word| format!("{id}_{word}"))
+fn operation_id(endpoint: &Endpoint) -> String {
+    let words =
+        endpoint.path.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty() && *word != "v1");
+    words.fold(endpoint.verb.name().to_lowercase(), |id, word| format!("{id}_{word}"))
 }
 
 fn tag(path: &str) -> &str {
@@ -149,14 +150,14 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn every_row_of_the_table_is_described_once() {
+    fn every_endpoint_is_described_once() {
         let document = document();
         let mut ids = BTreeSet::new();
-        for row in TABLE {
-            let operation = &document["paths"][row.path.replace("{*", "{")][row.verb.name().to_lowercase()];
-            assert_eq!(operation["summary"], row.about, "{}", row.path);
-            assert!(ids.insert(operation["operationId"].as_str().map(String::from)), "{}", row.path);
-            assert_eq!(operation.get("requestBody").is_some(), row.body_limit_bytes > 0, "{}", row.path);
+        for endpoint in TABLE {
+            let operation = &document["paths"][endpoint.path.replace("{*", "{")][endpoint.verb.name().to_lowercase()];
+            assert_eq!(operation["summary"], endpoint.about, "{}", endpoint.path);
+            assert!(ids.insert(operation["operationId"].as_str().map(String::from)), "{}", endpoint.path);
+            assert_eq!(operation.get("requestBody").is_some(), endpoint.body_limit_bytes > 0, "{}", endpoint.path);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The static files of the web pages, loaded once at startup. No other file can be requested.
 
 use super::{android_app::AndroidApp, compression};
-use crate::api::fault::{Fault, Result};
+use crate::api::error::{NodeError, Result};
 use axum::{
     http::{HeaderMap, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
@@ -61,10 +61,10 @@ impl Pages {
 
     /// Adds the Android app, and inserts its hash into the start page so that the page offers it.
     #[must_use]
-    pub fn offering(mut self, app: AndroidApp) -> Self {
+    pub fn with_android_app(mut self, app: AndroidApp) -> Self {
         if let Some(start) = self.0.get_mut(START) {
-            let told = format!("<meta name=\"medproof-app\" content=\"{}\"></head>", app.hash);
-            let page = String::from_utf8_lossy(&start.contents).replacen("</head>", &told, 1);
+            let meta = format!("<meta name=\"medproof-app\" content=\"{}\"></head>", app.hash);
+            let page = String::from_utf8_lossy(&start.contents).replacen("</head>", &meta, 1);
             *start = File::new(START, page.into_bytes());
         }
         self.0.insert(AndroidApp::NAME.to_owned(), File::new(AndroidApp::NAME, app.contents));
@@ -76,21 +76,22 @@ impl Pages {
         let path = path.trim_start_matches('/');
         let is_folder = path.is_empty() || path.ends_with('/');
         let file = if is_folder { self.0.get(&format!("{path}index.html")) } else { self.0.get(path) }?;
-        let is_same = headers.get(header::IF_NONE_MATCH).is_some_and(|tag| tag.as_bytes() == file.tag.as_bytes());
+        let is_unmodified = headers.get(header::IF_NONE_MATCH).is_some_and(|tag| tag.as_bytes() == file.tag.as_bytes());
         let gzip = file.gzip().filter(|_| compression::accepts_gzip(headers));
-        let body = if is_same { Bytes::new() } else { gzip.unwrap_or(&file.contents).clone() };
-        let status = if is_same { StatusCode::NOT_MODIFIED } else { StatusCode::OK };
+        let body = if is_unmodified { Bytes::new() } else { gzip.unwrap_or(&file.contents).clone() };
+        let status = if is_unmodified { StatusCode::NOT_MODIFIED } else { StatusCode::OK };
         let mut response = (status, body).into_response();
-        let told = response.headers_mut();
-        told.insert(header::CONTENT_TYPE, HeaderValue::from_static(file.media_type));
-        if gzip.is_some() && !is_same {
-            compression::mark_gzip(told);
+        let response_headers = response.headers_mut();
+        response_headers.insert(header::CONTENT_TYPE, HeaderValue::from_static(file.media_type));
+        if gzip.is_some() && !is_unmodified {
+            compression::mark_gzip(response_headers);
         }
         if let Ok(tag) = HeaderValue::from_str(&file.tag) {
-            told.insert(header::ETAG, tag);
+            response_headers.insert(header::ETAG, tag);
         }
         if file.is_named_by_hash {
-            told.insert(header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=31536000, immutable"));
+            response_headers
+                .insert(header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=31536000, immutable"));
         }
         Some(response)
     }
@@ -107,7 +108,7 @@ impl File {
 
     fn packed(name: &str, gzip: &'static [u8]) -> Result<Self> {
         let mut contents = Vec::new();
-        GzDecoder::new(gzip).read_to_end(&mut contents).map_err(|cause| Fault::file(Path::new(name), &cause))?;
+        GzDecoder::new(gzip).read_to_end(&mut contents).map_err(|cause| NodeError::file(Path::new(name), &cause))?;
         let is_smaller = gzip.len() < contents.len();
         let file = Self::new(name, contents);
         Ok(Self { gzip: OnceLock::from(is_smaller.then(|| Bytes::from_static(gzip))), ..file })
@@ -115,24 +116,24 @@ impl File {
 
     fn gzip(&self) -> Option<&Bytes> {
         let pack = || compression::gzip(&self.contents, Compression::best());
-        compression::is_worth_it(self.media_type).then(|| self.gzip.get_or_init(pack).as_ref()).flatten()
+        compression::is_compressible(self.media_type).then(|| self.gzip.get_or_init(pack).as_ref()).flatten()
     }
 }
 
 fn add(files: &mut HashMap<String, File>, folder: &Path, below: &str) -> Result {
-    let fault = |cause| Fault::file(folder, &cause);
-    for entry in fs::read_dir(folder).map_err(fault)? {
-        let entry = entry.map_err(fault)?;
+    let to_error = |cause| NodeError::file(folder, &cause);
+    for entry in fs::read_dir(folder).map_err(to_error)? {
+        let entry = entry.map_err(to_error)?;
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
         // Never serve hidden files or symbolic links.
-        let kind = entry.file_type().map_err(fault)?;
+        let kind = entry.file_type().map_err(to_error)?;
         if name.starts_with('.') || kind.is_symlink() {
             continue;
         }
         if kind.is_dir() {
             add(files, &path, &format!("{below}{name}/"))?;
         } else {
-            let contents = fs::read(&path).map_err(|cause| Fault::file(&path, &cause))?;
+            let contents = fs::read(&path).map_err(|cause| NodeError::file(&path, &cause))?;
             let name = format!("{below}{name}");
             let file = File::new(&name, contents);
             files.insert(name, file);
@@ -180,13 +181,13 @@ fn media_type(name: &str) -> &'static str {
 mod tests {
     use super::*;
 
-    fn found(pages: &Pages, path: &str, asked: &[(header::HeaderName, &str)]) -> Response {
-        let headers = asked.iter().map(|(name, value)| (name.clone(), HeaderValue::from_str(value).unwrap()));
+    fn found(pages: &Pages, path: &str, request_headers: &[(header::HeaderName, &str)]) -> Response {
+        let headers = request_headers.iter().map(|(name, value)| (name.clone(), HeaderValue::from_str(value).unwrap()));
         pages.find(path, &headers.collect()).unwrap()
     }
 
     #[test]
-    fn files_travel_compressed_and_are_kept_by_their_names() {
+    fn files_are_gzipped_and_hashed_assets_are_immutable() {
         let pages =
             Pages::default().with("assets/index-Dbxz0QAW.js", vec![b'a'; 5_000]).with("sw.js", vec![b'a'; 5_000]);
         let plain = found(&pages, "/assets/index-Dbxz0QAW.js", &[]);
@@ -201,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_built_in_is_read_again() {
+    fn embedded_files_are_decompressed() {
         let text = b"a page ".repeat(1_000);
         let packed = compression::gzip(&text, Compression::best()).unwrap();
         let file = File::packed("a.html", Box::leak(packed.to_vec().into_boxed_slice())).unwrap();
@@ -210,9 +211,9 @@ mod tests {
     }
 
     #[test]
-    fn the_start_page_knows_the_app_that_lies_beside_it() {
+    fn start_page_contains_the_app_hash() {
         let app = AndroidApp { contents: b"an app".to_vec(), hash: "0f".into() };
-        let page = Pages::default().with(START, b"<head><title>a</title></head>".to_vec()).offering(app);
+        let page = Pages::default().with(START, b"<head><title>a</title></head>".to_vec()).with_android_app(app);
         let start = String::from_utf8(page.0.get(START).unwrap().contents.to_vec()).unwrap();
         assert_eq!(start, "<head><title>a</title><meta name=\"medproof-app\" content=\"0f\"></head>");
         let file = found(&page, "/medproof.apk", &[]);
@@ -220,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn only_names_of_the_build_hold_a_hash() {
+    fn recognises_only_hashed_asset_names() {
         assert!(["assets/index-Dbxz0QAW.js", "my/assets/zh-Hans-DK0eS6-_.json"].into_iter().all(is_named_by_hash));
         let others = [
             "x-accounts.html",

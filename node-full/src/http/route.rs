@@ -1,6 +1,6 @@
 //! The builder that declares an endpoint: route, handler, permission, limits and schema.
 
-use super::{Shared, answer::JSON, params::Param};
+use super::{Shared, params::Param, response::JSON};
 use crate::{
     ledger::genesis_file::Role,
     service::access::{

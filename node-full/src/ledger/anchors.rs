@@ -18,7 +18,7 @@ use super::{
 };
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use medproof_core::{
     anchor::Anchor,
@@ -33,11 +33,11 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 /// The currently valid anchors.
 pub struct Anchors {
     folder: Folder,
-    held: Mutex<Held>,
+    current: Mutex<CurrentAnchors>,
 }
 
 #[derive(Clone)]
-struct Held {
+struct CurrentAnchors {
     in_use: Anchor,
     newest: Anchor,
 }
@@ -45,47 +45,47 @@ struct Held {
 impl Anchors {
     /// Resumes from the anchor in `folder` if the ledger has its header, and otherwise from the chain's `first` anchor.
     pub(super) fn open(folder: &Folder, first: &Anchor, view: &View) -> Self {
-        let is_own = |kept: &Anchor| header(view, kept.header().height()).is_ok_and(|own| own == *kept.header());
+        let is_own = |saved: &Anchor| header(view, saved.header().height()).is_ok_and(|own| own == *saved.header());
         let in_use = stored(folder).ok().filter(is_own).unwrap_or_else(|| first.clone());
-        Self { folder: folder.clone(), held: Mutex::new(Held { newest: in_use.clone(), in_use }) }
+        Self { folder: folder.clone(), current: Mutex::new(CurrentAnchors { newest: in_use.clone(), in_use }) }
     }
 
     /// Returns the oldest anchor that is not about to expire. The node's own pages and commands use it, because it
     /// accepts the most saved proofs.
     pub fn in_use(&self) -> Anchor {
-        self.hold().in_use.clone()
+        self.lock().in_use.clone()
     }
 
     /// Returns the anchor to ship with an app or a shop's page.
     pub fn newest(&self) -> Anchor {
-        self.hold().newest.clone()
+        self.lock().newest.clone()
     }
 
     /// Advances the anchors to the newest header's time, and saves the one in use to the data folder.
     pub fn renew(&self, view: &View) -> Result {
-        let before = self.hold().clone();
+        let before = self.lock().clone();
         let in_use = latest(view, before.in_use.clone(), |anchor| end(anchor).0.saturating_sub(margin_ms(anchor)))?;
         if in_use != before.in_use {
             let former = self.folder.path().join(format!("anchor-{}.mpanchor", before.in_use.fingerprint()));
             folder::write_public(&former, &before.in_use.to_bytes())?;
             folder::write_public(&self.folder.anchor(), &in_use.to_bytes())?;
             tracing::info!(fingerprint = in_use.fingerprint(), "pages and commands use the next anchor now");
-            self.hold().in_use = in_use;
+            self.lock().in_use = in_use;
         }
         let newest = latest(view, before.newest, |anchor| middle(anchor).0.saturating_add(margin_ms(anchor)))?;
-        self.hold().newest = newest;
+        self.lock().newest = newest;
         Ok(())
     }
 
-    fn hold(&self) -> MutexGuard<'_, Held> {
-        self.held.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, CurrentAnchors> {
+        self.current.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// Reads the anchor in use from the data folder.
 pub fn stored(folder: &Folder) -> Result<Anchor> {
     Anchor::from_bytes(&folder::read(&folder.anchor())?)
-        .map_err(|cause| Fault::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))
+        .map_err(|cause| NodeError::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))
 }
 
 /// Returns the time until which a new client can start from `anchor`.
@@ -121,7 +121,7 @@ fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
     }
     let header = header(view, Height(low))?;
     let set = view.set(header.next_set_hash())?.ok_or_else(damaged)?;
-    let period_ms = period_ms(view, anchor, &header)?.max(SHORTEST_PERIOD_MS);
+    let period_ms = period_ms(view, anchor, &header)?.max(MIN_PERIOD_MS);
     Anchor::new(anchor.name(), anchor.is_demo(), header, set, period_ms).map_err(|cause| damaged().with_source(cause))
 }
 
@@ -129,7 +129,7 @@ fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
 fn period_ms(view: &View, anchor: &Anchor, header: &Header) -> Result<u64> {
     let (index, entries) = (Index::new(view), |header: &Header| header.log().map_or(0, |(size, _)| size.0));
     let changes = index.of_kinds_since(&[number::PARAMETERS], LeafIndex(entries(anchor.header())), usize::MAX)?;
-    let Some(last) = changes.into_iter().rfind(|place| place.0 < entries(header)) else {
+    let Some(last) = changes.into_iter().rfind(|leaf_index| leaf_index.0 < entries(header)) else {
         return Ok(anchor.trusting_period_ms());
     };
     match Body::decode(number::PARAMETERS, index.event(last)?.ok_or_else(damaged)?.body()) {
@@ -142,11 +142,11 @@ fn header(view: &View, height: Height) -> Result<Header> {
     view.header(height)?.ok_or_else(damaged)
 }
 
-fn damaged() -> Fault {
-    Fault::new(Code::NodeState).with("cause", "the next anchor cannot be made")
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeState).with("cause", "the next anchor cannot be made")
 }
 
 const HOUR_MS: u64 = 3_600_000;
 
 /// The rules allow a period of one millisecond, but such an anchor would expire before it could be distributed.
-const SHORTEST_PERIOD_MS: u64 = 24 * HOUR_MS;
+const MIN_PERIOD_MS: u64 = 24 * HOUR_MS;

@@ -5,7 +5,7 @@ pub use crate::ledger::config::{APPROVED_LANES, DOCUMENT_LANES};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         clock::{Clock, day_of},
@@ -34,12 +34,12 @@ pub struct Author {
     lane: u16,
     clock: Clock,
     keys: RwLock<Vec<MemberKey>>,
-    numbers: Mutex<HashMap<(MemberId, KeyNumber), Numbers>>,
+    numbers: Mutex<HashMap<(MemberId, KeyNumber), LaneCounters>>,
 }
 
 /// The counter allocation state of one lane.
 #[derive(Debug, Default)]
-struct Numbers {
+struct LaneCounters {
     highest: u64,
     /// Counters released after a refusal. They are reused first, so that the refused event can never be committed.
     free: BTreeSet<u64>,
@@ -59,7 +59,7 @@ pub struct Intent {
 /// The key, lane and counter that ensure an event is applied only once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "mirrors the fields of the event head")]
-pub struct Numbered {
+pub struct EventSequence {
     /// The number of the member's key.
     pub key: KeyNumber,
     /// The key's lane.
@@ -68,7 +68,7 @@ pub struct Numbered {
     pub counter: u64,
 }
 
-impl Numbered {
+impl EventSequence {
     /// Reads the key, lane and counter from an event's head.
     pub const fn of(head: &EventHead) -> Self {
         Self { key: head.key_number, lane: head.lane, counter: head.counter }
@@ -110,14 +110,14 @@ impl Author {
             }
         }
         // A newly registered key is valid from its block's time, which may be ahead of this clock.
-        first_to_come.ok_or_else(|| Fault::new(Code::NodeMemberNoKey).with("member", member.0))
+        first_to_come.ok_or_else(|| NodeError::new(Code::NodeMemberNoKey).with("member", member.0))
     }
 
     /// Signs an event with `body`; `leaf` reads the newest state.
     pub fn sign(&self, intent: Intent, body: Vec<u8>, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<Event> {
         let key = self.key(intent.member, leaf)?;
         let counter = self.take(&key, leaf)?;
-        self.sign_with(&key, Numbered { key: key.number, lane: self.lane, counter }, None, intent, body)
+        self.sign_with(&key, EventSequence { key: key.number, lane: self.lane, counter }, None, intent, body)
     }
 
     /// Signs the next event in the lane reserved for documents, using the counter that `leaf` reports. Callers must
@@ -134,29 +134,38 @@ impl Author {
     }
 
     /// Returns the next key, lane and counter in the lane reserved for approved events, according to `leaf`.
-    pub fn next_to_approve(&self, member: MemberId, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<Numbered> {
+    pub fn next_to_approve(
+        &self,
+        member: MemberId,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<EventSequence> {
         self.next_in(&self.key(member, leaf)?, self.lane | APPROVED_LANES, leaf)
     }
 
     /// Signs an event with a key, lane, counter and expiry time that were fixed earlier.
-    pub fn sign_at(&self, at: Numbered, not_after: UnixMillis, intent: Intent, body: Vec<u8>) -> Result<Event> {
+    pub fn sign_at(&self, at: EventSequence, not_after: UnixMillis, intent: Intent, body: Vec<u8>) -> Result<Event> {
         let key = self.keys().iter().find(|key| (key.member, key.number) == (intent.member, at.key)).cloned();
-        let key = key.ok_or_else(|| Fault::new(Code::NodeMemberNoKey).with("member", intent.member.0))?;
+        let key = key.ok_or_else(|| NodeError::new(Code::NodeMemberNoKey).with("member", intent.member.0))?;
         self.sign_with(&key, at, Some(not_after), intent, body)
     }
 
-    fn next_in(&self, key: &MemberKey, lane: u16, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<Numbered> {
+    fn next_in(
+        &self,
+        key: &MemberKey,
+        lane: u16,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<EventSequence> {
         let counter = match leaf(&Paths::new(&self.chain_id).counter(key.member, key.number, lane))? {
             Some(Leaf::Counter(counter)) => counter.highest + 1,
             _ => 1,
         };
-        Ok(Numbered { key: key.number, lane, counter })
+        Ok(EventSequence { key: key.number, lane, counter })
     }
 
     fn sign_with(
         &self,
         key: &MemberKey,
-        at: Numbered,
+        at: EventSequence,
         not_after: Option<UnixMillis>,
         intent: Intent,
         body: Vec<u8>,
@@ -178,11 +187,11 @@ impl Author {
         };
         let signature = key.sign(&head.signed_message());
         Event::new(head, body, signature)
-            .map_err(|cause| Fault::new(Code::NodeEvent).with("cause", cause.code()).with_source(cause))
+            .map_err(|cause| NodeError::new(Code::NodeEvent).with("cause", cause.code()).with_source(cause))
     }
 
     /// Releases the counter of an event that was refused or never sent, so that the next event reuses it.
-    pub fn give_back(&self, head: &EventHead) {
+    pub fn release_counter(&self, head: &EventHead) {
         if let Some(numbers) = self.lock().get_mut(&(head.member, head.key_number))
             && head.lane == self.lane
             && head.counter <= numbers.highest
@@ -211,7 +220,7 @@ impl Author {
         self.keys.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<(MemberId, KeyNumber), Numbers>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<(MemberId, KeyNumber), LaneCounters>> {
         self.numbers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -235,7 +244,7 @@ mod tests {
     use medproof_core::leaf::Key;
 
     #[test]
-    fn a_key_signs_once_it_counts_and_until_it_is_revoked() {
+    fn key_is_used_from_its_validity_until_revoked() {
         let member = MemberId(1);
         let keys = [1, 2].map(|number| MemberKey::new(member, KeyNumber(number), &[number as u8; 32]));
         let author = Author::new(Digest::ZERO, 0, Clock::injected(UnixMillis(1_000)), keys.to_vec());
@@ -254,7 +263,7 @@ mod tests {
                 };
                 Ok(at.and_then(known))
             };
-            author.key(member, &leaf).map(|key| key.number.0).map_err(|fault| fault.code().as_str())
+            author.key(member, &leaf).map(|key| key.number.0).map_err(|error| error.code().as_str())
         };
         assert_eq!(signs([1, 1_000], [None, None]), Ok(2));
         assert_eq!(signs([1, 1_001], [None, None]), Ok(1), "the second one counts from later on");

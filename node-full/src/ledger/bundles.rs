@@ -1,11 +1,11 @@
 //! Bundles: a proof together with the names and custody chains that its leaves commit to.
 
 use crate::{
-    api::{code::Code, fault::Result},
+    api::{code::Code, error::Result},
     ledger::{
         genesis_file::Role,
         index::Index,
-        proofs::{self, questions},
+        proofs::{self, keys_for_scan},
     },
 };
 use medproof_core::{
@@ -26,13 +26,13 @@ use medproof_store::View;
 /// The timeline is omitted if it exceeds the format's limits or its database is unavailable. The verdict does not need
 /// it.
 pub fn bundle(view: &View, scan: &str, have: Option<Height>) -> Result<Bundle> {
-    let (index, keys) = (Index::new(view), questions(scan)?);
+    let (index, keys) = (Index::new(view), keys_for_scan(scan)?);
     let proof = proofs::prove(view, std::slice::from_ref(&keys), have)?.to_bytes();
     let subject = Subject::find(&index, &keys)?;
     let info = subject.product.as_ref().map(|product| index.product_info(product)).transpose()?;
     let issuer = subject.issuer.map(|issuer| index.member(issuer)).transpose()?;
     let chains = match subject.item.map(|item| chains(&index, item)) {
-        Some(Err(fault)) if matches!(fault.code(), Code::Away(_)) => None,
+        Some(Err(error)) if matches!(error.code(), Code::Away(_)) => None,
         chains => chains.transpose()?,
     };
     Ok(Bundle { proof, product: info.flatten(), issuer: issuer.flatten(), chains: chains.unwrap_or_default() })

@@ -58,7 +58,7 @@ impl Clock {
 }
 
 /// Formats a timestamp as RFC 3339.
-pub fn written(time: UnixMillis) -> String {
+pub fn format_time(time: UnixMillis) -> String {
     let ms = i64::try_from(time.0).unwrap_or(i64::MAX);
     jiff::Timestamp::from_millisecond(ms).map(|time| time.to_string()).unwrap_or_default()
 }
@@ -69,7 +69,7 @@ pub const fn day_of(time: UnixMillis) -> Day {
 }
 
 /// Formats a day as `YYYY-MM-DD`.
-pub fn written_day(day: Day) -> String {
+pub fn format_day(day: Day) -> String {
     let date =
         jiff::Span::new().try_days(i64::from(day.0)).and_then(|days| jiff::civil::date(1970, 1, 1).checked_add(days));
     date.map_or_else(|_| day.0.to_string(), |date| date.to_string())
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_injected_clock_stands_until_it_reaches_the_present() {
+    fn injected_clock_is_fixed_until_it_reaches_the_present() {
         let clock = Clock::injected(UnixMillis(1_000));
         let same = clock.clone();
         assert_eq!(clock.now(), UnixMillis(1_000));

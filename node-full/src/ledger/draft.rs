@@ -10,20 +10,20 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         author::Intent,
         block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
         chain::{ViewState, chain_id, tip},
         genesis_file::Role,
-        index::{Above, Index, project::Projection},
+        index::{Index, Overlay, project::Projection},
         node::Node,
         pool::Bundle,
     },
 };
 use medproof_core::{event::Event, header::UnixMillis, identity::MemberId, leaf::Leaf, log::LeafIndex, state::Path};
-use medproof_rules::{Applied, Executor, Fault as Refused, body::Body};
+use medproof_rules::{AppliedEvent, ExecutionError as Refused, Executor, body::Body};
 use medproof_store::View;
 use std::{cell::RefCell, mem};
 
@@ -42,7 +42,7 @@ pub(crate) struct Draft<'a> {
 struct Rows<'a> {
     projection: Projection<'a>,
     next: LeafIndex,
-    waiting: Vec<(Event, Applied)>,
+    waiting: Vec<(Event, AppliedEvent)>,
 }
 
 impl<'a> Draft<'a> {
@@ -63,17 +63,17 @@ impl<'a> Draft<'a> {
 
     /// Returns the index with the draft's events applied.
     pub(crate) fn index(&self) -> Index<'_> {
-        Index::over(self.view, self)
+        Index::with_overlay(self.view, self)
     }
 
     /// Signs and appends an event, and returns its position. If the rules refuse it, the draft is unchanged.
     pub(crate) fn add(&mut self, role: Role, body: &Body) -> Result<usize> {
         let intent = Intent { member: self.member, role, kind: body.kind() };
-        let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| Above::leaf(self, path))?;
+        let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| Overlay::leaf(self, path))?;
         let applied = match self.executor.get_mut().apply(&event) {
             Ok(applied) => applied,
-            Err(Refused::Refused(refusal)) => return Err(Fault::new(refusal.rule)),
-            Err(Refused::Read(cause)) => return Err(Fault::new(Code::NodeStore).caused_by(cause)),
+            Err(Refused::Refused(refusal)) => return Err(NodeError::new(refusal.rule)),
+            Err(Refused::Read(cause)) => return Err(NodeError::new(Code::NodeStore).caused_by(cause)),
         };
         self.len_bytes += event.body().len() + ENVELOPE_BYTES;
         self.rows.get_mut().waiting.push((event.clone(), applied));
@@ -98,10 +98,10 @@ impl<'a> Draft<'a> {
     }
 }
 
-impl Above for Draft<'_> {
+impl Overlay for Draft<'_> {
     fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
         let mut executor = self.executor.borrow_mut();
-        let leaf = executor.leaf(path).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
+        let leaf = executor.leaf(path).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
         Ok(leaf.cloned())
     }
 

@@ -2,7 +2,7 @@
 
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use std::{
     fs::{self, File, OpenOptions},
@@ -84,8 +84,8 @@ impl Folder {
     /// Creates the folder and its subfolders, accessible only to their owner.
     pub fn create(&self) -> Result {
         for folder in [self.0.clone(), self.keys(), self.signing()] {
-            let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
-            made.map_err(|cause| Fault::file(&folder, &cause))?;
+            let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
+            created.map_err(|cause| NodeError::file(&folder, &cause))?;
         }
         Ok(())
     }
@@ -110,7 +110,7 @@ impl Scratch {
             }
             fs::create_dir(&path).map(|()| lock)
         };
-        Ok(Self { _lock: locked().map_err(|cause| Fault::file(&path, &cause))?, path })
+        Ok(Self { _lock: locked().map_err(|cause| NodeError::file(&path, &cause))?, path })
     }
 
     /// Returns the path of `name` in the folder.
@@ -127,60 +127,62 @@ impl Drop for Scratch {
 
 /// Durably renames `from` over `to`.
 pub(super) fn replace(from: &Path, to: &Path) -> Result {
-    fs::rename(from, to).and_then(|()| File::open(folder_of(to))?.sync_all()).map_err(|cause| Fault::file(to, &cause))
+    fs::rename(from, to)
+        .and_then(|()| File::open(folder_of(to))?.sync_all())
+        .map_err(|cause| NodeError::file(to, &cause))
 }
 
 /// Atomically writes a file that only its owner can read.
 pub fn write_private(path: &Path, contents: &[u8]) -> Result {
-    write_whole(path, contents, 0o600)
+    write_atomically(path, contents, 0o600)
 }
 
 /// Atomically writes a world-readable file.
 pub fn write_public(path: &Path, contents: &[u8]) -> Result {
-    write_whole(path, contents, 0o644)
+    write_atomically(path, contents, 0o644)
 }
 
 /// Reads a secret file; refuses one that others may read or that another user owns.
 pub fn read_private(path: &Path) -> Result<Vec<u8>> {
-    let about = fs::metadata(path).map_err(|cause| Fault::file(path, &cause))?;
-    let mode = about.permissions().mode() & 0o777;
+    let metadata = fs::metadata(path).map_err(|cause| NodeError::file(path, &cause))?;
+    let mode = metadata.permissions().mode() & 0o777;
     if mode & 0o077 != 0 {
-        return Err(Fault::new(Code::NodeKeyMode).with("path", path.display()).with("mode", format!("{mode:o}")));
+        return Err(NodeError::new(Code::NodeKeyMode).with("path", path.display()).with("mode", format!("{mode:o}")));
     }
-    if Some(about.uid()) != own_user() {
-        return Err(Fault::new(Code::NodeKeyOwner).with("path", path.display()));
+    if Some(metadata.uid()) != own_user() {
+        return Err(NodeError::new(Code::NodeKeyOwner).with("path", path.display()));
     }
-    fs::read(path).map_err(|cause| Fault::file(path, &cause))
+    fs::read(path).map_err(|cause| NodeError::file(path, &cause))
 }
 
 /// Reads a file.
 pub fn read(path: &Path) -> Result<Vec<u8>> {
-    fs::read(path).map_err(|cause| Fault::file(path, &cause))
+    fs::read(path).map_err(|cause| NodeError::file(path, &cause))
 }
 
 /// Reads a TOML file. Errors include the line number.
 pub fn read_toml<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
-    let text = String::from_utf8(read(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
+    let text = String::from_utf8(read(path)?).map_err(|cause| NodeError::invalid_file(path, cause))?;
     toml::from_str(&text).map_err(|cause| {
         // An error about the file as a whole, such as a missing field, has no line.
         let before = cause.span().filter(|span| span.end > 0).and_then(|span| text.get(..span.start));
         let line = before.map(|before| format!("line {}: ", before.split('\n').count()));
-        Fault::contents(path, line.unwrap_or_default() + cause.message()).with_source(cause)
+        NodeError::contents(path, line.unwrap_or_default() + cause.message()).with_source(cause)
     })
 }
 
 /// Returns the user id of this process.
 fn own_user() -> Option<u32> {
-    fs::metadata("/proc/self").ok().map(|about| about.uid())
+    fs::metadata("/proc/self").ok().map(|metadata| metadata.uid())
 }
 
 /// Writes an owner-only file unless it exists, and returns true if it did. Of several concurrent writers, exactly one
 /// succeeds.
 pub fn write_once(path: &Path, contents: &[u8]) -> Result<bool> {
     let written = || {
-        let beside = written_beside(path, contents, 0o600)?;
-        let linked = fs::hard_link(&beside, path);
-        fs::remove_file(&beside)?;
+        let temporary = write_temporary(path, contents, 0o600)?;
+        let linked = fs::hard_link(&temporary, path);
+        fs::remove_file(&temporary)?;
         match linked {
             Err(cause) if cause.kind() == io::ErrorKind::AlreadyExists => return Ok(false),
             linked => linked?,
@@ -188,23 +190,23 @@ pub fn write_once(path: &Path, contents: &[u8]) -> Result<bool> {
         File::open(folder_of(path))?.sync_all()?;
         Ok(true)
     };
-    written().map_err(|cause| Fault::file(path, &cause))
+    written().map_err(|cause| NodeError::file(path, &cause))
 }
 
-fn write_whole(path: &Path, contents: &[u8], mode: u32) -> Result {
-    replace(&written_beside(path, contents, mode).map_err(|cause| Fault::file(path, &cause))?, path)
+fn write_atomically(path: &Path, contents: &[u8], mode: u32) -> Result {
+    replace(&write_temporary(path, contents, mode).map_err(|cause| NodeError::file(path, &cause))?, path)
 }
 
 /// Writes a uniquely named temporary file next to `path`.
-fn written_beside(path: &Path, contents: &[u8], mode: u32) -> io::Result<PathBuf> {
-    let mut chance = [0; 8];
-    getrandom::fill(&mut chance)?;
-    let mut beside = path.as_os_str().to_owned();
-    beside.push(format!(".{:016x}.new", u64::from_be_bytes(chance)));
-    let beside = PathBuf::from(beside);
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(&beside)?;
-    file.write_all(contents).and_then(|()| file.sync_all()).inspect_err(|_| drop(fs::remove_file(&beside)))?;
-    Ok(beside)
+fn write_temporary(path: &Path, contents: &[u8], mode: u32) -> io::Result<PathBuf> {
+    let mut random_bytes = [0; 8];
+    getrandom::fill(&mut random_bytes)?;
+    let mut temporary = path.as_os_str().to_owned();
+    temporary.push(format!(".{:016x}.new", u64::from_be_bytes(random_bytes)));
+    let temporary = PathBuf::from(temporary);
+    let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(&temporary)?;
+    file.write_all(contents).and_then(|()| file.sync_all()).inspect_err(|_| drop(fs::remove_file(&temporary)))?;
+    Ok(temporary)
 }
 
 /// Returns a file's parent folder, or the current directory for a bare name.
@@ -218,7 +220,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_file_lies_in_a_folder() {
+    fn bare_name_has_the_current_directory_as_parent() {
         assert_eq!(folder_of(Path::new("proof")), Path::new("."));
         assert_eq!(folder_of(Path::new("a/proof")), Path::new("a"));
         assert_eq!(folder_of(Path::new("/proof")), Path::new("/"));
@@ -231,6 +233,6 @@ mod tests {
         write_private(&path, b"x").expect("written");
         assert_eq!(read_private(&path), Ok(b"x".to_vec()));
         fs::set_permissions(&path, fs::Permissions::from_mode(0o640)).expect("changed");
-        assert_eq!(read_private(&path).map_err(|fault| fault.code().as_str()), Err("node.key.mode"));
+        assert_eq!(read_private(&path).map_err(|error| error.code().as_str()), Err("node.key.mode"));
     }
 }

@@ -5,7 +5,7 @@ pub use crate::api::role::Role;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         folder,
@@ -156,14 +156,14 @@ impl GenesisFile {
 
     /// Serializes the file as TOML.
     pub fn to_toml(&self) -> Result<String> {
-        toml::to_string(self).map_err(|cause| Fault::new(Code::NodeGenesis).caused_by(cause))
+        toml::to_string(self).map_err(|cause| NodeError::new(Code::NodeGenesis).caused_by(cause))
     }
 
     /// Builds the genesis, checking the keys and their signatures.
     pub fn genesis(&self) -> Result<Genesis> {
         if self.rules_version > RULES_VERSION {
             return Err(
-                Fault::new(Code::NodeGenesis).with("cause", format_args!("rules_version = {}", self.rules_version))
+                NodeError::new(Code::NodeGenesis).with("cause", format_args!("rules_version = {}", self.rules_version))
             );
         }
         let mut members = self.members.iter().map(MemberEntry::first_member).collect::<Result<Vec<_>>>()?;
@@ -182,7 +182,7 @@ impl GenesisFile {
             members,
         };
         let checked = Genesis::from_bytes(&genesis.to_bytes());
-        checked.map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
+        checked.map_err(|cause| NodeError::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
     }
 
     fn set(&self) -> Result<ValidatorSet> {
@@ -192,14 +192,15 @@ impl GenesisFile {
         }
         validators.sort_by_key(|validator| validator.key);
         ValidatorSet::new(validators)
-            .map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
+            .map_err(|cause| NodeError::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
     }
 }
 
 /// Reads the genesis of the chain in `folder`.
 pub fn stored(folder: &folder::Folder) -> Result<Genesis> {
     let path = folder.genesis();
-    Genesis::from_bytes(&folder::read(&path)?).map_err(|cause| Fault::contents(&path, cause.code()).with_source(cause))
+    Genesis::from_bytes(&folder::read(&path)?)
+        .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))
 }
 
 /// Builds a chain's initial state.
@@ -207,7 +208,7 @@ pub fn first_state(genesis: &Genesis) -> Result<MemoryTree> {
     let mut tree = MemoryTree::new();
     let leaves = genesis.leaves().into_iter().map(|(path, leaf)| (path, Some(leaf.to_value()))).collect();
     tree.update(leaves)
-        .map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))?;
+        .map_err(|cause| NodeError::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))?;
     Ok(tree)
 }
 
@@ -216,7 +217,7 @@ pub fn first_anchor(genesis: &Genesis) -> Result<Anchor> {
     let header = Header::from(&genesis.header(first_state(genesis)?.root()));
     let period = genesis.parameters.trusting_period_ms;
     let anchor = Anchor::new(&genesis.name, genesis.demo, header, genesis.set.clone(), period);
-    anchor.map_err(|cause| Fault::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
+    anchor.map_err(|cause| NodeError::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))
 }
 
 const DAY_MS: u64 = 86_400_000;
@@ -238,7 +239,7 @@ const fn default_power() -> u32 {
 }
 
 fn hex_field<const N: usize>(field: &'static str, text: &str) -> Result<[u8; N]> {
-    from_hex(text).ok_or_else(|| Fault::new(Code::NodeGenesisHex).with("field", field).with("digits", 2 * N))
+    from_hex(text).ok_or_else(|| NodeError::new(Code::NodeGenesisHex).with("field", field).with("digits", 2 * N))
 }
 
 #[cfg(test)]
@@ -247,7 +248,7 @@ mod tests {
     use super::*;
     use medproof_core::keys::KeyNumber;
 
-    fn alone() -> GenesisFile {
+    fn single_node_genesis() -> GenesisFile {
         let key = MemberKey::new(MemberId(1), KeyNumber(1), &[7; 32]);
         let validator = MemberKey::new(MemberId(0), KeyNumber(0), &[8; 32]);
         let mut file = GenesisFile::new("chain", "2026-01-01T00:00:00Z".parse().expect("a time"));
@@ -257,8 +258,8 @@ mod tests {
     }
 
     #[test]
-    fn people_and_machines_read_the_same_genesis() {
-        let file = alone();
+    fn toml_round_trips_to_the_same_genesis() {
+        let file = single_node_genesis();
         let text = file.to_toml().expect("TOML");
         let read: GenesisFile = toml::from_str(&text).expect("read");
         assert_eq!(read, file);
@@ -274,11 +275,11 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_a_genesis_is_refused_with_its_reason() {
+    fn rejects_invalid_genesis_with_a_reason() {
         let refused = |change: &dyn Fn(&mut GenesisFile)| {
-            let mut file = alone();
+            let mut file = single_node_genesis();
             change(&mut file);
-            file.genesis().map_err(|fault| fault.code().as_str())
+            file.genesis().map_err(|error| error.code().as_str())
         };
         assert_eq!(refused(&|file| file.members[0].key.push('0')), Err("node.genesis.hex"));
         assert_eq!(refused(&|file| file.members[0].number = 2), Err("node.genesis"));

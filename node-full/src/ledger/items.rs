@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::index::{Index, Whereabouts},
 };
@@ -32,7 +32,7 @@ pub enum Subject {
 
 /// The result of resolving subjects for an event.
 #[derive(Debug)]
-pub struct Named {
+pub struct ResolvedItems {
     /// The items for the event's body.
     pub items: Items,
     /// For each subject, its canonical identity or the reason why it was left out.
@@ -68,7 +68,7 @@ impl Canonical {
 }
 
 /// Returns the items that an act affects, in body order.
-pub fn of(act: &Act) -> Vec<Canonical> {
+pub fn affected_by(act: &Act) -> Vec<Canonical> {
     if let Act::DispensePartly(partly) = act {
         return partly.portions.iter().map(|portion| Canonical::Pack(portion.pack.clone())).collect();
     }
@@ -80,13 +80,13 @@ pub fn of(act: &Act) -> Vec<Canonical> {
 /// Resolves subjects and adds the salts that `capacity` requires.
 ///
 /// Unregistered and duplicate subjects are left out, with a reason. A wrong holder is left for the rules to refuse.
-pub fn name(index: &Index<'_>, capacity: Capacity, subjects: &[Subject]) -> Result<Named> {
-    let mut named = Named { items: Items::new(capacity), found: Vec::with_capacity(subjects.len()) };
+pub fn resolve(index: &Index<'_>, capacity: Capacity, subjects: &[Subject]) -> Result<ResolvedItems> {
+    let mut named = ResolvedItems { items: Items::new(capacity), found: Vec::with_capacity(subjects.len()) };
     let mut seen = HashSet::with_capacity(subjects.len());
     for subject in subjects {
         let found = match subject {
-            Subject::Pack(pack) => name_pack(index, capacity, pack, &mut named.items, &mut seen)?,
-            Subject::Unit(sscc) => name_unit(index, capacity, *sscc, &mut named.items, &mut seen)?,
+            Subject::Pack(pack) => resolve_pack(index, capacity, pack, &mut named.items, &mut seen)?,
+            Subject::Unit(sscc) => resolve_unit(index, capacity, *sscc, &mut named.items, &mut seen)?,
         };
         named.found.push(found);
     }
@@ -96,8 +96,8 @@ pub fn name(index: &Index<'_>, capacity: Capacity, subjects: &[Subject]) -> Resu
 /// Returns a unit with the salt that opens its holder commitment.
 pub fn unit_item(index: &Index<'_>, capacity: Capacity, sscc: Sscc) -> Result<UnitItem> {
     let mut items = Items::new(capacity);
-    name_unit(index, capacity, sscc, &mut items, &mut HashSet::new())??;
-    items.units.pop().ok_or_else(|| Fault::new(Rule::UnitAbsent))
+    resolve_unit(index, capacity, sscc, &mut items, &mut HashSet::new())??;
+    items.units.pop().ok_or_else(|| NodeError::new(Rule::UnitAbsent))
 }
 
 /// Returns the unit to pack into for `sscc`, with its holder's salt: the live generation, or the next one if the last
@@ -126,7 +126,7 @@ fn is_dissolved(index: &Index<'_>, unit: Parent) -> Result<bool> {
     Ok(matches!(leaf, Some(Leaf::Unit(leaf)) if matches!(leaf.place, medproof_core::leaf::UnitPlace::Dissolved(_))))
 }
 
-fn name_pack(
+fn resolve_pack(
     index: &Index<'_>,
     capacity: Capacity,
     pack: &PackId,
@@ -135,35 +135,35 @@ fn name_pack(
 ) -> Result<Result<Canonical>> {
     let Some(canonical) = index.canonical_pack(pack)? else {
         let is_known = index.product(&pack.product)?.is_some();
-        return Ok(Err(Fault::new(if is_known { Rule::PackAbsent } else { Rule::ProductAbsent })));
+        return Ok(Err(NodeError::new(if is_known { Rule::PackAbsent } else { Rule::ProductAbsent })));
     };
     let path = index.paths().pack(&canonical);
     if !seen.insert(path) {
-        return Ok(Err(Fault::new(Code::NodeItemTwice)));
+        return Ok(Err(NodeError::new(Code::NodeItemTwice)));
     }
     let salt = match index.leaf(&path)? {
         Some(Leaf::Pack(leaf)) => salt(capacity, || index.pack_whereabouts(&path, &leaf), || index.undo(&path))?,
-        _ => return Ok(Err(Fault::new(Rule::PackRetired))),
+        _ => return Ok(Err(NodeError::new(Rule::PackRetired))),
     };
     items.packs.push(medproof_rules::body::PackItem { pack: canonical.clone(), salt });
     Ok(Ok(Canonical::Pack(canonical)))
 }
 
-fn name_unit(
+fn resolve_unit(
     index: &Index<'_>,
     capacity: Capacity,
     sscc: Sscc,
     items: &mut Items,
     seen: &mut HashSet<Path>,
 ) -> Result<Result<Canonical>> {
-    let Some(unit) = index.unit(sscc)? else { return Ok(Err(Fault::new(Rule::UnitAbsent))) };
+    let Some(unit) = index.unit(sscc)? else { return Ok(Err(NodeError::new(Rule::UnitAbsent))) };
     let path = index.paths().unit(unit);
     if !seen.insert(path) {
-        return Ok(Err(Fault::new(Code::NodeItemTwice)));
+        return Ok(Err(NodeError::new(Code::NodeItemTwice)));
     }
     let salt = match index.leaf(&path)? {
         Some(Leaf::Unit(leaf)) => salt(capacity, || index.unit_whereabouts(&path, &leaf), || index.undo(&path))?,
-        _ => return Ok(Err(Fault::new(Rule::UnitAbsent))),
+        _ => return Ok(Err(NodeError::new(Rule::UnitAbsent))),
     };
     items.units.push(UnitItem { unit, salt });
     Ok(Ok(Canonical::Unit(unit)))
@@ -178,9 +178,9 @@ fn salt(
     match capacity {
         Capacity::Holder => Ok(Some(held()?.salt)),
         // With nothing to undo the rules refuse the event, but the body still needs a salt.
-        Capacity::Shipper => Ok(Some(undo()?.map_or(NOTHING, |(_, salt)| salt))),
+        Capacity::Shipper => Ok(Some(undo()?.map_or(ZERO_SALT, |(_, salt)| salt))),
         _ => Ok(None),
     }
 }
 
-const NOTHING: EventSalt = EventSalt([0; 32]);
+const ZERO_SALT: EventSalt = EventSalt([0; 32]);

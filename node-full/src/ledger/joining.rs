@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         folder::Folder,
@@ -17,14 +17,14 @@ use std::path::Path;
 /// Initialises `data` with the chain in the network file at `path`, unless it already is, and saves a copy of the file
 /// for its peer list.
 pub fn adopt(data: &Folder, path: &Path) -> Result {
-    let (file, fault) = (NetworkFile::load(path)?, |code| Fault::new(code).with("path", path.display()));
+    let (file, error) = (NetworkFile::load(path)?, |code| NodeError::new(code).with("path", path.display()));
     if file.missing() > 0 {
-        return Err(fault(Code::CliJoinIncomplete).with("count", file.missing()));
+        return Err(error(Code::CliJoinIncomplete).with("count", file.missing()));
     }
     file.require_chain_of(data, path)?;
     if !data.genesis().exists() {
         if !data.keys().exists() || !has_own_keys(data, &file)? {
-            return Err(fault(Code::CliJoinAbsent));
+            return Err(error(Code::CliJoinAbsent));
         }
         init_with(data, file.genesis.clone())?;
     }

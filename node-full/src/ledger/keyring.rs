@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::folder::{self, Folder},
 };
@@ -69,7 +69,7 @@ pub fn public_key(key: &SigningKey) -> PublicKey {
 /// Returns 32 random bytes from the operating system.
 pub fn random() -> Result<[u8; 32]> {
     let mut bytes = [0; 32];
-    getrandom::fill(&mut bytes).map_err(|cause| Fault::new(Code::NodeRandom).caused_by(cause))?;
+    getrandom::fill(&mut bytes).map_err(|cause| NodeError::new(Code::NodeRandom).caused_by(cause))?;
     Ok(bytes)
 }
 
@@ -77,8 +77,8 @@ pub fn random() -> Result<[u8; 32]> {
 /// entropy.
 pub(crate) fn readable(count: usize) -> Result<String> {
     // No `i`, `l`, `o` or `u`, as in Crockford's base32.
-    const SIGNS: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
-    let sign = |byte: &u8| SIGNS.get(usize::from(byte % 32)).copied().map(char::from);
+    const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
+    let sign = |byte: &u8| ALPHABET.get(usize::from(byte % 32)).copied().map(char::from);
     Ok(random()?.iter().take(count).filter_map(sign).collect())
 }
 
@@ -90,8 +90,8 @@ pub fn member_file(keys: &Path, member: MemberId, number: KeyNumber) -> PathBuf 
 /// Loads all member keys in `keys`, sorted by member and number.
 pub fn member_keys(keys: &Path) -> Result<Vec<MemberKey>> {
     let mut found = Vec::new();
-    for entry in fs::read_dir(keys).map_err(|cause| Fault::file(keys, &cause))? {
-        let path = entry.map_err(|cause| Fault::file(keys, &cause))?.path();
+    for entry in fs::read_dir(keys).map_err(|cause| NodeError::file(keys, &cause))? {
+        let path = entry.map_err(|cause| NodeError::file(keys, &cause))?.path();
         if let Some((member, number)) = path.file_name().and_then(|name| parse_member_file(name.to_str()?)) {
             found.push(MemberKey::new(member, number, &read_secret(&path)?));
         }
@@ -104,14 +104,14 @@ pub fn member_keys(keys: &Path) -> Result<Vec<MemberKey>> {
 pub fn read_secret(path: &Path) -> Result<[u8; 32]> {
     let text = folder::read_private(path)?;
     let text = String::from_utf8_lossy(&text);
-    from_hex(text.trim()).ok_or_else(|| Fault::contents(path, "64 hexadecimal digits were expected"))
+    from_hex(text.trim()).ok_or_else(|| NodeError::contents(path, "64 hexadecimal digits were expected"))
 }
 
 /// Writes a key file; an existing one is never overwritten.
 pub fn write_secret(path: &Path, secret: &[u8; 32]) -> Result {
     folder::write_once(path, format!("{}\n", to_hex(secret)).as_bytes())?
         .then_some(())
-        .ok_or_else(|| Fault::new(Code::NodeKeyExists).with("path", path.display()))
+        .ok_or_else(|| NodeError::new(Code::NodeKeyExists).with("path", path.display()))
 }
 
 /// Returns the secret in the node's key file `name`, generating it if it does not exist. Concurrent callers all get the
@@ -155,7 +155,7 @@ mod tests {
         for (member, number) in [(7, 2), (1, 1), (7, 1)] {
             let file = member_file(folder.path(), MemberId(member), KeyNumber(number));
             write_secret(&file, &random().expect("random")).expect("written");
-            assert_eq!(write_secret(&file, &[0; 32]).map_err(|fault| fault.code().as_str()), Err("node.key.exists"));
+            assert_eq!(write_secret(&file, &[0; 32]).map_err(|error| error.code().as_str()), Err("node.key.exists"));
         }
         write_secret(&folder.path().join("store.key"), &[1; 32]).expect("written");
         let keys = member_keys(folder.path()).expect("read");
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn of_many_who_make_a_key_at_a_time_all_have_the_one_that_is_kept() {
+    fn concurrent_key_creation_yields_one_key() {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path());
         folder.create().expect("made");

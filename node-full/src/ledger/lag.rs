@@ -1,6 +1,6 @@
 //! Replication lag of an external server, for the log, `status` and the metrics.
 
-use crate::api::fault::{Fault, Result};
+use crate::api::error::{NodeError, Result};
 use medproof_core::header::Height;
 use std::{
     sync::{Mutex, MutexGuard, PoisonError},
@@ -11,30 +11,30 @@ use std::{
 pub(crate) struct Lag {
     /// Its section in the configuration.
     pub(crate) name: &'static str,
-    pause: Duration,
+    interval: Duration,
     last: Mutex<Round>,
 }
 
 struct Round {
     at: Instant,
     height: Height,
-    fault: Option<Fault>,
+    error: Option<NodeError>,
 }
 
 impl Lag {
-    /// Creates a tracker for a server with `pause` between rounds.
-    pub(crate) fn new(name: &'static str, pause: Duration) -> Self {
-        Self { name, pause, last: Mutex::new(Round { at: Instant::now(), height: Height(0), fault: None }) }
+    /// Creates a tracker for a server with `interval` between rounds.
+    pub(crate) fn new(name: &'static str, interval: Duration) -> Self {
+        Self { name, interval, last: Mutex::new(Round { at: Instant::now(), height: Height(0), error: None }) }
     }
 
     /// Records the server's height or an error. A persistent error is logged only once.
-    pub(crate) fn note(&self, end: &Result<Height>) {
+    pub(crate) fn record(&self, result: &Result<Height>) {
         let mut last = self.last();
-        match end {
-            Ok(height) => *last = Round { at: Instant::now(), height: *height, fault: None },
-            Err(fault) => {
-                if last.fault.replace(fault.clone()).is_none_or(|before| before.code() != fault.code()) {
-                    tracing::warn!(server = self.name, %fault, "the node will try again");
+        match result {
+            Ok(height) => *last = Round { at: Instant::now(), height: *height, error: None },
+            Err(error) => {
+                if last.error.replace(error.clone()).is_none_or(|before| before.code() != error.code()) {
+                    tracing::warn!(server = self.name, fault = %error, "the node will try again");
                 }
             }
         }
@@ -47,7 +47,7 @@ impl Lag {
     /// Returns true if the last round failed or the current one is overdue.
     pub(crate) fn is_late(&self) -> bool {
         let last = self.last();
-        last.fault.is_some() || last.at.elapsed() > self.pause + PATIENCE
+        last.error.is_some() || last.at.elapsed() > self.interval + ROUND_TIMEOUT
     }
 
     fn last(&self) -> MutexGuard<'_, Round> {
@@ -55,4 +55,4 @@ impl Lag {
     }
 }
 
-const PATIENCE: Duration = Duration::from_secs(10);
+const ROUND_TIMEOUT: Duration = Duration::from_secs(10);

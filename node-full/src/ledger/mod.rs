@@ -6,14 +6,15 @@
 
 pub mod anchors;
 pub mod archive;
-pub(crate) mod aside;
 pub mod author;
+pub mod backup;
 pub mod block;
+pub(crate) mod blocking;
 pub mod bundles;
 pub mod chain;
 pub mod clock;
 pub mod config;
-pub mod copies;
+pub mod consensus_errors;
 pub(crate) mod draft;
 pub mod folder;
 pub mod genesis_file;
@@ -34,5 +35,4 @@ pub mod proofs;
 mod reindex;
 pub(crate) mod report;
 pub mod rows;
-pub mod silence;
 mod state;

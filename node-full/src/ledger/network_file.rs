@@ -3,12 +3,12 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
+        consensus_errors,
         folder::{self, Folder},
         genesis_file::GenesisFile,
-        silence,
     },
 };
 use medproof_consensus::{NodeName, Peer};
@@ -49,13 +49,16 @@ impl NetworkFile {
     }
 
     /// Loads the copy in a data folder, if there is one.
-    pub fn kept(folder: &Folder) -> Result<Option<Self>> {
+    pub fn load_from_folder(folder: &Folder) -> Result<Option<Self>> {
         folder.network().exists().then(|| Self::load(&folder.network())).transpose()
     }
 
     /// Writes the file.
     pub fn save(&self, path: &Path) -> Result {
-        folder::write_public(path, toml::to_string(self).map_err(|cause| Fault::invalid_file(path, cause))?.as_bytes())
+        folder::write_public(
+            path,
+            toml::to_string(self).map_err(|cause| NodeError::invalid_file(path, cause))?.as_bytes(),
+        )
     }
 
     /// Returns the number of founders that have yet to join.
@@ -73,7 +76,7 @@ impl NetworkFile {
         if folder.genesis().exists()
             && super::genesis_file::stored(folder)?.chain_id() != self.genesis.genesis()?.chain_id()
         {
-            return Err(Fault::new(Code::CliJoinOtherChain).with("path", path.display()));
+            return Err(NodeError::new(Code::CliJoinOtherChain).with("path", path.display()));
         }
         Ok(())
     }
@@ -82,7 +85,7 @@ impl NetworkFile {
 impl NodeEntry {
     /// Parses the node's name and address.
     pub fn peer(&self) -> Result<Peer> {
-        self.peer.parse().map_err(silence::of_error)
+        self.peer.parse().map_err(consensus_errors::from_error)
     }
 
     /// Returns the node's name.

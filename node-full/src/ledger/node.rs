@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         anchors::Anchors,
@@ -13,6 +13,7 @@ use crate::{
         chain::{self, Ledger},
         clock::Clock,
         config::{Config, ServerRole},
+        consensus_errors,
         folder::{self, Folder},
         genesis_file::{self, FirstValidator, GenesisFile, MemberEntry, Role, first_anchor},
         index::{Index, tables},
@@ -21,11 +22,12 @@ use crate::{
         network_file::NetworkFile,
         pool::{Bundle, Outcome, Receipt},
         postgres::Database,
-        reindex, silence,
+        reindex,
     },
 };
 use medproof_consensus::{
-    Error, Handle, Link, NodeName, Peer, Role as ConsensusRole, SigningError, Standing, ValidatorKey, enrol, outlook,
+    ChainStatus, Error, Handle, Link, NodeName, Peer, Role as ConsensusRole, SigningError, ValidatorKey, enrol,
+    predict_role,
 };
 use medproof_core::{
     anchor::Anchor,
@@ -43,7 +45,7 @@ use medproof_rules::{
     Rule,
     body::{Act, Body},
 };
-use medproof_store::{Mark, Options, Remote, Row, Store, StoreKey, View, read_newest};
+use medproof_store::{HeaderRef, Options, Remote, Row, Store, StoreKey, View, read_newest};
 use std::{
     fs,
     path::Path,
@@ -90,7 +92,7 @@ pub fn founding_keys(folder: &Folder, member: MemberId) -> Result<(MemberKey, St
 
 fn require_new(folder: &Folder) -> Result {
     if folder.genesis().exists() {
-        return Err(Fault::new(Code::NodeInitExists).with("path", folder.path().display()));
+        return Err(NodeError::new(Code::NodeInitExists).with("path", folder.path().display()));
     }
     Ok(())
 }
@@ -137,13 +139,13 @@ fn remove_unfinished(folder: &Folder, key: &StoreKey) -> Result {
     if begun.is_some_and(|height| height > Height(0)) {
         return Ok(());
     }
-    fs::remove_file(folder.store()).map_err(|cause| Fault::file(&folder.store(), &cause))
+    fs::remove_file(folder.store()).map_err(|cause| NodeError::file(&folder.store(), &cause))
 }
 
 /// The state of a submitted event when the wait for it ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "an event is either committed or pending")]
-pub enum Acted {
+pub enum SubmitStatus {
     /// The event is in a block on disk.
     Accepted(Receipt),
     /// The event is still pending.
@@ -159,7 +161,7 @@ impl Node {
 
     /// Opens the node, requiring its ledger to contain the header `newest`. Only code that is catching a ledger up may
     /// pass `None`.
-    pub(crate) fn open_at(folder: Folder, config: Config, clock: Clock, newest: Option<Mark>) -> Result<Self> {
+    pub(crate) fn open_at(folder: Folder, config: Config, clock: Clock, newest: Option<HeaderRef>) -> Result<Self> {
         let genesis = genesis_file::stored(&folder)?;
         let options = Options { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
         let store = Store::open(&folder.store(), &store_key(&folder)?, &options)?;
@@ -176,7 +178,7 @@ impl Node {
             rows: database.clone().filter(|_| role == Some(ServerRole::Read)).map(|rows| rows as _),
             events: archive.clone().map(|events| events as _),
         })?;
-        reindex::fit(&store, role, &folder, &genesis)?;
+        reindex::adapt_to_role(&store, role, &folder, &genesis)?;
         let mut keys = keyring::member_keys(&folder.keys())?;
         if genesis.demo && folder.demo_keys().exists() {
             keys.extend(keyring::member_keys(&folder.demo_keys())?);
@@ -186,7 +188,7 @@ impl Node {
         let ledger = Arc::new(Ledger::new(store, clock.clone(), role)?);
         chain::require_known_rules(chain::tip(&ledger.view())?.fields().map_or(0, |fields| fields.rules_version))?;
         let peers = peers(&folder, &config)?;
-        peers.iter().filter_map(Peer::name).for_each(|name| ledger.peers().list(name));
+        peers.iter().filter_map(Peer::name).for_each(|name| ledger.peers().add_listed(name));
         Ok(Self {
             anchors: Anchors::open(&folder, &anchor, &ledger.view()),
             folder,
@@ -212,13 +214,14 @@ impl Node {
         let mut config = medproof_consensus::Config::alone(validator, node_key, self.folder.signing());
         config.listen = self.config.consensus.listen;
         config.peers.clone_from(&self.peers);
-        let handle = medproof_consensus::start(config, Arc::clone(&self.ledger)).await.map_err(silence::of_error)?;
+        let handle =
+            medproof_consensus::start(config, Arc::clone(&self.ledger)).await.map_err(consensus_errors::from_error)?;
         *self.link.lock().unwrap_or_else(PoisonError::into_inner) = Some(handle.link());
-        let Some(silent) = silence::of_role(&handle.role()) else { return Ok(handle) };
+        let Some(silent) = consensus_errors::from_role(&handle.role()) else { return Ok(handle) };
         let set = chain::signing_set(&self.view())?;
         if set.validators().iter().all(|validator| validator.key == public) {
             // No other node produces blocks, so this one would look healthy while doing nothing.
-            handle.stop().await.map_err(silence::of_error)?;
+            handle.stop().await.map_err(consensus_errors::from_error)?;
             return Err(silent);
         }
         tracing::warn!(%silent, "this node follows and does not vote");
@@ -297,9 +300,9 @@ impl Node {
 
     /// Submits an event and waits until it is in a block on disk.
     pub async fn submit(&self, event: Event) -> Result<Receipt> {
-        match self.hand_in(Bundle::new(vec![event])).await? {
-            Outcome::Accepted(receipts) => receipts.into_iter().next().ok_or_else(|| Fault::new(Code::NodeStopped)),
-            Outcome::Refused(_, fault) => Err(fault),
+        match self.submit_bundle(Bundle::new(vec![event])).await? {
+            Outcome::Accepted(receipts) => receipts.into_iter().next().ok_or_else(|| NodeError::new(Code::NodeStopped)),
+            Outcome::Refused(_, error) => Err(error),
         }
     }
 
@@ -314,90 +317,90 @@ impl Node {
     }
 
     /// Returns the reason why the rules refuse an event in the newest state, if they do.
-    pub fn refusal(&self, event: &Event) -> Result<Option<Fault>> {
+    pub fn refusal(&self, event: &Event) -> Result<Option<NodeError>> {
         let refusal = self.ledger.refusal(&Bundle::new(vec![event.clone()]))?;
-        Ok(refusal.map(|(_, fault)| fault))
+        Ok(refusal.map(|(_, error)| error))
     }
 
     /// Submits a bundle to the pool and the other validators, and waits for the outcome: either all of its events are
     /// in a block on disk, or none is.
-    pub async fn hand_in(&self, bundle: Bundle) -> Result<Outcome> {
+    pub async fn submit_bundle(&self, bundle: Bundle) -> Result<Outcome> {
         let mut outcome = self.ledger.pool().add(bundle.clone())?;
-        let stopped = |_| Fault::new(Code::NodeStopped);
+        let stopped = |_| NodeError::new(Code::NodeStopped);
         let Some(link) = self.link().filter(|_| !self.is_alone()) else { return outcome.await.map_err(stopped) };
         let message = bytes::Bytes::from(block::join(bundle.events()));
         // Keep rebroadcasting: messages can be lost, and they are a non-proposing node's only way to submit.
-        let (mut pause, height) = (FIRST_PAUSE, chain::tip(&self.view())?.height());
+        let (mut interval, height) = (INITIAL_REBROADCAST_INTERVAL, chain::tip(&self.view())?.height());
         loop {
-            link.spread(message.clone()).await;
-            if let Ok(outcome) = timeout(pause, &mut outcome).await {
+            link.broadcast(message.clone()).await;
+            if let Ok(outcome) = timeout(interval, &mut outcome).await {
                 return outcome.map_err(stopped);
             }
             // Proposers do not report refusals. If new blocks keep omitting the bundle, check it against the newest
             // state.
-            if pause > PATIENT_PAUSE && chain::tip(&self.view())?.height() > height {
+            if interval > RECHECK_THRESHOLD && chain::tip(&self.view())?.height() > height {
                 block_in_place(|| self.ledger.reconsider(&bundle))?;
             }
-            pause = LAST_PAUSE.min(2 * pause);
+            interval = MAX_REBROADCAST_INTERVAL.min(2 * interval);
         }
     }
 
     /// Signs and submits an event for `member` in `role`, and waits until it is committed.
     pub async fn act(&self, member: MemberId, role: Role, body: &Body) -> Result<Receipt> {
         match self.act_within(member, role, body, Duration::MAX, &|_| Ok(())).await? {
-            Acted::Accepted(receipt) => Ok(receipt),
-            Acted::Waiting(_) => Err(Fault::new(Code::NodeStopped)),
+            SubmitStatus::Accepted(receipt) => Ok(receipt),
+            SubmitStatus::Waiting(_) => Err(NodeError::new(Code::NodeStopped)),
         }
     }
 
-    /// Like [`Self::act`], but waits at most `patience` and then returns the event as pending. It is also returned as
+    /// Like [`Self::act`], but waits at most `max_wait` and then returns the event as pending. It is also returned as
     /// pending if the pool is full. An event that the newest state refuses fails immediately.
     ///
     /// A counter that this node already used before a restart is skipped. If the counter is too far ahead, the same
     /// event is resubmitted until the earlier ones are committed, because a re-signed event might take effect twice.
-    /// `first` is called with each signed event before it is submitted.
+    /// `on_signed` is called with each signed event before it is submitted.
     pub async fn act_within(
         &self,
         member: MemberId,
         role: Role,
         body: &Body,
-        patience: Duration,
-        first: &(dyn Fn(&Event) -> Result + Sync),
-    ) -> Result<Acted> {
-        if patience < Duration::MAX {
+        max_wait: Duration,
+        on_signed: &(dyn Fn(&Event) -> Result + Sync),
+    ) -> Result<SubmitStatus> {
+        if max_wait < Duration::MAX {
             block_in_place(|| self.check(member, role, body))?;
         }
         let started = Instant::now();
         let mut event = self.sign(member, role, body)?;
-        first(&event)?;
+        on_signed(&event)?;
         let mut tries = 0;
         loop {
-            match timeout(patience.saturating_sub(started.elapsed()), self.submit(event.clone())).await {
-                Err(_) => return Ok(Acted::Waiting(event)),
-                Ok(Ok(receipt)) => return Ok(Acted::Accepted(receipt)),
-                Ok(Err(fault)) if fault.code() == Code::NodeBusy && patience < Duration::MAX => {
-                    return Ok(Acted::Waiting(event));
+            match timeout(max_wait.saturating_sub(started.elapsed()), self.submit(event.clone())).await {
+                Err(_) => return Ok(SubmitStatus::Waiting(event)),
+                Ok(Ok(receipt)) => return Ok(SubmitStatus::Accepted(receipt)),
+                Ok(Err(error)) if error.code() == Code::NodeBusy && max_wait < Duration::MAX => {
+                    return Ok(SubmitStatus::Waiting(event));
                 }
-                Ok(Err(fault)) if is_about_number(&fault) && tries < MOST_TRIES => {
+                Ok(Err(error)) if is_counter_error(&error) && tries < MAX_RETRIES => {
                     tries += 1;
-                    if is_ahead(&fault) {
-                        tokio::time::sleep(AHEAD_PAUSE).await;
+                    if is_ahead(&error) {
+                        tokio::time::sleep(AHEAD_RETRY_DELAY).await;
                     }
                     // Other validators may have committed it in the meantime, or an equivalent event from before this
                     // node crashed.
-                    if let Some(receipt) = self.receipt_of_deed(&event)? {
-                        return Ok(Acted::Accepted(receipt));
+                    if let Some(receipt) = self.receipt_of_equivalent(&event)? {
+                        return Ok(SubmitStatus::Accepted(receipt));
                     }
-                    if !is_ahead(&fault) {
+                    if !is_ahead(&error) {
                         event = self.sign(member, role, body)?;
-                        first(&event)?;
+                        on_signed(&event)?;
                     }
                 }
-                Ok(Err(fault)) => {
-                    self.author.give_back(event.head());
-                    let is_repeat = fault.code() == Code::RequestKeyReused;
-                    let first = if is_repeat { self.receipt_of_deed(&event)? } else { None };
-                    return first.map(Acted::Accepted).ok_or(fault);
+                Ok(Err(error)) => {
+                    self.author.release_counter(event.head());
+                    let is_repeat = error.code() == Code::RequestKeyReused;
+                    let on_signed = if is_repeat { self.receipt_of_equivalent(&event)? } else { None };
+                    return on_signed.map(SubmitStatus::Accepted).ok_or(error);
                 }
             }
         }
@@ -405,23 +408,25 @@ impl Node {
 
     /// Returns the receipt of the event, or of one with an identical body from the same request, if the ledger has
     /// either.
-    fn receipt_of_deed(&self, event: &Event) -> Result<Option<Receipt>> {
+    fn receipt_of_equivalent(&self, event: &Event) -> Result<Option<Receipt>> {
         if let Some(receipt) = self.receipt_of(event)? {
             return Ok(Some(receipt));
         }
         let (view, head) = (self.view(), event.head());
         let index = Index::new(&view);
         let Ok(body) = Body::decode(head.kind, event.body()) else { return Ok(None) };
-        let Some(place) = index.of_call(head.member, &body.idempotency)? else { return Ok(None) };
-        let twin = index.event(place)?.filter(|twin| twin.head().kind == head.kind && twin.body() == event.body());
-        twin.map_or(Ok(None), |twin| self.receipt_of(&twin))
+        let Some(place) = index.find_by_request(head.member, &body.idempotency)? else { return Ok(None) };
+        let duplicate = index
+            .event(place)?
+            .filter(|duplicate| duplicate.head().kind == head.kind && duplicate.body() == event.body());
+        duplicate.map_or(Ok(None), |duplicate| self.receipt_of(&duplicate))
     }
 
     /// Returns the event's receipt if the ledger has it.
     pub fn receipt_of(&self, event: &Event) -> Result<Option<Receipt>> {
         let (view, id) = (self.view(), event.head().id());
         let Some(index) = Index::new(&view).event_index(&id)? else { return Ok(None) };
-        let broken = || Fault::new(Code::NodeIndex).with("table", "events");
+        let broken = || NodeError::new(Code::NodeIndex).with("table", "events");
         let height = view.height_of(index)?.ok_or_else(broken)?;
         let time = view.header(height)?.ok_or_else(broken)?.time();
         Ok(Some(Receipt { id, height, time, index }))
@@ -430,14 +435,14 @@ impl Node {
     /// Dry-runs each body separately against the newest state. Nothing is sent.
     pub fn check_each(&self, member: MemberId, role: Role, bodies: &[Body]) -> Result<Vec<Result>> {
         let check = |body| match self.check(member, role, body) {
-            Err(fault) if !fault.is_of_rules() => Err(fault),
+            Err(error) if !error.is_rule_refusal() => Err(error),
             checked => Ok(checked),
         };
         bodies.iter().map(check).collect()
     }
 
     /// Calls [`Self::act`] for a single act without a request digest or documents.
-    pub async fn deed(&self, member: MemberId, role: Role, act: Act) -> Result<Receipt> {
+    pub async fn submit_act(&self, member: MemberId, role: Role, act: Act) -> Result<Receipt> {
         self.act(member, role, &Body::new(Digest::ZERO, act)).await
     }
 
@@ -457,9 +462,9 @@ impl Node {
         let index = Index::new(&view);
         let old = self.author.key(member, &|path| index.leaf(path))?.number;
         let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))? else {
-            return Err(Fault::new(Rule::MemberAbsent));
+            return Err(NodeError::new(Rule::MemberAbsent));
         };
-        let number = leaf.newest_key.0.checked_add(1).map(KeyNumber).ok_or_else(|| Fault::new(Rule::KeyFull))?;
+        let number = leaf.newest_key.0.checked_add(1).map(KeyNumber).ok_or_else(|| NodeError::new(Rule::KeyFull))?;
         let name = keyring::member_file(Path::new(""), member, number);
         let secret = keyring::secret_or_new(&self.folder, &name.display().to_string())?;
         let new = MemberKey::new(member, number, &secret);
@@ -473,7 +478,7 @@ impl Node {
         let index = Index::new(&view);
         match index.leaf(&index.paths().member(member))? {
             Some(Leaf::Member(leaf)) => Ok(Role::of_bits(leaf.roles)),
-            _ => Err(Fault::new(Rule::MemberAbsent)),
+            _ => Err(NodeError::new(Rule::MemberAbsent)),
         }
     }
 }
@@ -497,9 +502,9 @@ pub fn peer_name(folder: &Folder) -> Result<NodeName> {
 
 /// Returns the peers of the node in `folder`: those in its configuration, plus the other nodes in its network file.
 pub fn peers(folder: &Folder, config: &Config) -> Result<Vec<Peer>> {
-    let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(silence::of_error));
+    let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(consensus_errors::from_error));
     let mut peers = parsed.collect::<Result<Vec<Peer>>>()?;
-    for entry in NetworkFile::kept(folder)?.iter().flat_map(|file| &file.nodes) {
+    for entry in NetworkFile::load_from_folder(folder)?.iter().flat_map(|file| &file.nodes) {
         let peer = entry.peer()?;
         if peer.name() != Some(peer_name(folder)?) && peers.iter().all(|known| known.name() != peer.name()) {
             peers.push(peer);
@@ -524,7 +529,7 @@ pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
         let validators = standing.next.set.validators();
         if validators.iter().any(|validator| validator.key == public) {
             let silent = why_silent(folder, &present, &standing)?;
-            let silent = silent.ok_or_else(|| Fault::new(Code::CliValidatorInForce))?;
+            let silent = silent.ok_or_else(|| NodeError::new(Code::CliValidatorInForce))?;
             if validators.len() == 1 {
                 return Err(silent);
             }
@@ -534,36 +539,36 @@ pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
     // Move the key first: after a crash here nothing can sign, and a retry resumes.
     let name = keyring::to_hex(name.first_chunk::<4>().unwrap_or(&[0; 4]));
     for place in [path.clone(), folder.keys().join(USED_MARKER), folder.signing()] {
-        set_aside(&place, &name)?;
+        rename_with_suffix(&place, &name)?;
     }
     folder.create()?;
     keyring::write_secret(&path, &keyring::random()?)?;
     let new = validator_key(folder)?;
-    enrol(&folder.signing(), &new, &standing.chain_id).map_err(silence::of_error)?;
+    enrol(&folder.signing(), &new, &standing.chain_id).map_err(consensus_errors::from_error)?;
     Ok(keyring::public_key(&new.key))
 }
 
 /// Returns the reason why the validator in `folder` can never sign again, if there is one.
-fn why_silent(folder: &Folder, validator: &ValidatorKey, standing: &Standing) -> Result<Option<Fault>> {
-    match outlook(&folder.signing(), validator, standing) {
+fn why_silent(folder: &Folder, validator: &ValidatorKey, standing: &ChainStatus) -> Result<Option<NodeError>> {
+    match predict_role(&folder.signing(), validator, standing) {
         // It only follows for now, and signs again later.
         Ok(ConsensusRole::LostLog(_)) => Ok(None),
-        Ok(role) => Ok(silence::of_role(&role)),
+        Ok(role) => Ok(consensus_errors::from_role(&role)),
         Err(cause @ Error::Signing(SigningError::Unreadable(_) | SigningError::Foreign)) => {
-            Ok(Some(silence::of_error(cause)))
+            Ok(Some(consensus_errors::from_error(cause)))
         }
-        Err(cause) => Err(silence::of_error(cause)),
+        Err(cause) => Err(consensus_errors::from_error(cause)),
     }
 }
 
 /// Renames `path` by appending `.name`, if it exists.
-fn set_aside(path: &Path, name: &str) -> Result {
+fn rename_with_suffix(path: &Path, name: &str) -> Result {
     if !path.exists() {
         return Ok(());
     }
-    let mut aside = path.as_os_str().to_owned();
-    aside.push(format!(".{name}"));
-    fs::rename(path, &aside).map_err(|cause| Fault::file(path, &cause))
+    let mut renamed = path.as_os_str().to_owned();
+    renamed.push(format!(".{name}"));
+    fs::rename(path, &renamed).map_err(|cause| NodeError::file(path, &cause))
 }
 
 fn member_row(member: MemberId, info: &MemberInfo) -> Row {
@@ -571,26 +576,26 @@ fn member_row(member: MemberId, info: &MemberInfo) -> Row {
 }
 
 /// Returns true if an event was refused only because of its counter.
-pub(crate) fn is_about_number(fault: &Fault) -> bool {
-    is_ahead(fault) || [Rule::EventNumberUsed, Rule::EventNumberOld].map(Code::Rule).contains(&fault.code())
+pub(crate) fn is_counter_error(error: &NodeError) -> bool {
+    is_ahead(error) || [Rule::EventNumberUsed, Rule::EventNumberOld].map(Code::Rule).contains(&error.code())
 }
 
 /// Returns true if an event was refused because its predecessors are not committed yet.
-pub(crate) fn is_ahead(fault: &Fault) -> bool {
-    fault.code() == Code::Rule(Rule::EventNumberAhead)
+pub(crate) fn is_ahead(error: &NodeError) -> bool {
+    error.code() == Code::Rule(Rule::EventNumberAhead)
 }
 
 /// The delay before resubmitting an event whose counter was too far ahead.
-const AHEAD_PAUSE: Duration = Duration::from_millis(200);
+const AHEAD_RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// The initial interval between broadcasts of a pending event; it doubles each time.
-const FIRST_PAUSE: Duration = Duration::from_secs(2);
+const INITIAL_REBROADCAST_INTERVAL: Duration = Duration::from_secs(2);
 /// Once the interval exceeds this, the event is also checked against the newest state.
-const PATIENT_PAUSE: Duration = Duration::from_secs(3);
-const LAST_PAUSE: Duration = Duration::from_secs(60);
+const RECHECK_THRESHOLD: Duration = Duration::from_secs(3);
+const MAX_REBROADCAST_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Maximum number of retries after counter errors.
-const MOST_TRIES: u32 = 300;
+const MAX_RETRIES: u32 = 300;
 
 const VALIDATOR_KEY: &str = "validator.key";
 const USED_MARKER: &str = "validator.used";

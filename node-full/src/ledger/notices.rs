@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{index::Index, proofs},
 };
@@ -32,42 +32,42 @@ pub fn notice(view: &View, code: ProductCode, lot: Option<Lot>, have: Option<Hei
             _ => return Ok(None),
         },
     };
-    let Some((place, event)) = ordered(&index, &product, lot.as_ref(), state)? else { return Ok(None) };
-    let (sender, about) = (event.head().member, lot.map_or(Key::Product(code.clone()), |lot| Key::Lot(code, lot)));
-    let proof = proofs::prove(view, &[vec![about], vec![Key::Member(sender)]], have)?;
+    let Some((log_index, event)) = find_order(&index, &product, lot.as_ref(), state)? else { return Ok(None) };
+    let (sender, key) = (event.head().member, lot.map_or(Key::Product(code.clone()), |lot| Key::Lot(code, lot)));
+    let proof = proofs::prove(view, &[vec![key], vec![Key::Member(sender)]], have)?;
     Ok(Some(Notice {
         proof: proof.to_bytes(),
         sender: index.member(sender)?,
-        index: place,
-        inclusion: view.inclusion(place, view.log_size())?.ok_or_else(|| Fault::new(Code::NodeIndex))?,
+        index: log_index,
+        inclusion: view.inclusion(log_index, view.log_size())?.ok_or_else(|| NodeError::new(Code::NodeIndex))?,
         event,
     }))
 }
 
 /// Returns the newest event that put the lot or product into `state`.
-fn ordered(
+fn find_order(
     index: &Index<'_>,
     product: &ProductCode,
     lot: Option<&Lot>,
     state: StateCode,
 ) -> Result<Option<(LeafIndex, Event)>> {
-    let kinds = if lot.is_some() { OF_LOTS } else { OF_PRODUCTS };
-    let mut places = Vec::new();
+    let kinds = if lot.is_some() { LOT_KINDS } else { PRODUCT_KINDS };
+    let mut log_indexes = Vec::new();
     for kind in kinds {
-        places.extend(index.of_kind(kind)?);
+        log_indexes.extend(index.of_kind(kind)?);
     }
-    places.sort_unstable();
-    for place in places.into_iter().rev() {
-        let event = index.event(place)?.ok_or_else(|| Fault::new(Code::NodeIndex))?;
+    log_indexes.sort_unstable();
+    for log_index in log_indexes.into_iter().rev() {
+        let event = index.event(log_index)?.ok_or_else(|| NodeError::new(Code::NodeIndex))?;
         let measure = Measure::read(event.head().kind, event.body()).ok().flatten();
         if measure.is_some_and(|measure| {
             measure.product == *product && measure.lot.as_ref() == lot && StateCode::from(measure.state) == state
         }) {
-            return Ok(Some((place, event)));
+            return Ok(Some((log_index, event)));
         }
     }
     Ok(None)
 }
 
-const OF_LOTS: [EventKind; 3] = [number::LOT_WITHDRAW, number::LOT_RECALL, number::LOT_RECALL_REASON];
-const OF_PRODUCTS: [EventKind; 3] = [number::PRODUCT_WITHDRAW, number::PRODUCT_RECALL, number::PRODUCT_RECALL_REASON];
+const LOT_KINDS: [EventKind; 3] = [number::LOT_WITHDRAW, number::LOT_RECALL, number::LOT_RECALL_REASON];
+const PRODUCT_KINDS: [EventKind; 3] = [number::PRODUCT_WITHDRAW, number::PRODUCT_RECALL, number::PRODUCT_RECALL_REASON];

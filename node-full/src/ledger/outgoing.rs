@@ -1,7 +1,7 @@
 //! Outgoing HTTP requests: TLS or loopback only, and no redirects.
 
 use crate::{
-    api::fault::{Fault, Result},
+    api::error::{NodeError, Result},
     ledger::folder,
 };
 use std::{net::IpAddr, path::Path, sync::Arc, time::Duration};
@@ -63,7 +63,7 @@ fn system_certificates() -> Vec<Certificate<'static>> {
 
 /// Reads a password or secret key from an owner-only file.
 pub(super) fn secret(path: &Path) -> Result<String> {
-    let text = String::from_utf8(folder::read_private(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
+    let text = String::from_utf8(folder::read_private(path)?).map_err(|cause| NodeError::invalid_file(path, cause))?;
     Ok(text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())
 }
 

@@ -35,9 +35,9 @@ struct Peer {
 
 /// A snapshot of all nodes' status.
 #[derive(Debug)]
-pub(crate) struct Survey {
+pub(crate) struct NetworkStatus {
     /// All nodes, starting with this one.
-    pub(crate) nodes: Vec<Surveyed>,
+    pub(crate) nodes: Vec<NodeStatus>,
     pub(crate) has_quorum: bool,
     /// The chain's height.
     pub(crate) height: u64,
@@ -45,7 +45,7 @@ pub(crate) struct Survey {
 
 /// The status of one node, or of a validator whose node is unknown.
 #[derive(Debug)]
-pub(crate) struct Surveyed {
+pub(crate) struct NodeStatus {
     pub(crate) name: Option<NodeName>,
     pub(crate) owner: Owner,
     pub(crate) power: u32,
@@ -58,12 +58,12 @@ pub(crate) struct Surveyed {
 
 impl Peers {
     /// Records a node from the configuration.
-    pub(crate) fn list(&mut self, name: NodeName) {
+    pub(crate) fn add_listed(&mut self, name: NodeName) {
         self.known.entry(name).or_default().is_listed = true;
     }
 
     /// Records the owner of node `name`, unless the node has reported it itself.
-    pub(crate) fn introduce(&mut self, name: NodeName, owner: Owner) {
+    pub(crate) fn set_initial_owner(&mut self, name: NodeName, owner: Owner) {
         if let Some(peer) = self.entry(name).filter(|peer| peer.newest.is_none()) {
             peer.owner = owner;
         }
@@ -79,7 +79,13 @@ impl Peers {
     }
 
     /// Records a report that arrived at the instant `at`, when this node's clock read `time`.
-    pub(crate) fn hear(&mut self, name: NodeName, owner: Owner, report: Report, (at, time): (Instant, UnixMillis)) {
+    pub(crate) fn record_report(
+        &mut self,
+        name: NodeName,
+        owner: Owner,
+        report: Report,
+        (at, time): (Instant, UnixMillis),
+    ) {
         let Some(peer) = self.entry(name) else { return };
         let sample_ms = report.time_ms.wrapping_sub(time.0).cast_signed();
         if peer.sample_ms.replace(sample_ms).is_none_or(|before| before.abs_diff(sample_ms) <= JITTER_MS) {
@@ -90,7 +96,7 @@ impl Peers {
 
     /// Records the connected peers and the chain's height. Called once a second.
     pub(crate) fn tick(&mut self, connected: &[NodeName], height: u64) {
-        connected.iter().for_each(|name| self.list(*name));
+        connected.iter().for_each(|name| self.add_listed(*name));
         self.known.iter_mut().for_each(|(name, peer)| peer.is_connected = connected.contains(name));
         self.heights.push_back(height);
         if self.heights.len() > BEHIND_TICKS {
@@ -104,14 +110,14 @@ impl Peers {
         (name, owner, report): (NodeName, Owner, Report),
         set: &ValidatorSet,
         now: Instant,
-    ) -> Survey {
+    ) -> NetworkStatus {
         let powers: BTreeMap<String, u32> =
             set.validators().iter().map(|one| (to_hex(&one.key.0), one.power)).collect();
         let own_height = report.height;
         let own = Peer { owner, newest: Some((now, report)), ..Peer::default() };
         let shown = self.known.iter().filter(|(_, peer)| peer.is_listed || peer.fresh(now).is_some());
-        let mut nodes: Vec<Surveyed> =
-            [(&name, &own)].into_iter().chain(shown).map(|(name, peer)| peer.surveyed(*name, &powers, now)).collect();
+        let mut nodes: Vec<NodeStatus> =
+            [(&name, &own)].into_iter().chain(shown).map(|(name, peer)| peer.status(*name, &powers, now)).collect();
         let reporting = || {
             nodes
                 .iter()
@@ -123,16 +129,16 @@ impl Peers {
             medians(reporting().map(|(clock_ms, _)| clock_ms)).min_by_key(|ms| ms.unsigned_abs()).unwrap_or(0);
         let height = medians(reporting().map(|(_, height)| height)).fold(own_height, u64::max);
         let due = self.heights.front().copied().filter(|_| self.heights.len() == BEHIND_TICKS).unwrap_or(0);
-        nodes.iter_mut().for_each(|node| node.judge(clock_ms, due));
+        nodes.iter_mut().for_each(|node| node.classify(clock_ms, due));
         nodes.extend(self.without_node(&powers, &nodes));
         let voting = powers
             .iter()
             .filter(|(key, _)| nodes.iter().any(|node| node.owner.validator.as_ref() == Some(key) && node.votes()));
-        Survey { has_quorum: set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum()), nodes, height }
+        NetworkStatus { has_quorum: set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum()), nodes, height }
     }
 
     /// Returns the validators that none of `nodes` claims. They may be among the nodes that have never reported.
-    fn without_node(&self, powers: &BTreeMap<String, u32>, nodes: &[Surveyed]) -> Vec<Surveyed> {
+    fn without_node(&self, powers: &BTreeMap<String, u32>, nodes: &[NodeStatus]) -> Vec<NodeStatus> {
         let may_be_there =
             nodes.iter().any(|node| node.condition == Condition::Unreported && node.owner.validator.is_none());
         let condition = if may_be_there { Condition::Unreported } else { Condition::Unreachable };
@@ -141,7 +147,7 @@ impl Peers {
         let surveyed = |(key, power): (&String, &u32)| {
             let known = self.known.values().find(|peer| peer.owner.validator.as_ref() == Some(key));
             let owner = Owner { member: known.and_then(|peer| peer.owner.member), validator: Some(key.clone()) };
-            Surveyed { name: None, owner, power: *power, condition, report: None, clock_ms: 0 }
+            NodeStatus { name: None, owner, power: *power, condition, report: None, clock_ms: 0 }
         };
         unclaimed.map(surveyed).collect()
     }
@@ -153,12 +159,12 @@ impl Peers {
 
 impl Peer {
     fn fresh(&self, now: Instant) -> Option<&Report> {
-        self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < SILENCE).map(|(_, report)| report)
+        self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < REPORT_TIMEOUT).map(|(_, report)| report)
     }
 
     /// Builds the node's status, with the condition that applies if it has no fresh report.
-    fn surveyed(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> Surveyed {
-        Surveyed {
+    fn status(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> NodeStatus {
+        NodeStatus {
             name: Some(name),
             owner: self.owner.clone(),
             power: self.owner.validator.as_ref().and_then(|key| powers.get(key)).copied().unwrap_or(0),
@@ -173,15 +179,15 @@ impl Peer {
     }
 }
 
-impl Survey {
+impl NetworkStatus {
     /// Returns true if this node has connections but reports have stopped on all of them.
-    pub(crate) fn hears_nobody(&self) -> bool {
+    pub(crate) fn are_all_peers_silent(&self) -> bool {
         let others = || self.nodes.iter().skip(1).filter(|node| node.condition != Condition::Unreachable);
         others().next().is_some() && others().all(|node| node.condition == Condition::Silent)
     }
 }
 
-impl Surveyed {
+impl NodeStatus {
     /// Returns true if the node counts towards the quorum. A lagging node does, because it catches up while the chain
     /// waits.
     pub(crate) fn votes(&self) -> bool {
@@ -189,7 +195,7 @@ impl Surveyed {
         self.power > 0 && self.report.as_ref().map_or(self.condition == Condition::Unreported, signs)
     }
 
-    fn judge(&mut self, median_ms: i64, due_height: u64) {
+    fn classify(&mut self, median_ms: i64, due_height: u64) {
         let Some(report) = &self.report else { return };
         self.clock_ms = self.clock_ms.saturating_sub(median_ms);
         self.condition = match report.signing {
@@ -220,9 +226,9 @@ const CLOCK_WARNING_MS: i64 = CLOCK_BOUND_MS.cast_signed() / 2;
 const JITTER_MS: u64 = 250;
 
 /// Maximum age of a fresh report.
-pub(crate) const SILENCE: Duration = Duration::from_secs(5);
+pub(crate) const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The number of seconds after which a node that lacks a block is behind. It exceeds [`SILENCE`], or a dead node would
+/// The number of seconds after which a node that lacks a block is behind. It exceeds [`REPORT_TIMEOUT`], or a dead node would
 /// first appear to be behind.
 const BEHIND_TICKS: usize = 8;
 
@@ -248,8 +254,8 @@ mod tests {
     fn seen(reports: &[(NodeName, Owner, Report)], connected: &[u8], later: Duration) -> (Vec<Condition>, bool) {
         let (mut peers, start) = (Peers::default(), Instant::now());
         for (name, owner, report) in reports.iter().cloned() {
-            peers.list(name);
-            peers.hear(name, owner, report, (start, UnixMillis(NOW_MS)));
+            peers.add_listed(name);
+            peers.record_report(name, owner, report, (start, UnixMillis(NOW_MS)));
         }
         let connected: Vec<_> = connected.iter().map(|number| NodeName([*number; 32])).collect();
         (0..BEHIND_TICKS).for_each(|_| peers.tick(&connected, 9));
@@ -259,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn the_clock_that_differs_from_most_is_off() {
+    fn clock_that_differs_from_the_majority_is_flagged() {
         let clocks = |[a, b, c]: [i64; 3]| seen(&[node(1, a), node(2, b), node(3, c)], &[], Duration::ZERO);
         assert_eq!(clocks([0, 600, 1]), (vec![Votes, Votes, ClockFast, Votes], true));
         assert_eq!(clocks([600, 601, 600]), (vec![ClockSlow, Votes, Votes, Votes], true));
@@ -270,13 +276,16 @@ mod tests {
     }
 
     #[test]
-    fn each_reason_for_a_missing_vote_has_its_name() {
+    fn each_reason_for_a_missing_vote_has_its_own_condition() {
         let mut all = [1, 2, 3, 4].map(|number| node(number, 0));
-        assert_eq!(seen(&all, &[1], SILENCE), (vec![Votes, Silent, Unreachable, Unreachable, Unreachable], false));
+        assert_eq!(
+            seen(&all, &[1], REPORT_TIMEOUT),
+            (vec![Votes, Silent, Unreachable, Unreachable, Unreachable], false)
+        );
         (all[0].2.signing, all[1].2.signing, all[2].2.height) = (Signing::Later, Signing::No, 8);
         assert_eq!(seen(&all, &[], Duration::ZERO), (vec![Votes, Restored, NotSigning, Behind, Follows], false));
-        assert_eq!(seen(&[], &[], SILENCE), (vec![Votes, Unreachable, Unreachable, Unreachable], false));
-        assert!(seen(&[], &[1, 2, 3], SILENCE).1, "older programs vote without reporting");
+        assert_eq!(seen(&[], &[], REPORT_TIMEOUT), (vec![Votes, Unreachable, Unreachable, Unreachable], false));
+        assert!(seen(&[], &[1, 2, 3], REPORT_TIMEOUT).1, "older programs vote without reporting");
     }
 
     #[test]

@@ -7,7 +7,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
 };
@@ -30,7 +30,7 @@ pub enum Outcome {
     /// All its events are in certified blocks on disk. Holds their receipts, in bundle order.
     Accepted(Vec<Receipt>),
     /// The rules refused the event at this index; none of the events is in a block.
-    Refused(usize, Fault),
+    Refused(usize, NodeError),
 }
 
 /// The position of a committed event.
@@ -67,7 +67,7 @@ struct Waiting {
     order: VecDeque<Digest>,
     entries: HashMap<Digest, Entry>,
     /// The bundles that contain each event, by event id.
-    of_event: HashMap<Digest, Vec<Digest>>,
+    bundles_by_event: HashMap<Digest, Vec<Digest>>,
     len_bytes: usize,
 }
 
@@ -75,7 +75,7 @@ struct Waiting {
 struct Entry {
     bundle: Bundle,
     receipts: Vec<Receipt>,
-    answers: Vec<oneshot::Sender<Outcome>>,
+    waiters: Vec<oneshot::Sender<Outcome>>,
 }
 
 impl Bundle {
@@ -106,27 +106,27 @@ impl Pool {
     /// block, since it would block everything queued after it.
     pub fn add(&self, bundle: Bundle) -> Result<oneshot::Receiver<Outcome>> {
         if bundle.len_bytes > MAX_PROPOSED_BYTES || bundle.events.len() > MAX_BLOCK_EVENTS {
-            return Err(Fault::new(Code::NodeCaptureBlock));
+            return Err(NodeError::new(Code::NodeCaptureBlock));
         }
-        let (answer, outcome) = oneshot::channel();
+        let (waiter, outcome) = oneshot::channel();
         let mut waiting = self.lock();
         if let Some(entry) = waiting.entries.get_mut(&bundle.name) {
-            entry.answers.retain(|answer| !answer.is_closed());
-            entry.answers.push(answer);
+            entry.waiters.retain(|waiter| !waiter.is_closed());
+            entry.waiters.push(waiter);
             return Ok(outcome);
         }
         let is_full =
-            waiting.len_bytes + bundle.len_bytes > MAX_POOL_BYTES || waiting.of_event.len() >= MAX_POOL_EVENTS;
+            waiting.len_bytes + bundle.len_bytes > MAX_POOL_BYTES || waiting.bundles_by_event.len() >= MAX_POOL_EVENTS;
         if is_full || bundle.events.is_empty() {
-            return Err(Fault::new(Code::NodeBusy));
+            return Err(NodeError::new(Code::NodeBusy));
         }
         waiting.len_bytes += bundle.len_bytes;
         waiting.order.push_back(bundle.name);
         for event in bundle.events.iter() {
-            waiting.of_event.entry(event.head().id()).or_default().push(bundle.name);
+            waiting.bundles_by_event.entry(event.head().id()).or_default().push(bundle.name);
         }
         let receipts = Vec::with_capacity(bundle.events.len());
-        waiting.entries.insert(bundle.name, Entry { bundle, receipts, answers: vec![answer] });
+        waiting.entries.insert(bundle.name, Entry { bundle, receipts, waiters: vec![waiter] });
         drop(waiting);
         self.arrived.notify_waiters();
         self.arrived.notify_one();
@@ -141,24 +141,23 @@ impl Pool {
     /// Returns the event with this id if it is pending in a bundle of its own.
     pub fn event(&self, id: &Digest) -> Option<Event> {
         let waiting = self.lock();
-        let bundles = waiting.of_event.get(id)?.iter().filter_map(|name| waiting.entries.get(name));
+        let bundles = waiting.bundles_by_event.get(id)?.iter().filter_map(|name| waiting.entries.get(name));
         let mut alone =
             bundles.filter_map(|entry| if let [event] = entry.bundle.events() { Some(event) } else { None });
         alone.next().cloned()
     }
 
-    /// Returns the oldest bundles that fit in `most_bytes` and `most_events`, skipping any that exceed the limits
+    /// Returns the oldest bundles that fit in `max_bytes` and `max_events`, skipping any that exceed the limits
     /// alone.
-    pub fn first(&self, most_bytes: usize, most_events: usize) -> Vec<Bundle> {
+    pub fn first(&self, max_bytes: usize, max_events: usize) -> Vec<Bundle> {
         let waiting = self.lock();
         let (mut len_bytes, mut events) = (0, 0);
         let entries = waiting.order.iter().filter_map(|name| waiting.entries.get(name));
-        let is_small =
-            |entry: &&Entry| entry.bundle.len_bytes <= most_bytes && entry.bundle.events.len() <= most_events;
+        let is_small = |entry: &&Entry| entry.bundle.len_bytes <= max_bytes && entry.bundle.events.len() <= max_events;
         let fitting = entries.filter(is_small).take_while(|entry| {
             len_bytes += entry.bundle.len_bytes;
             events += entry.bundle.events.len();
-            len_bytes <= most_bytes && events <= most_events
+            len_bytes <= max_bytes && events <= max_events
         });
         fitting.map(|entry| entry.bundle.clone()).collect()
     }
@@ -166,29 +165,29 @@ impl Pool {
     /// Records that an event is in a block. A bundle's waiters are notified once all its events are.
     pub fn accept(&self, receipt: Receipt) {
         let mut waiting = self.lock();
-        for name in waiting.of_event.get(&receipt.id).cloned().unwrap_or_default() {
+        for name in waiting.bundles_by_event.get(&receipt.id).cloned().unwrap_or_default() {
             let Some(entry) = waiting.entries.get_mut(&name) else { continue };
             entry.receipts.push(receipt);
             if entry.receipts.len() == entry.bundle.events.len()
                 && let Some(entry) = waiting.remove(&name)
             {
-                entry.tell_accepted();
+                entry.notify_accepted();
             }
         }
     }
 
-    /// Removes the bundle `name`, and notifies its waiters that the rules refused the event at `place`.
-    pub fn refuse(&self, name: &Digest, place: usize, refusal: Fault) {
+    /// Removes the bundle `name`, and notifies its waiters that the rules refused the event at `position`.
+    pub fn refuse(&self, name: &Digest, position: usize, refusal: NodeError) {
         let entry = self.lock().remove(name);
-        for answer in entry.into_iter().flat_map(|entry| entry.answers) {
+        for waiter in entry.into_iter().flat_map(|entry| entry.waiters) {
             // The waiter may be gone, which does not change the outcome.
-            let _ = answer.send(Outcome::Refused(place, refusal.clone()));
+            let _ = waiter.send(Outcome::Refused(position, refusal.clone()));
         }
     }
 
     /// Returns the number of pending events.
     pub fn len(&self) -> usize {
-        self.lock().of_event.len()
+        self.lock().bundles_by_event.len()
     }
 
     /// Returns true if no event is pending.
@@ -197,7 +196,7 @@ impl Pool {
     }
 
     /// Waits until the pool is not empty.
-    pub async fn some(&self) {
+    pub async fn wait_for_events(&self) {
         loop {
             let arrived = self.arrived.notified();
             if !self.is_empty() {
@@ -218,10 +217,10 @@ impl Waiting {
         self.len_bytes -= entry.bundle.len_bytes;
         for event in entry.bundle.events.iter() {
             let id = event.head().id();
-            if let Some(names) = self.of_event.get_mut(&id) {
+            if let Some(names) = self.bundles_by_event.get_mut(&id) {
                 names.retain(|other| other != name);
                 if names.is_empty() {
-                    self.of_event.remove(&id);
+                    self.bundles_by_event.remove(&id);
                 }
             }
         }
@@ -233,13 +232,13 @@ impl Waiting {
 }
 
 impl Entry {
-    fn tell_accepted(mut self) {
-        let places: HashMap<Digest, usize> =
-            self.bundle.events.iter().zip(0..).map(|(event, place)| (event.head().id(), place)).collect();
-        self.receipts.sort_by_key(|receipt| places.get(&receipt.id).copied());
-        for answer in self.answers {
+    fn notify_accepted(mut self) {
+        let positions: HashMap<Digest, usize> =
+            self.bundle.events.iter().zip(0..).map(|(event, position)| (event.head().id(), position)).collect();
+        self.receipts.sort_by_key(|receipt| positions.get(&receipt.id).copied());
+        for waiter in self.waiters {
             // The waiter may be gone, which does not change the outcome.
-            let _ = answer.send(Outcome::Accepted(self.receipts.clone()));
+            let _ = waiter.send(Outcome::Accepted(self.receipts.clone()));
         }
     }
 }
@@ -296,16 +295,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn everybody_who_waits_is_told_once() {
+    async fn every_waiter_is_notified_once() {
         let pool = Pool::default();
         let first = pool.add(bundle(&[1])).expect("room");
         let again = pool.add(bundle(&[1])).expect("room");
         let other = pool.add(bundle(&[2])).expect("room");
-        pool.some().await;
+        pool.wait_for_events().await;
         assert_eq!(counters(&pool.first(usize::MAX, 10)), [[1], [2]]);
         assert_eq!(pool.first(usize::MAX, 1).len(), 1);
         assert_eq!(pool.first(400, 10).len(), 1);
-        let refusal = Fault::new(medproof_rules::Rule::EventKind);
+        let refusal = NodeError::new(medproof_rules::Rule::EventKind);
         pool.refuse(bundle(&[1]).name(), 0, refusal.clone());
         let refused = Outcome::Refused(0, refusal);
         assert_eq!((first.await.ok(), again.await.ok()), (Some(refused.clone()), Some(refused)));
@@ -316,10 +315,10 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_fits_into_no_block_keeps_nothing_out() {
+    async fn oversized_bundle_is_rejected_and_blocks_nothing() {
         let pool = Pool::default();
         let refused = pool.add(bundle(&(1..=MAX_BLOCK_EVENTS as u64 + 1).collect::<Vec<_>>()));
-        assert_eq!(refused.err().map(|fault| fault.code()), Some(Code::NodeCaptureBlock));
+        assert_eq!(refused.err().map(|error| error.code()), Some(Code::NodeCaptureBlock));
         let _single = pool.add(bundle(&[1])).expect("room");
         assert_eq!(counters(&pool.first(MAX_PROPOSED_BYTES, MAX_BLOCK_EVENTS)), [[1]]);
     }

@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::chain::{chain_id, tip},
 };
@@ -30,37 +30,37 @@ use typed_arena::Arena;
 ///
 /// For an ambiguous scan, uses the unrepaired reading if there is one, because that is the only reading older clients
 /// know. Newer clients request [each reading separately](medproof_core::plain::scan_codes).
-pub fn questions(scan: &str) -> Result<Vec<Key>> {
+pub fn keys_for_scan(scan: &str) -> Result<Vec<Key>> {
     match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => Ok(scan_keys(&reading)),
         Scan::Ambiguous(readings) => match readings.first() {
             Some(reading) if reading.repairs.is_empty() => Ok(scan_keys(reading)),
-            _ => Err(Fault::new(Code::ScanAmbiguous)),
+            _ => Err(NodeError::new(Code::ScanAmbiguous)),
         },
-        Scan::Unreadable(error) => Err(Fault::new(error)),
-        _ => Err(Fault::new(Code::ScanUnreadable)),
+        Scan::Unreadable(error) => Err(NodeError::new(error)),
+        _ => Err(NodeError::new(Code::ScanUnreadable)),
     }
 }
 
 /// Rejects a request with too many scans. Call this before parsing any of them.
 pub(crate) fn check_scan_count(count: usize) -> Result {
-    if count > MAX_KEYS { Err(Fault::new(Code::ProofKeys).with("most", MAX_KEYS)) } else { Ok(()) }
+    if count > MAX_KEYS { Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS)) } else { Ok(()) }
 }
 
 /// Builds the proof for `questions` (the keys of each scan) for a client whose newest header is at `have`.
-pub fn prove(view: &View, questions: &[Vec<Key>], have: Option<Height>) -> Result<Proof> {
-    let keys: BTreeSet<Key> = questions.iter().flatten().cloned().collect();
+pub fn prove(view: &View, key_sets: &[Vec<Key>], have: Option<Height>) -> Result<Proof> {
+    let keys: BTreeSet<Key> = key_sets.iter().flatten().cloned().collect();
     if keys.is_empty() || keys.len() > MAX_KEYS {
-        return Err(Fault::new(Code::ProofKeys).with("most", MAX_KEYS));
+        return Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS));
     }
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
-    let mut asked = Asked::new(view, &values);
-    for keys in questions {
-        let derived = derive(&paths, keys, &mut asked);
-        asked.check(derived)?;
+    let mut proof_paths = RecordingSource::new(view, &values);
+    for keys in key_sets {
+        let derived = derive(&paths, keys, &mut proof_paths);
+        proof_paths.check(derived)?;
     }
-    let asked: Vec<Path> = asked.paths.into_iter().collect();
-    let state = view.prove(&asked)?.ok_or_else(|| Fault::new(Code::ProofSize))?;
+    let proof_paths: Vec<Path> = proof_paths.paths.into_iter().collect();
+    let state = view.prove(&proof_paths)?.ok_or_else(|| NodeError::new(Code::ProofSize))?;
     let (hand_overs, (header, certificate)) = (hand_overs(view, have)?, newest(view)?);
     Proof::new(keys.into_iter().collect(), hand_overs, header, certificate, state).map_err(malformed)
 }
@@ -68,9 +68,9 @@ pub fn prove(view: &View, questions: &[Vec<Key>], have: Option<Height>) -> Resul
 /// Looks up the keys of one reading in the newest state.
 pub(crate) fn facts(view: &View, keys: &[Key]) -> Result<Facts> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
-    let mut asked = Asked::new(view, &values);
-    let derived = derive(&paths, keys, &mut asked);
-    asked.check(derived)
+    let mut source = RecordingSource::new(view, &values);
+    let derived = derive(&paths, keys, &mut source);
+    source.check(derived)
 }
 
 /// Builds a proof of all packs of `product` (a canonical code) whose paths start with `prefix`.
@@ -79,17 +79,17 @@ pub(crate) fn facts(view: &View, keys: &[Key]) -> Result<Facts> {
 /// case the error gives the number of bits to use.
 pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<Height>) -> Result<Bucket> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
-    let mut asked = Asked::new(view, &values);
-    let derived = derive(&paths, &[Key::Product(product.clone())], &mut asked);
-    asked.check(derived)?;
-    let whole = view.prove_bucket(&prefix, &[])?.filter(|whole| packs_in(whole, &prefix) <= 2 * HIDING_PACKS);
-    let Some(whole) = whole else { return Err(too_large(fitting_bits(view, &prefix)?)) };
+    let mut proof_paths = RecordingSource::new(view, &values);
+    let derived = derive(&paths, &[Key::Product(product.clone())], &mut proof_paths);
+    proof_paths.check(derived)?;
+    let whole = view.prove_bucket(&prefix, &[])?.filter(|whole| packs_in(whole, &prefix) <= 2 * ANONYMITY_SET_SIZE);
+    let Some(whole) = whole else { return Err(too_large(suggested_bits(view, &prefix)?)) };
     for (path, value) in whole.as_state_proof().leaves().filter(|(path, _)| prefix.contains(path)) {
         let value: &[u8] = values.alloc(value.to_vec());
-        let derived = derive_pack(&paths, &path, value, &mut asked);
-        asked.check(derived)?;
+        let derived = derive_pack(&paths, &path, value, &mut proof_paths);
+        proof_paths.check(derived)?;
     }
-    let asked: Vec<Path> = asked.paths.into_iter().collect();
+    let proof_paths: Vec<Path> = proof_paths.paths.into_iter().collect();
     let (header, certificate) = newest(view)?;
     Ok(Bucket {
         product: product.clone(),
@@ -97,7 +97,9 @@ pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<H
         hand_overs: hand_overs(view, have)?,
         header,
         certificate,
-        state: view.prove_bucket(&prefix, &asked)?.ok_or_else(|| too_large(prefix.len_bits().saturating_add(4)))?,
+        state: view
+            .prove_bucket(&prefix, &proof_paths)?
+            .ok_or_else(|| too_large(prefix.len_bits().saturating_add(4)))?,
     })
 }
 
@@ -128,22 +130,22 @@ fn hand_overs(view: &View, have: Option<Height>) -> Result<Vec<HandOver>> {
 fn newest(view: &View) -> Result<(Header, Certificate)> {
     let header = tip(view)?.clone();
     let certificate = view.certificate(header.height())?;
-    Ok((header, certificate.ok_or_else(|| Fault::new(Code::ProofNoBlock))?))
+    Ok((header, certificate.ok_or_else(|| NodeError::new(Code::ProofNoBlock))?))
 }
 
-fn too_large(fitting_bits: u8) -> Fault {
-    Fault::new(Code::ProofBucketSize).with("bits", fitting_bits.clamp(MIN_BITS, MAX_BITS))
+fn too_large(fitting_bits: u8) -> NodeError {
+    NodeError::new(Code::ProofBucketSize).with("bits", fitting_bits.clamp(MIN_BITS, MAX_BITS))
 }
 
-/// Estimates the prefix length that selects about [`HIDING_PACKS`] packs, so a client needs only one retry however
+/// Estimates the prefix length that selects about [`ANONYMITY_SET_SIZE`] packs, so a client needs only one retry however
 /// large the product is.
-fn fitting_bits(view: &View, prefix: &Prefix) -> Result<u8> {
+fn suggested_bits(view: &View, prefix: &Prefix) -> Result<u8> {
     let mut bits = prefix.len_bits();
     while bits < MAX_BITS {
         // Paths are hashes, so packs are spread evenly under the prefix.
         let part = Prefix::new(prefix.first(), bits);
         if let Some(proof) = view.prove_bucket(&part, &[])? {
-            let halvings = packs_in(&proof, &part).div_ceil(HIDING_PACKS).next_power_of_two().ilog2();
+            let halvings = packs_in(&proof, &part).div_ceil(ANONYMITY_SET_SIZE).next_power_of_two().ilog2();
             return Ok(bits.saturating_add(halvings.max(1) as u8));
         }
         bits += 4;
@@ -157,21 +159,21 @@ fn packs_in(bucket: &BucketProof, prefix: &Prefix) -> usize {
 
 /// Target number of packs among which the queried one is hidden. A bucket has between half and twice this number. Each
 /// pack adds about 370 bytes.
-const HIDING_PACKS: usize = 64;
+const ANONYMITY_SET_SIZE: usize = 64;
 
-fn malformed(cause: DecodeError) -> Fault {
-    Fault::new(Code::ProofSize).with("cause", cause.code())
+fn malformed(cause: DecodeError) -> NodeError {
+    NodeError::new(Code::ProofSize).with("cause", cause.code())
 }
 
 /// A leaf source that reads from the store and records every path it reads.
-struct Asked<'a> {
+struct RecordingSource<'a> {
     view: &'a View,
     values: &'a Arena<Vec<u8>>,
     paths: BTreeSet<Path>,
     failed: Option<StoreError>,
 }
 
-impl<'a> Asked<'a> {
+impl<'a> RecordingSource<'a> {
     const fn new(view: &'a View, values: &'a Arena<Vec<u8>>) -> Self {
         Self { view, values, paths: BTreeSet::new(), failed: None }
     }
@@ -181,11 +183,11 @@ impl<'a> Asked<'a> {
         if let Some(cause) = self.failed.take() {
             return Err(cause.into());
         }
-        derived.map_err(|gap| Fault::new(Code::NodeState).with("cause", gap.code()))
+        derived.map_err(|gap| NodeError::new(Code::NodeState).with("cause", gap.code()))
     }
 }
 
-impl<'a> Source<'a> for Asked<'a> {
+impl<'a> Source<'a> for RecordingSource<'a> {
     fn find(&mut self, path: &Path) -> std::result::Result<Found<'a>, Gap> {
         self.paths.insert(*path);
         match self.view.leaf(path) {

@@ -10,13 +10,13 @@ use super::{
 };
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use medproof_core::{genesis::Genesis, header::Height};
 use medproof_store::{Options, Row, RowRange, Store, StoreKey};
 
 /// Drops the item index on a reader. On any other node, rebuilds a missing item index by replaying all blocks.
-pub(super) fn fit(store: &Store, role: Option<ServerRole>, folder: &Folder, genesis: &Genesis) -> Result {
+pub(super) fn adapt_to_role(store: &Store, role: Option<ServerRole>, folder: &Folder, genesis: &Genesis) -> Result {
     let has_rows = |table| store.view().rows(table, &RowRange::prefix(&[], 1)).map(|rows| !rows.is_empty());
     if role != Some(ServerRole::Write) && has_rows(feed::TABLE)? {
         store.replace_rows(&[feed::TABLE], &[])?;
@@ -31,7 +31,7 @@ pub(super) fn fit(store: &Store, role: Option<ServerRole>, folder: &Folder, gene
 /// Clears the item tables and records that they are empty.
 pub(super) fn drop_items(store: &Store) -> Result {
     store.replace_rows(
-        &tables::OF_ITEMS,
+        &tables::ITEM_TABLES,
         &[Row { table: tables::WITHOUT_ITEMS, key: vec![0], value: Some(Vec::new()) }],
     )?;
     Ok(())
@@ -41,17 +41,17 @@ fn replay(store: &Store, folder: &Folder, genesis: &Genesis) -> Result {
     let (view, scratch) = (store.view(), Scratch::new(folder, "reindex")?);
     let blocks = chain::tip(&view)?.height().0;
     tracing::warn!(blocks, "the node executes all blocks again, to make its own index of packs");
-    let second = Store::create(&scratch.file("ledger"), &StoreKey::generate()?, &Options::default())?;
-    chain::begin(&second, genesis, Vec::new())?;
-    let second = Ledger::new(second, Clock::wall(), None)?;
+    let rebuilt = Store::create(&scratch.file("ledger"), &StoreKey::generate()?, &Options::default())?;
+    chain::begin(&rebuilt, genesis, Vec::new())?;
+    let rebuilt = Ledger::new(rebuilt, Clock::wall(), None)?;
     for height in 1..=blocks {
-        let decided =
-            chain::decided(&view, Height(height))?.ok_or_else(|| Fault::new(Code::NodeBlock).with("height", height))?;
-        second.apply(&decided.block, decided.certificate)?;
+        let decided = chain::decided(&view, Height(height))?
+            .ok_or_else(|| NodeError::new(Code::NodeBlock).with("height", height))?;
+        rebuilt.apply(&decided.block, decided.certificate)?;
     }
     // An earlier attempt may have left rows behind.
     drop_items(store)?;
-    store.copy_rows(&second.view(), |table| tables::OF_ITEMS.contains(&table))?;
+    store.copy_rows(&rebuilt.view(), |table| tables::ITEM_TABLES.contains(&table))?;
     store.replace_rows(&[tables::WITHOUT_ITEMS], &[])?;
     Ok(())
 }

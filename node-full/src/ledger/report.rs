@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 
 /// A report with its claims.
 #[derive(Debug, Deserialize, Serialize)]
-pub(crate) struct Signed {
+pub(crate) struct SignedReport {
     pub(crate) report: Report,
     /// The validator key, and its claim.
     validator: (String, String),
@@ -62,7 +62,7 @@ pub(crate) struct Owner {
     pub(crate) validator: Option<String>,
 }
 
-impl Signed {
+impl SignedReport {
     pub(crate) fn new(report: Report, claim: &[u8], validator: &SigningKey, member: Option<&MemberKey>) -> Self {
         Self {
             report,
@@ -117,18 +117,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_claim_counts_for_one_node_of_one_chain() {
+    fn claim_is_bound_to_node_and_chain() {
         let (key, own) = (SigningKey::from_bytes(&[1; 32]), claim(&Digest::ZERO, NodeName([2; 32])));
         let sent = |version: &str| {
             let report =
                 Report { height: 1, time_ms: 1, signing: Signing::Yes, version: version.into(), rules_version: 1 };
-            Signed::new(report, &own, &key, None).to_bytes()
+            SignedReport::new(report, &own, &key, None).to_bytes()
         };
-        let read = Signed::from_bytes(&sent("0.1.0")).expect("a report");
+        let read = SignedReport::from_bytes(&sent("0.1.0")).expect("a report");
         assert_eq!(read.validator(&own), Some(to_hex(&public_key(&key).0)));
         assert_eq!(read.validator(&claim(&Digest::ZERO, NodeName([3; 32]))), None);
         assert_eq!(read.validator(&claim(&Digest([1; 32]), NodeName([2; 32]))), None);
-        assert!(Signed::from_bytes(&sent("\u{1b}[2J")).is_none());
+        assert!(SignedReport::from_bytes(&sent("\u{1b}[2J")).is_none());
         assert!(crate::ledger::block::split(&sent("0.1.0")).is_err(), "no program takes it for events");
     }
 }

@@ -1,6 +1,6 @@
 //! Node-local rows stored outside blocks: the audit log, cached responses and reports.
 
-use crate::api::fault::Result;
+use crate::api::error::Result;
 
 /// A key-value pair.
 pub type Pair = (Vec<u8>, Vec<u8>);
@@ -23,15 +23,15 @@ pub trait Rows: Send + Sync + 'static {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
 
     /// Returns the first rows at or after `key`, up to the limit.
-    fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>>;
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<Pair>>;
 
     /// Like [`Self::from`], but stops at the first key that does not start with `prefix`.
-    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], most: usize) -> Result<Vec<Pair>> {
-        Ok(self.from(table, key, most)?.into_iter().take_while(|(key, _)| key.starts_with(prefix)).collect())
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+        Ok(self.from(table, key, limit)?.into_iter().take_while(|(key, _)| key.starts_with(prefix)).collect())
     }
 
     /// Returns the last rows in descending order, or the last ones before `end` if it is given.
-    fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>>;
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<Pair>>;
 
     /// Writes `changes` atomically.
     fn put(&self, changes: Vec<Change>) -> Result;
@@ -60,13 +60,13 @@ impl Rows for MemoryRows {
         Ok(self.pairs(table).into_iter().find(|(at, _)| at == key).map(|(_, value)| value))
     }
 
-    fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>> {
-        Ok(self.pairs(table).into_iter().filter(|(at, _)| at.as_slice() >= key).take(most).collect())
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+        Ok(self.pairs(table).into_iter().filter(|(at, _)| at.as_slice() >= key).take(limit).collect())
     }
 
-    fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>> {
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<Pair>> {
         let before = |key: &[u8]| end.is_none_or(|end| key < end);
-        Ok(self.pairs(table).into_iter().rev().filter(|(key, _)| before(key)).take(most).collect())
+        Ok(self.pairs(table).into_iter().rev().filter(|(key, _)| before(key)).take(limit).collect())
     }
 
     fn put(&self, changes: Vec<Change>) -> Result {

@@ -2,7 +2,7 @@
 
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use medproof_core::{hash::Digest, header::Header, state::Path};
 use medproof_rules::{ReadError, State};
@@ -19,7 +19,7 @@ impl State for ViewState<'_> {
 
 /// Returns the newest header. Fails if the chain has no genesis yet.
 pub fn tip(view: &View) -> Result<&Header> {
-    view.tip().ok_or_else(|| Fault::new(Code::NodeState).with("leaf", "genesis"))
+    view.tip().ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "genesis"))
 }
 
 /// Returns the chain ID, or zero before genesis.

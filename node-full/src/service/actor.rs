@@ -9,12 +9,12 @@
 
 use super::{
     access::{Caller, Purpose},
-    call::Call,
+    call::MemberRequest,
 };
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         keyring::random,
@@ -37,7 +37,7 @@ impl Actor {
     /// Reads the actor of a request. Returns `None` for events from documents, other nodes and older programs.
     pub(crate) fn find(rows: &dyn Rows, member: MemberId, request: &Digest) -> Result<Option<Self>> {
         let row = rows.get(TABLE, &key(member, request))?;
-        row.map(|value| serde_json::from_slice(&value).map_err(store_fault)).transpose()
+        row.map(|value| serde_json::from_slice(&value).map_err(store_error)).transpose()
     }
 
     /// Returns the actor as a caller without roles, for the patient's access log.
@@ -46,29 +46,29 @@ impl Actor {
     }
 
     /// Stores the caller as the actor of `call`, unless an earlier attempt did.
-    pub(crate) fn save(rows: &dyn Rows, call: &Call<'_>, is_return: bool) -> Result {
+    pub(crate) fn save(rows: &dyn Rows, call: &MemberRequest<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
         let key = key(*member, &call.id);
         if rows.get(TABLE, &key)?.is_some() {
             return Ok(());
         }
         let value = serde_json::to_vec(&Self { subject: subject.clone(), purpose: *purpose, is_return })
-            .map_err(store_fault)?;
+            .map_err(store_error)?;
         rows.put(vec![Change { table: TABLE, key, value: Some(value) }])
     }
 }
 
 /// Gives a request without an idempotency key a random id.
-pub(crate) fn identified(call: Call<'_>) -> Result<Call<'_>> {
-    Ok(if call.id == Digest::ZERO { Call { id: Digest(random()?), ..call } } else { call })
+pub(crate) fn ensure_request_id(call: MemberRequest<'_>) -> Result<MemberRequest<'_>> {
+    Ok(if call.id == Digest::ZERO { MemberRequest { id: Digest(random()?), ..call } } else { call })
 }
 
 fn key(member: MemberId, request: &Digest) -> Vec<u8> {
     [&member.0.to_be_bytes()[..], &request.0].concat()
 }
 
-fn store_fault(cause: serde_json::Error) -> Fault {
-    Fault::new(Code::NodeStore).caused_by(cause)
+fn store_error(cause: serde_json::Error) -> NodeError {
+    NodeError::new(Code::NodeStore).caused_by(cause)
 }
 
 const TABLE: &str = "actor";

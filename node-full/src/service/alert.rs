@@ -9,13 +9,13 @@
 //! Alerts about refusals and failed queued actions belong to the member whose staff was involved. Public submissions
 //! are visible to every member that the node serves.
 
-pub(crate) use crate::api::alert::{Alert, What};
+pub(crate) use crate::api::alert::{Alert, AlertOutcomeKind};
 
 use crate::{
     api::{
         alert::Outcome,
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         keyring,
@@ -29,9 +29,9 @@ use sha2::{Digest as _, Sha256};
 impl Alert {
     /// Creates an alert.
     pub(crate) fn new(cause: &str, code: &str, now: UnixMillis, details: Value) -> Result<Self> {
-        let chance: [u8; 32] = keyring::random()?;
-        let chance = keyring::to_hex(chance.get(..8).unwrap_or_default());
-        let id = format!("{:016x}-{chance}", now.0);
+        let suffix: [u8; 32] = keyring::random()?;
+        let suffix = keyring::to_hex(suffix.get(..8).unwrap_or_default());
+        let id = format!("{:016x}-{suffix}", now.0);
         Ok(Self {
             id,
             time_ms: now.0,
@@ -46,51 +46,51 @@ impl Alert {
 
     /// Restricts the alert to one member.
     #[must_use]
-    pub(crate) fn of(self, member: MemberId) -> Self {
+    pub(crate) fn for_member(self, member: MemberId) -> Self {
         Self { member: Some(member.0), ..self }
     }
 
     /// Returns true if `member` may see the alert.
-    pub(crate) fn is_seen_by(&self, member: MemberId) -> bool {
+    pub(crate) fn is_visible_to(&self, member: MemberId) -> bool {
         self.member.is_none_or(|own| own == member.0)
     }
 
     /// Records an outcome. Fails if the outcome has been changed too often, or if a user tries to review their own
     /// emergency access to patient data.
-    pub(crate) fn settled(mut self, what: What, by: &str, now: UnixMillis) -> Result<Self> {
+    pub(crate) fn resolve(mut self, resolution: AlertOutcomeKind, by: &str, now: UnixMillis) -> Result<Self> {
         if self.cause == "emergency" && self.details.get("subject").is_some_and(|subject| subject == by) {
-            return Err(Fault::new(Code::AccessOwnEmergency));
+            return Err(NodeError::new(Code::AccessOwnEmergency));
         }
         self.earlier.extend(self.outcome.take());
-        if self.earlier.len() > MOST_EARLIER {
-            return Err(Fault::new(Code::RequestParameter).with("name", "outcome"));
+        if self.earlier.len() > MAX_EARLIER_OUTCOMES {
+            return Err(NodeError::new(Code::RequestParameter).with("name", "outcome"));
         }
-        self.outcome = Some(Outcome { what, by: by.to_owned(), time_ms: now.0 });
+        self.outcome = Some(Outcome { what: resolution, by: by.to_owned(), time_ms: now.0 });
         Ok(self)
     }
 
     /// Returns the rows that store the alert, or none if an identical one was raised within the last hour.
-    pub(crate) fn once(&self, rows: &dyn Rows) -> Result<Vec<Change>> {
-        let same = self.digest();
-        let known = rows.get(SAME, &same)?;
+    pub(crate) fn changes_unless_duplicate(&self, rows: &dyn Rows) -> Result<Vec<Change>> {
+        let digest = self.digest();
+        let known = rows.get(DEDUP, &digest)?;
         let time = known.as_deref().and_then(<[u8]>::first_chunk).map_or(0, |time| u64::from_be_bytes(*time));
-        if self.time_ms < time.saturating_add(AN_HOUR_MS) {
+        if self.time_ms < time.saturating_add(HOUR_MS) {
             return Ok(Vec::new());
         }
         let mut changes = self.changes()?;
-        changes.push(self.newest(&same));
+        changes.push(self.dedup_row(&digest));
         Ok(changes)
     }
 
     /// Builds the row used to detect duplicates.
-    fn newest(&self, same: &[u8; 32]) -> Change {
+    fn dedup_row(&self, digest: &[u8; 32]) -> Change {
         let value = [&self.time_ms.to_be_bytes()[..], self.id.as_bytes()].concat();
-        Change { table: SAME, key: same.to_vec(), value: Some(value) }
+        Change { table: DEDUP, key: digest.to_vec(), value: Some(value) }
     }
 
     /// Returns the rows that store the alert.
     pub(crate) fn changes(&self) -> Result<Vec<Change>> {
-        let value = serde_json::to_vec(self).map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?;
+        let value = serde_json::to_vec(self).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
         let is_open = self.outcome.is_none();
         Ok(vec![
             Change { table: TABLE, key: self.id.clone().into_bytes(), value: Some(value) },
@@ -116,21 +116,21 @@ pub(crate) fn open(rows: &dyn Rows) -> Result<Vec<Vec<u8>>> {
 /// Adds a public submission to the inbox and returns its ID, or the ID of a recent duplicate. A later duplicate becomes
 /// a new alert, because several people may report the same copied code. Fails while too many alerts with this cause are
 /// unresolved, so that flooding cannot fill the disk.
-pub(crate) fn hand_in(rows: &dyn Rows, alert: &Alert) -> Result<String> {
-    let same = alert.digest();
-    let known = rows.get(SAME, &same)?;
+pub(crate) fn submit(rows: &dyn Rows, alert: &Alert) -> Result<String> {
+    let digest = alert.digest();
+    let known = rows.get(DEDUP, &digest)?;
     if let Some((time, id)) = known.as_deref().and_then(<[u8]>::split_first_chunk::<8>)
-        && alert.time_ms < u64::from_be_bytes(*time) + A_MOMENT_MS
+        && alert.time_ms < u64::from_be_bytes(*time) + DEDUP_WINDOW_MS
     {
         return Ok(String::from_utf8_lossy(id).into_owned());
     }
     let first = open_key(&alert.cause, "");
-    let waiting = rows.from(OPEN, &first, MOST_HANDED_IN)?;
-    if waiting.last().is_some_and(|(key, _)| waiting.len() == MOST_HANDED_IN && key.starts_with(&first)) {
-        return Err(Fault::new(Code::NodeBusy));
+    let waiting = rows.from(OPEN, &first, MAX_OPEN_SUBMISSIONS)?;
+    if waiting.last().is_some_and(|(key, _)| waiting.len() == MAX_OPEN_SUBMISSIONS && key.starts_with(&first)) {
+        return Err(NodeError::new(Code::NodeBusy));
     }
     let mut changes = alert.changes()?;
-    changes.push(alert.newest(&same));
+    changes.push(alert.dedup_row(&digest));
     rows.put(changes)?;
     Ok(alert.id.clone())
 }
@@ -142,18 +142,18 @@ fn open_key(cause: &str, id: &str) -> Vec<u8> {
 /// The table of alerts.
 pub(crate) const TABLE: &str = "alert";
 const OPEN: &str = "alert-open";
-const SAME: &str = "alert-same";
+const DEDUP: &str = "alert-same";
 
 /// Maximum number of earlier outcomes per alert.
-const MOST_EARLIER: usize = 100;
+const MAX_EARLIER_OUTCOMES: usize = 100;
 
-const AN_HOUR_MS: u64 = 3_600_000;
+const HOUR_MS: u64 = 3_600_000;
 
 /// Identical submissions within this window are treated as one.
-const A_MOMENT_MS: u64 = 10 * 60_000;
+const DEDUP_WINDOW_MS: u64 = 10 * 60_000;
 
 /// Maximum number of unresolved public submissions per cause.
-const MOST_HANDED_IN: usize = 5_000;
+const MAX_OPEN_SUBMISSIONS: usize = 5_000;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -167,23 +167,23 @@ mod tests {
     }
 
     #[test]
-    fn the_same_report_is_one_for_a_moment_and_too_many_are_refused_until_somebody_looks() {
+    fn reports_are_deduplicated_and_limited_until_resolved() {
         let rows = MemoryRows::default();
-        let hand_in = |alert: &Alert| hand_in(&rows, alert).map_err(|error| error.code());
-        let first = hand_in(&report(0, 1_000)).expect("kept");
-        assert_eq!(hand_in(&report(0, 1_000 + A_MOMENT_MS - 1)), Ok(first.clone()));
-        let later = report(0, 1_000 + A_MOMENT_MS);
-        assert_ne!(hand_in(&later), Ok(first));
-        for serial in 2..MOST_HANDED_IN {
+        let try_submit = |alert: &Alert| submit(&rows, alert).map_err(|error| error.code());
+        let first = try_submit(&report(0, 1_000)).expect("kept");
+        assert_eq!(try_submit(&report(0, 1_000 + DEDUP_WINDOW_MS - 1)), Ok(first.clone()));
+        let later = report(0, 1_000 + DEDUP_WINDOW_MS);
+        assert_ne!(try_submit(&later), Ok(first));
+        for serial in 2..MAX_OPEN_SUBMISSIONS {
             let alert = report(serial, 2_000);
             rows.put(alert.changes().expect("rows")).expect("kept");
         }
-        assert_eq!(hand_in(&report(1, 3_000)), Err(Code::NodeBusy));
+        assert_eq!(try_submit(&report(1, 3_000)), Err(Code::NodeBusy));
         // Forks have their own limit, and resolved alerts do not count.
         let fork = Alert::new("fork", "trust.fork", UnixMillis(1), Value::Null).expect("an alert");
-        assert!(hand_in(&fork).is_ok());
-        let settled = Outcome { what: What::Technical, by: "qa".into(), time_ms: 4_000 };
+        assert!(try_submit(&fork).is_ok());
+        let settled = Outcome { what: AlertOutcomeKind::Technical, by: "qa".into(), time_ms: 4_000 };
         rows.put(Alert { outcome: Some(settled), ..later }.changes().expect("rows")).expect("settled");
-        assert!(hand_in(&report(1, 5_000)).is_ok());
+        assert!(try_submit(&report(1, 5_000)).is_ok());
     }
 }

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     api::{
-        alert::{Alert, Alerts, What},
+        alert::{Alert, AlertOutcomeKind, Alerts},
         code::Code,
         names::parameter,
         problem::Problem,
@@ -30,7 +30,7 @@ pub(crate) struct AlertQuery<'a> {
 
 /// Returns one page of a member's alerts, newest first.
 pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>) -> Result<Alerts, Problem> {
-    let wanted = |alert: &Alert| query.cause.is_none_or(|cause| alert.cause == cause) && alert.is_seen_by(member);
+    let wanted = |alert: &Alert| query.cause.is_none_or(|cause| alert.cause == cause) && alert.is_visible_to(member);
     let limit = query.limit.unwrap_or(MAX_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
     let (rows, end) = (&*services.rows, query.before.map(str::as_bytes));
     let Alerts { alerts, next } =
@@ -43,17 +43,17 @@ pub(crate) fn settle(
     services: &Services,
     caller: &Caller,
     id: &str,
-    outcome: What,
+    outcome: AlertOutcomeKind,
     now: UnixMillis,
 ) -> Result<Alert, Problem> {
     let not_found = || Problem::new(Code::RequestNotFound);
     let stored = services.rows.get(TABLE, id.as_bytes())?.ok_or_else(not_found)?;
     let alert: Alert = serde_json::from_slice(&stored).map_err(|_| parameter("id"))?;
-    if !alert.is_seen_by(caller.member) {
+    if !alert.is_visible_to(caller.member) {
         return Err(not_found());
     }
     let by = if alert.member.is_some() { caller.subject.clone() } else { audit::actor(caller) };
-    let alert = alert.settled(outcome, &by, now)?;
+    let alert = alert.resolve(outcome, &by, now)?;
     services.rows.put(alert.changes()?)?;
     Ok(shown_to(&services.node, caller.member, alert))
 }

@@ -12,10 +12,10 @@ use crate::{
     api::{
         chain::{ParametersView, ValidatorView},
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
-        author::{Intent, Numbered},
+        author::{EventSequence, Intent},
         clock,
         genesis_file::Role,
         keyring::{bytes_from_hex, from_hex, public_key, to_hex},
@@ -33,7 +33,7 @@ use medproof_core::{
     validators::{Validator, ValidatorSet},
 };
 use medproof_rules::{
-    body::{Act, Approval, Body, MemberStanding, approval_message, approval_of},
+    body::{Act, Approval, Body, MemberStatusChange, approval_message, approval_of},
     kind,
 };
 use schemars::JsonSchema;
@@ -66,7 +66,7 @@ pub struct Request {
 
 /// A decoded approval request.
 #[derive(Clone, Debug)]
-pub struct Asked {
+pub struct DecodedRequest {
     /// The event's body, without an approval.
     pub body: Body,
     /// The active validator set.
@@ -78,7 +78,7 @@ pub struct Asked {
 /// The signing progress of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a view")]
-pub struct Standing {
+pub struct ApprovalProgress {
     /// The voting power of the active validators that have signed.
     pub signed_power: u64,
     /// The total voting power of the active validators.
@@ -95,7 +95,7 @@ impl Request {
     pub fn new(
         chain_id: &Digest,
         intent: Intent,
-        at: Numbered,
+        at: EventSequence,
         now: UnixMillis,
         body: &Body,
         set: &ValidatorSet,
@@ -107,7 +107,7 @@ impl Request {
             key: at.key.0,
             lane: at.lane,
             counter: at.counter,
-            not_after_ms: end_ms(now),
+            not_after_ms: expiry_ms(now),
             kind: intent.kind.0,
             body: to_hex(&body.to_bytes()),
             validators: to_hex(&set.to_wire()),
@@ -126,8 +126,8 @@ impl Request {
     }
 
     /// Returns the event's key number, lane and counter.
-    pub const fn at(&self) -> Numbered {
-        Numbered { key: KeyNumber(self.key), lane: self.lane, counter: self.counter }
+    pub const fn at(&self) -> EventSequence {
+        EventSequence { key: KeyNumber(self.key), lane: self.lane, counter: self.counter }
     }
 
     /// Returns the event's expiry time.
@@ -136,14 +136,14 @@ impl Request {
     }
 
     /// Fails if the request has expired.
-    pub fn require_in_time(&self, now: UnixMillis) -> Result {
-        if now <= self.not_after() { Ok(()) } else { Err(Fault::new(Code::ApprovalLate)) }
+    pub fn check_not_expired(&self, now: UnixMillis) -> Result {
+        if now <= self.not_after() { Ok(()) } else { Err(NodeError::new(Code::ApprovalLate)) }
     }
 
     /// Decodes the request and checks that it is for this chain.
-    pub fn read(&self, chain_id: &Digest) -> Result<Asked> {
+    pub fn read(&self, chain_id: &Digest) -> Result<DecodedRequest> {
         if from_hex(&self.chain) != Some(chain_id.0) {
-            return Err(Fault::new(Code::ApprovalChain));
+            return Err(NodeError::new(Code::ApprovalChain));
         }
         let kind = EventKind(self.kind);
         let body = bytes_from_hex(&self.body).and_then(|bytes| Body::decode(kind, &bytes).ok());
@@ -154,21 +154,21 @@ impl Request {
         let set = bytes_from_hex(&self.validators).and_then(|bytes| ValidatorSet::from_wire(&bytes).ok());
         let set = set.ok_or_else(|| unreadable("validators"))?;
         let message = approval_message(&self.head(*chain_id), &body);
-        Ok(Asked { body, set, message })
+        Ok(DecodedRequest { body, set, message })
     }
 
     /// Adds the signature of an active or new validator.
-    pub fn sign(&mut self, asked: &Asked, key: &SigningKey, now: UnixMillis) -> Result {
-        self.require_in_time(now)?;
+    pub fn sign(&mut self, decoded: &DecodedRequest, key: &SigningKey, now: UnixMillis) -> Result {
+        self.check_not_expired(now)?;
         // The rules accept an event in the week before it expires, so a later expiry would let the sender hold it back.
         if self.not_after_ms > now.0.saturating_add(WEEK_MS) {
             return Err(unreadable("not_after_ms"));
         }
         let public = public_key(key);
-        if !asked.signers().any(|signer| *signer == public) {
-            return Err(Fault::new(Code::ApprovalOtherKey).with("key", to_hex(&public.0)));
+        if !decoded.signers().any(|signer| *signer == public) {
+            return Err(NodeError::new(Code::ApprovalOtherKey).with("key", to_hex(&public.0)));
         }
-        self.signatures.insert(to_hex(&public.0), to_hex(&key.sign(&asked.message).to_bytes()));
+        self.signatures.insert(to_hex(&public.0), to_hex(&key.sign(&decoded.message).to_bytes()));
         Ok(())
     }
 
@@ -176,57 +176,57 @@ impl Request {
     pub fn joined(mut self, other: Self) -> Result<Self> {
         let bare = |request: &Self| Self { signatures: BTreeMap::new(), ..request.clone() };
         if bare(&self) != bare(&other) {
-            return Err(Fault::new(Code::ApprovalDiffers));
+            return Err(NodeError::new(Code::ApprovalDiffers));
         }
         self.signatures.extend(other.signatures);
         Ok(self)
     }
 
     /// Verifies all signatures and returns the signing progress.
-    pub fn standing(&self, asked: &Asked) -> Result<Standing> {
+    pub fn progress(&self, decoded: &DecodedRequest) -> Result<ApprovalProgress> {
         for (key, signature) in &self.signatures {
             let is_good =
                 from_hex(key).map(PublicKey).zip(from_hex(signature).map(Signature)).is_some_and(|(key, signature)| {
-                    asked.signers().any(|signer| *signer == key) && key.verify(&asked.message, &signature)
+                    decoded.signers().any(|signer| *signer == key) && key.verify(&decoded.message, &signature)
                 });
             // Signatures are looked up by their key's hex string, so require lower case.
             if !is_good || *key != key.to_lowercase() {
-                return Err(Fault::new(Code::ApprovalSignature).with("key", key));
+                return Err(NodeError::new(Code::ApprovalSignature).with("key", key));
             }
         }
-        let signed = asked.set.validators().iter().filter(|validator| self.signature(&validator.key).is_some());
+        let signed = decoded.set.validators().iter().filter(|validator| self.signature(&validator.key).is_some());
         let signed_power = signed.map(|validator| u64::from(validator.power)).sum();
-        let new_missing = asked.new_keys().filter(|key| self.signature(key).is_none()).count();
-        let is_complete = asked.set.is_quorum(signed_power) && new_missing == 0;
-        Ok(Standing { signed_power, total_power: asked.set.total_power(), new_missing, is_complete })
+        let new_missing = decoded.new_keys().filter(|key| self.signature(key).is_none()).count();
+        let is_complete = decoded.set.is_quorum(signed_power) && new_missing == 0;
+        Ok(ApprovalProgress { signed_power, total_power: decoded.set.total_power(), new_missing, is_complete })
     }
 
     /// Returns the event body with the approval attached.
-    pub fn approved(&self, asked: &Asked) -> Result<Body> {
-        let standing = self.standing(asked)?;
+    pub fn approved(&self, decoded: &DecodedRequest) -> Result<Body> {
+        let standing = self.progress(decoded)?;
         if !standing.is_complete {
-            return Err(Fault::new(Code::ApprovalShort)
+            return Err(NodeError::new(Code::ApprovalShort)
                 .with("found", standing.signed_power)
                 .with("known", standing.total_power)
                 .with("missing", standing.new_missing));
         }
-        let places = (0_u16..).zip(asked.set.validators());
+        let places = (0_u16..).zip(decoded.set.validators());
         let signed: Vec<_> =
             places.filter_map(|(place, validator)| Some((place, self.signature(&validator.key)?))).collect();
-        let new = asked.new_keys().filter_map(|key| self.signature(key)).collect();
-        with_approval(&asked.body, &asked.set, &signed, new)
+        let new = decoded.new_keys().filter_map(|key| self.signature(key)).collect();
+        with_approval(&decoded.body, &decoded.set, &signed, new)
     }
 
     /// Returns a human-readable summary of the request.
-    pub fn view(&self, asked: &Asked) -> Value {
+    pub fn view(&self, decoded: &DecodedRequest) -> Value {
         let kind = kind::find(EventKind(self.kind)).map_or("other", |kind| kind.name);
         json!({
             "change": kind,
             "by_member": self.member,
             "as": self.role,
-            "not_after": clock::written(self.not_after()),
-            "says": says(asked),
-            "asked_of": validators_view(asked.set.validators()),
+            "not_after": clock::format_time(self.not_after()),
+            "says": describe_body(decoded),
+            "asked_of": validators_view(decoded.set.validators()),
         })
     }
 
@@ -258,7 +258,7 @@ impl Request {
     }
 }
 
-impl Asked {
+impl DecodedRequest {
     /// Returns true if `key` belongs to a validator that this request adds.
     pub fn is_new(&self, key: &PublicKey) -> bool {
         self.new_keys().any(|new| new == key)
@@ -311,9 +311,9 @@ pub fn validators_view(validators: &[Validator]) -> Vec<ValidatorView> {
 }
 
 /// Describes the body field by field, using only the bytes that are signed.
-fn says(asked: &Asked) -> Value {
-    let standing = |fields: &MemberStanding| json!({ "member": fields.member.0, "reason": fields.reason as u8 });
-    match &asked.body.act {
+fn describe_body(decoded: &DecodedRequest) -> Value {
+    let standing = |fields: &MemberStatusChange| json!({ "member": fields.member.0, "reason": fields.reason as u8 });
+    match &decoded.body.act {
         Act::MemberAdmit(fields) => json!({
             "member": fields.member.0,
             "roles": Role::of_bits(fields.roles),
@@ -341,13 +341,13 @@ fn says(asked: &Asked) -> Value {
     }
 }
 
-fn unreadable(what: &str) -> Fault {
-    Fault::new(Code::ApprovalUnreadable).with("cause", what)
+fn unreadable(field: &str) -> NodeError {
+    NodeError::new(Code::ApprovalUnreadable).with("cause", field)
 }
 
 /// Returns the last whole hour within a week of `now`, so that a retry produces the same request.
-const fn end_ms(now: UnixMillis) -> u64 {
-    let latest = now.0.saturating_add(WEEK_MS - CLOCKS_MS);
+const fn expiry_ms(now: UnixMillis) -> u64 {
+    let latest = now.0.saturating_add(WEEK_MS - CLOCK_SKEW_MS);
     latest - latest % HOUR_MS
 }
 
@@ -357,7 +357,7 @@ const WEEK_MS: u64 = 7 * 24 * HOUR_MS;
 const HOUR_MS: u64 = 3_600_000;
 
 /// Allowed clock skew between nodes.
-const CLOCKS_MS: u64 = 60_000;
+const CLOCK_SKEW_MS: u64 = 60_000;
 
 #[cfg(test)]
 mod tests {
@@ -365,9 +365,9 @@ mod tests {
 
     #[test]
     fn a_request_ends_at_the_last_whole_hour_of_its_week() {
-        let week_and = |ms: u64| end_ms(UnixMillis(1_000 * HOUR_MS + ms)) - 1_000 * HOUR_MS;
+        let week_and = |ms: u64| expiry_ms(UnixMillis(1_000 * HOUR_MS + ms)) - 1_000 * HOUR_MS;
         assert_eq!(week_and(0), WEEK_MS - HOUR_MS);
-        assert_eq!(week_and(CLOCKS_MS - 1), WEEK_MS - HOUR_MS);
-        assert_eq!((week_and(CLOCKS_MS), week_and(HOUR_MS - 1)), (WEEK_MS, WEEK_MS));
+        assert_eq!(week_and(CLOCK_SKEW_MS - 1), WEEK_MS - HOUR_MS);
+        assert_eq!((week_and(CLOCK_SKEW_MS), week_and(HOUR_MS - 1)), (WEEK_MS, WEEK_MS));
     }
 }

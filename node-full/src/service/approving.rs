@@ -3,13 +3,13 @@
 use super::{
     access::{Caller, Staff},
     approval::{Request, unsigned},
-    call::placed,
+    call::event_with_receipt,
     services::Services,
 };
 use crate::{
-    api::{code::Code, fault::Fault, problem::Problem, text},
+    api::{code::Code, error::NodeError, problem::Problem, text},
     ledger::{
-        author::{Intent, Numbered},
+        author::{EventSequence, Intent},
         chain,
         genesis_file::Role,
         index::Index,
@@ -39,11 +39,11 @@ pub(crate) fn request(services: &Services, member: MemberId, role: Role, mut bod
 /// The check uses an unsigned approval, because without one the rules reject everything from a suspended member.
 fn require_approvable(services: &Services, intent: Intent, body: &Body, set: &ValidatorSet) -> Result<(), Problem> {
     let check = |body: &Body| services.node.check(intent.member, intent.role, body);
-    let told = |fault| Problem::from(fault).of_kind(intent.kind);
+    let to_problem = |error| Problem::from(error).of_kind(intent.kind);
     match check(&unsigned(body, set)?) {
-        Err(fault) if fault.code() == Code::Rule(Rule::GovernancePowerShort) => Ok(()),
-        Err(fault) if fault.code() != Code::Rule(Rule::GovernanceApproval) => Err(told(fault)),
-        _ => Err(check(body).map_or_else(told, |()| Problem::new(Code::ApprovalNotNeeded))),
+        Err(error) if error.code() == Code::Rule(Rule::GovernancePowerShort) => Ok(()),
+        Err(error) if error.code() != Code::Rule(Rule::GovernanceApproval) => Err(to_problem(error)),
+        _ => Err(check(body).map_or_else(to_problem, |()| Problem::new(Code::ApprovalNotNeeded))),
     }
 }
 
@@ -55,29 +55,31 @@ pub(crate) async fn send(services: &Services, caller: &Caller, request: &Request
     }
     let body = request.approved(&request.read(&node.genesis().chain_id())?)?;
     // The validators do not sign the role.
-    let is_office = request.role() == Role::Regulator
+    let needs_regulator = request.role() == Role::Regulator
         && kind::find(body.kind()).is_some_and(|kind| kind.senders_of(MemberRole(1)).contains('r'));
-    if is_office && !caller.staff.contains(&Staff::Regulator) {
+    if needs_regulator && !caller.staff.contains(&Staff::Regulator) {
         return Err(Problem::new(Code::AccessStaffRole));
     }
-    if let Some(receipt) = sent(services, request, &body)? {
+    if let Some(receipt) = existing_receipt(services, request, &body)? {
         return Ok(receipt);
     }
     text::check_act(&body.act)?;
-    request.require_in_time(node.clock().now())?;
+    request.check_not_expired(node.clock().now())?;
     let intent = Intent { member, role: request.role(), kind: body.kind() };
     let event = node.author().sign_at(request.at(), request.not_after(), intent, body.to_bytes())?;
     match node.submit(event).await {
         Ok(receipt) => Ok(receipt),
         // A concurrent request may have submitted the same event.
-        Err(fault) => sent(services, request, &body)?.ok_or_else(|| refused(fault).of_kind(body.kind())),
+        Err(error) => {
+            existing_receipt(services, request, &body)?.ok_or_else(|| rejection_problem(error).of_kind(body.kind()))
+        }
     }
 }
 
 /// Converts the rejection of an approved event. If the ledger has moved on, reports the request as outdated, since more
 /// signatures would not help.
-fn refused(fault: Fault) -> Problem {
-    if OUTDATED.map(Code::Rule).contains(&fault.code()) { Problem::new(Code::ApprovalOutdated) } else { fault.into() }
+fn rejection_problem(error: NodeError) -> Problem {
+    if OUTDATED.map(Code::Rule).contains(&error.code()) { Problem::new(Code::ApprovalOutdated) } else { error.into() }
 }
 
 /// Rules that mean a request is outdated: the validator set changed, the member's key is no longer valid, or another
@@ -85,8 +87,10 @@ fn refused(fault: Fault) -> Problem {
 const OUTDATED: [Rule; 4] = [Rule::GovernanceSet, Rule::EventKey, Rule::EventNumberUsed, Rule::EventNumberOld];
 
 /// Returns the receipt of the requested event if it is already on the ledger.
-fn sent(services: &Services, request: &Request, body: &Body) -> Result<Option<Receipt>, Problem> {
-    let index = Index::new(&services.node.view()).of_call(request.member(), &body.idempotency)?;
-    let Some((event, receipt)) = index.map(|index| placed(services, index)).transpose()? else { return Ok(None) };
-    Ok((request.at() == Numbered::of(event.head())).then_some(receipt))
+fn existing_receipt(services: &Services, request: &Request, body: &Body) -> Result<Option<Receipt>, Problem> {
+    let index = Index::new(&services.node.view()).find_by_request(request.member(), &body.idempotency)?;
+    let Some((event, receipt)) = index.map(|index| event_with_receipt(services, index)).transpose()? else {
+        return Ok(None);
+    };
+    Ok((request.at() == EventSequence::of(event.head())).then_some(receipt))
 }

@@ -2,7 +2,7 @@
 
 use super::audit::Audit;
 use crate::{
-    api::fault::{Fault, Result},
+    api::error::{NodeError, Result},
     ledger::{
         node::Node,
         pool::Receipt,
@@ -21,8 +21,8 @@ pub(crate) async fn anchor(node: &Node, audit: &Audit, rows: &dyn Rows) -> Resul
     let (head, (_, first)) = (audit.head(), last(rows)?);
     let Some(last) = head.count.checked_sub(1).filter(|last| *last >= first) else { return Ok(None) };
     let member = node.config().member.id();
-    let Some(role) = node.roles(member)?.pop() else { return Err(Fault::new(Rule::EventMember)) };
-    let receipt = node.deed(member, role, Act::AuditAnchor(AuditAnchor { first, last, head: head.hash })).await?;
+    let Some(role) = node.roles(member)?.pop() else { return Err(NodeError::new(Rule::EventMember)) };
+    let receipt = node.submit_act(member, role, Act::AuditAnchor(AuditAnchor { first, last, head: head.hash })).await?;
     let value = [node.clock().now().0.to_be_bytes(), head.count.to_be_bytes()].concat();
     rows.put(vec![Change { table: TABLE, key: Vec::new(), value: Some(value) }])?;
     Ok(Some(receipt))
@@ -30,7 +30,7 @@ pub(crate) async fn anchor(node: &Node, audit: &Audit, rows: &dyn Rows) -> Resul
 
 /// Returns true if a day has passed since the last anchoring.
 pub(crate) fn is_due(rows: &dyn Rows, now: UnixMillis) -> bool {
-    last(rows).is_ok_and(|(time_ms, _)| time_ms + A_DAY_MS <= now.0)
+    last(rows).is_ok_and(|(time_ms, _)| time_ms + DAY_MS <= now.0)
 }
 
 /// Returns the time of the last anchoring and the number of entries at that time.
@@ -42,4 +42,4 @@ fn last(rows: &dyn Rows) -> Result<(u64, u64)> {
 
 const TABLE: &str = "audit-anchored";
 
-const A_DAY_MS: u64 = 86_400_000;
+const DAY_MS: u64 = 86_400_000;

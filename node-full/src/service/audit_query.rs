@@ -4,7 +4,7 @@ use super::{
     audit::{Decision, Entry, LOGIN_ACTION},
     services::Services,
 };
-use crate::api::fault::Result;
+use crate::api::error::Result;
 use medproof_core::{header::UnixMillis, identity::MemberId};
 
 /// The reader and the range of an export.

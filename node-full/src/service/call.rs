@@ -2,7 +2,7 @@
 
 use super::{access::Caller, role, services::Services};
 use crate::{
-    api::{code::Code, fault::Fault, problem::Problem, recorded::Recorded, text},
+    api::{code::Code, error::NodeError, problem::Problem, recorded::Recorded, text},
     ledger::{genesis_file::Role, index::Index, keyring::to_hex, pool::Receipt},
 };
 use medproof_core::{
@@ -16,7 +16,7 @@ use std::time::Duration;
 
 /// An authenticated request made on behalf of a member.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Call<'a> {
+pub(crate) struct MemberRequest<'a> {
     pub(crate) caller: &'a Caller,
     /// The member role that the caller requested, if any.
     pub(crate) role: Option<&'a str>,
@@ -24,7 +24,7 @@ pub(crate) struct Call<'a> {
     pub(crate) id: Digest,
 }
 
-impl Call<'_> {
+impl MemberRequest<'_> {
     /// Chooses the member role for sending an event of `kind`.
     pub(crate) fn role(
         &self,
@@ -63,33 +63,34 @@ impl Call<'_> {
             return Ok(receipt);
         }
         let role = role(kind)?;
-        let sent = services.sent.send(&services.node, (self.caller.member, role), &body, patience(services)).await;
+        let sent =
+            services.sent.send(&services.node, (self.caller.member, role), &body, commit_timeout(services)).await;
         // An attempt from before a restart may have been committed in the meantime.
         if sent.is_err()
             && let Some((_, receipt)) = self.sent_before(services)?
         {
             return Ok(receipt);
         }
-        sent.map_err(|fault| match fault.code() {
-            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(fault).retry_after_s(RETRY_S),
-            _ => Problem::from(fault).of_kind(kind),
+        sent.map_err(|error| match error.code() {
+            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),
+            _ => Problem::from(error).of_kind(kind),
         })
     }
 
     /// Returns this request's event if it is already on the ledger. That happens if the node crashed between committing
     /// and responding, or if another of the member's nodes handled the request first.
     pub(crate) fn sent_before(&self, services: &Services) -> Result<Option<(Event, Receipt)>, Problem> {
-        let index = Index::new(&services.node.view()).of_call(self.caller.member, &self.id)?;
-        index.map(|index| placed(services, index)).transpose()
+        let index = Index::new(&services.node.view()).find_by_request(self.caller.member, &self.id)?;
+        index.map(|index| event_with_receipt(services, index)).transpose()
     }
 }
 
 /// Returns the event at a log index, with its receipt.
-pub(crate) fn placed(services: &Services, index: LeafIndex) -> Result<(Event, Receipt), Problem> {
+pub(crate) fn event_with_receipt(services: &Services, index: LeafIndex) -> Result<(Event, Receipt), Problem> {
     let view = services.node.view();
-    let fault = |cause| Problem::from(Fault::from(cause));
-    let placed = view.event(index).map_err(fault)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
-    let header = view.header(placed.height).map_err(fault)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+    let to_problem = |cause| Problem::from(NodeError::from(cause));
+    let placed = view.event(index).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+    let header = view.header(placed.height).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
     let event = Event::from_bytes(&placed.event).map_err(|_| Problem::new(Code::NodeIndex))?;
     let receipt = Receipt { id: event.head().id(), height: placed.height, time: header.time(), index };
     Ok((event, receipt))
@@ -101,7 +102,7 @@ pub(crate) fn recorded(receipt: &Receipt) -> Recorded {
 }
 
 /// Returns how long a request waits for the ledger.
-pub(crate) fn patience(services: &Services) -> Duration {
+pub(crate) fn commit_timeout(services: &Services) -> Duration {
     services.node.config().api.timeouts.change_s.duration()
 }
 

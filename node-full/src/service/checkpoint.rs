@@ -3,7 +3,7 @@
 //! The node signs the note with a dedicated key, not a validator key.
 
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{
         keyring::{self, public_key, to_hex},
         node::Node,
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn no_changed_key_line_or_text_passes() {
+    fn rejects_modified_key_line_or_text() {
         let secret = SigningKey::from_bytes(&[7; 32]);
         let written =
             VerifierKey { name: "w.example".into(), algorithm: COSIGNATURE, key: public_key(&secret) }.to_string();

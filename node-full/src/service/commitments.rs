@@ -1,10 +1,10 @@
 //! Submits commitments to patient records to the ledger.
 
-use super::records::{Due, Records};
+use super::records::{PendingCommitment, Records};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{genesis_file::Role, node::Node},
 };
@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 ///
 /// Waits for each outcome, because signing an event again before then would leave gaps in the event numbers.
 pub(crate) async fn commit(node: &Node, records: &Records, now: UnixMillis) -> Result {
-    let (mut last, mut silent): (Option<Due>, _) = (None, BTreeSet::new());
+    let (mut last, mut failed_members): (Option<PendingCommitment>, _) = (None, BTreeSet::new());
     loop {
         let due = records.due(now, last.as_ref())?;
         if due.is_empty() {
@@ -28,27 +28,27 @@ pub(crate) async fn commit(node: &Node, records: &Records, now: UnixMillis) -> R
         last = due.last().cloned();
         for due in due {
             let member = due.member;
-            if silent.contains(&member) {
+            if failed_members.contains(&member) {
                 continue;
             }
-            if let Err(fault) = commit_one(node, records, due).await {
+            if let Err(error) = commit_one(node, records, due).await {
                 // The member is suspended or has no key, so its other commitments would fail too.
-                tracing::warn!(%fault, member = member.0, "commitments to records wait");
-                silent.insert(member);
+                tracing::warn!(fault = %error, member = member.0, "commitments to records wait");
+                failed_members.insert(member);
             }
         }
     }
 }
 
-async fn commit_one(node: &Node, records: &Records, due: Due) -> Result {
+async fn commit_one(node: &Node, records: &Records, due: PendingCommitment) -> Result {
     let roles = node.roles(due.member)?;
     let role = roles.into_iter().find(|role| matches!(role, Role::Hospital | Role::Pharmacy));
-    let role = role.ok_or_else(|| Fault::new(Rule::EventSender))?;
+    let role = role.ok_or_else(|| NodeError::new(Rule::EventSender))?;
     // The event has no request ID, because that would be a hash of the patient's record.
     let act = Act::RecordCommit(RecordCommit { record: due.record, commitment: due.commitment });
-    match node.deed(due.member, role, act).await {
+    match node.submit_act(due.member, role, act).await {
         // The event was committed before this node crashed.
-        Err(fault) if fault.code() != Code::Rule(Rule::RecordPresent) => Err(fault),
+        Err(error) if error.code() != Code::Rule(Rule::RecordPresent) => Err(error),
         _ => records.committed(due),
     }
 }

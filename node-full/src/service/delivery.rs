@@ -54,7 +54,7 @@ pub(crate) struct Finding {
 }
 
 /// The packs sent under one despatch advice that the caller holds or has yet to receive.
-struct Sent {
+struct Shipment {
     /// The members that sent the shipment.
     from: BTreeSet<MemberId>,
     packs: BTreeSet<PackId>,
@@ -62,7 +62,7 @@ struct Sent {
 
 /// The running results for the scans.
 #[derive(Default)]
-struct Count {
+struct Tally {
     agreed: BTreeSet<PackId>,
     misaligned: Vec<Finding>,
     over: Vec<Finding>,
@@ -108,24 +108,24 @@ fn finding_view(Finding { place, problem, item }: Finding, language: Language) -
 
 /// Compares `scans` with the shipment to `member` under a despatch advice.
 fn check(index: &Index<'_>, member: MemberId, advice: TradeId, scans: &[String]) -> Result<Comparison, Problem> {
-    let sent = Sent::find(index, advice, member)?;
-    let mut count = Count::default();
+    let shipment = Shipment::find(index, advice, member)?;
+    let mut tally = Tally::default();
     for (place, scan) in scans.iter().enumerate() {
-        count.add(index, &sent, (place, scan))?;
+        tally.add(index, &shipment, (place, scan))?;
     }
-    let missing = sent.packs.difference(&count.seen).map(|pack| pack_view(index, pack));
+    let missing = shipment.packs.difference(&tally.seen).map(|pack| pack_view(index, pack));
     Ok(Comparison {
         missing: missing.collect::<Result<_, _>>()?,
-        advised: sent.packs.len(),
-        arrived: sent.packs.intersection(&count.seen).count(),
-        agreed: count.agreed.len(),
-        from: sent.from,
-        over: count.over,
-        misaligned: count.misaligned,
+        advised: shipment.packs.len(),
+        arrived: shipment.packs.intersection(&tally.seen).count(),
+        agreed: tally.agreed.len(),
+        from: shipment.from,
+        over: tally.over,
+        misaligned: tally.misaligned,
     })
 }
 
-impl Sent {
+impl Shipment {
     fn find(index: &Index<'_>, advice: TradeId, member: MemberId) -> Result<Self, Problem> {
         let (mut from, mut packs, mut is_known) = (BTreeSet::new(), BTreeSet::new(), false);
         for place in index.of_trade(&advice.0)? {
@@ -138,7 +138,7 @@ impl Sent {
                 _ => continue,
             };
             from.insert(event.head().member);
-            named(index, &items, &mut packs)?;
+            collect_packs(index, &items, &mut packs)?;
         }
         if !is_known {
             return Err(parameter("advice"));
@@ -154,16 +154,16 @@ impl Sent {
     }
 }
 
-impl Count {
-    fn add(&mut self, index: &Index<'_>, sent: &Sent, (place, scan): (usize, &str)) -> Result<(), Problem> {
+impl Tally {
+    fn add(&mut self, index: &Index<'_>, shipment: &Shipment, (place, scan): (usize, &str)) -> Result<(), Problem> {
         match read(index, scan) {
             Err(problem) => self.over.push(Finding { place, problem, item: Map::new() }),
-            Ok((Subject::Pack(pack), reading)) => self.add_pack(index, sent, (place, &pack, &reading))?,
+            Ok((Subject::Pack(pack), reading)) => self.add_pack(index, shipment, (place, &pack, &reading))?,
             Ok((Subject::Unit(sscc), _)) => {
                 let found = index.unit(sscc)?.map(|unit| index.packs_in(unit)).transpose()?;
                 match found {
-                    Some(packs) if packs.iter().any(|pack| sent.packs.contains(pack)) => {
-                        self.agreed.extend(packs.iter().filter(|pack| sent.packs.contains(pack)).cloned());
+                    Some(packs) if packs.iter().any(|pack| shipment.packs.contains(pack)) => {
+                        self.agreed.extend(packs.iter().filter(|pack| shipment.packs.contains(pack)).cloned());
                         self.seen.extend(packs);
                     }
                     known => {
@@ -180,7 +180,7 @@ impl Count {
     fn add_pack(
         &mut self,
         index: &Index<'_>,
-        sent: &Sent,
+        shipment: &Shipment,
         (place, scanned, reading): (usize, &PackId, &Reading),
     ) -> Result<(), Problem> {
         let Some(pack) = index.canonical_pack(scanned)? else {
@@ -191,13 +191,13 @@ impl Count {
         };
         if !self.seen.insert(pack.clone()) {
             self.over.push(Finding { place, problem: Problem::new(Code::NodeItemTwice), item: id_view(&pack) });
-        } else if !sent.packs.contains(&pack) {
+        } else if !shipment.packs.contains(&pack) {
             let problem = Problem::new(Code::NodeItemNotSent);
             self.over.push(Finding { place, problem, item: pack_view(index, &pack)? });
         } else if let Some(code) = disagreement(index, reading)? {
             let mut item = pack_view(index, &pack)?;
             item.insert("lot_printed".into(), reading.lot.as_ref().map(|lot| lot.as_str()).into());
-            item.insert("expiry_printed".into(), reading.expiry.map(clock::written_day).into());
+            item.insert("expiry_printed".into(), reading.expiry.map(clock::format_day).into());
             self.misaligned.push(Finding { place, problem: Problem::new(code), item });
         } else {
             self.agreed.insert(pack);
@@ -207,7 +207,7 @@ impl Count {
 }
 
 /// Collects the packs in `items`, including those inside units.
-fn named(index: &Index<'_>, items: &Items, packs: &mut BTreeSet<PackId>) -> Result<(), Problem> {
+fn collect_packs(index: &Index<'_>, items: &Items, packs: &mut BTreeSet<PackId>) -> Result<(), Problem> {
     packs.extend(items.packs.iter().map(|item| item.pack.clone()));
     for item in &items.units {
         packs.extend(index.packs_in(item.unit)?);
@@ -229,7 +229,7 @@ fn pack_view(index: &Index<'_>, pack: &PackId) -> Result<Map<String, Value>, Pro
         view.insert("lot".into(), lot.as_str().into());
         view.insert("state".into(), state_name(leaf.state).into());
         if let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&pack.product, &lot))? {
-            view.insert("expiry".into(), clock::written_day(lot.expiry).into());
+            view.insert("expiry".into(), clock::format_day(lot.expiry).into());
         }
     }
     Ok(view)

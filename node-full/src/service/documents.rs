@@ -1,7 +1,7 @@
 //! Trade documents, stored by the node with the salt that opens their ledger commitment.
 
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{
         keyring,
         rows::{Change, Rows},
@@ -12,7 +12,7 @@ use medproof_rules::body;
 use serde_json::Value;
 
 /// Stores a document and returns its commitment.
-pub fn keep(rows: &dyn Rows, document: &Value) -> Result<Digest> {
+pub fn store(rows: &dyn Rows, document: &Value) -> Result<Digest> {
     let (salt, text): ([u8; 32], _) = (keyring::random()?, document.to_string());
     let commitment = body::document(&salt, text.as_bytes());
     let value = [&salt[..], text.as_bytes()].concat();
@@ -27,7 +27,7 @@ pub fn find(rows: &dyn Rows, commitment: &Digest) -> Result<Option<Value>> {
 }
 
 /// Removes a document whose event was refused.
-pub fn forget(rows: &dyn Rows, commitment: &Digest) -> Result {
+pub fn remove(rows: &dyn Rows, commitment: &Digest) -> Result {
     rows.put(vec![Change { table: TABLE, key: commitment.0.to_vec(), value: None }])
 }
 
@@ -43,12 +43,12 @@ mod tests {
     use crate::ledger::rows::MemoryRows;
 
     #[test]
-    fn a_document_is_kept_until_it_is_forgotten_and_no_two_commitments_are_alike() {
+    fn documents_are_stored_and_removed_and_commitments_are_unique() {
         let (rows, document) = (MemoryRows::default(), serde_json::json!({ "packs": 500 }));
-        let [first, second] = [(); 2].map(|()| keep(&rows, &document).expect("kept"));
+        let [first, second] = [(); 2].map(|()| store(&rows, &document).expect("kept"));
         assert_ne!(first, second);
         assert_eq!(find(&rows, &first), Ok(Some(document.clone())));
-        forget(&rows, &first).expect("gone");
+        remove(&rows, &first).expect("gone");
         assert_eq!((find(&rows, &first), find(&rows, &second)), (Ok(None), Ok(Some(document))));
     }
 }

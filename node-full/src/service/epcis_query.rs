@@ -1,7 +1,7 @@
 //! Queries over a member's stored EPCIS events.
 
 use super::{
-    capture::{Anchored, Kept, kept, places},
+    capture::{AnchoringProof, CapturedEvent, list_event_keys, load_event},
     services::Services,
 };
 use crate::{
@@ -20,31 +20,31 @@ use std::sync::Arc;
 pub(crate) struct Found {
     /// The page token that continues after this event.
     pub(crate) token: String,
-    pub(crate) kept: Kept,
+    pub(crate) stored: CapturedEvent,
     pub(crate) context: Arc<Context>,
 }
 
 /// Returns a member's events with this id, oldest first: the event and its error declarations.
-pub(crate) fn named(services: &Services, member: MemberId, id: &str) -> Result<Vec<Kept>, Problem> {
+pub(crate) fn find_by_id(services: &Services, member: MemberId, id: &str) -> Result<Vec<CapturedEvent>, Problem> {
     let mut found = Vec::new();
-    for (_, key) in places(&*services.events, member, Some((IndexField::EventId, id)), 0, MAX_EVENTS_PER_ID)? {
-        if found.iter().map(|kept: &Kept| kept.bytes.len()).sum::<usize>() > MAX_NAMED_BYTES {
+    for (_, key) in list_event_keys(&*services.events, member, Some((IndexField::EventId, id)), 0, MAX_EVENTS_PER_ID)? {
+        if found.iter().map(|event: &CapturedEvent| event.bytes.len()).sum::<usize>() > MAX_NAMED_BYTES {
             return Err(Problem::new(Code::RequestTooLarge));
         }
-        found.extend(kept(&*services.events, member, &key)?);
+        found.extend(load_event(&*services.events, member, &key)?);
     }
     if found.is_empty() {
         return Err(Problem::new(Code::RequestNotFound));
     }
-    found.sort_by_key(|kept| kept.record_ms);
+    found.sort_by_key(|event| event.record_ms);
     Ok(found)
 }
 
 /// Builds the proof that the event with this id is anchored on the ledger.
-pub(crate) fn proof(services: &Services, member: MemberId, id: &str) -> Result<Anchored, Problem> {
-    let events = named(services, member, id)?;
+pub(crate) fn proof(services: &Services, member: MemberId, id: &str) -> Result<AnchoringProof, Problem> {
+    let events = find_by_id(services, member, id)?;
     let first = events.first().ok_or_else(|| Problem::new(Code::RequestNotFound))?;
-    Anchored::draw(&services.node.view(), &services.node.anchors().in_use(), first)?
+    AnchoringProof::build(&services.node.view(), &services.node.anchors().in_use(), first)?
         .ok_or_else(|| Problem::new(Code::ProofNoBlock))
 }
 
@@ -55,17 +55,17 @@ pub(crate) fn matching(services: &Services, member: MemberId, query: &Query) -> 
     if query.is_descending {
         candidates.reverse();
     }
-    let is_behind = |token: &str, kept_token: &str| {
-        if query.is_descending { kept_token < token } else { kept_token > token }
+    let is_behind = |token: &str, event_token: &str| {
+        if query.is_descending { event_token < token } else { event_token > token }
     };
     let (mut found, mut seen) = (Vec::new(), 0_usize);
     let (mut len_bytes, mut is_more) = (0, false);
     let total = query.event_count_limit.unwrap_or(usize::MAX);
     for (time, key) in candidates {
         let token = format!("{time:016x}{}", to_hex(&key));
-        let Some(kept) = kept(&*services.events, member, &key)? else { continue };
-        let context = kept.context()?;
-        if !kept.fits(&context, query)? {
+        let Some(event) = load_event(&*services.events, member, &key)? else { continue };
+        let context = event.context()?;
+        if !event.matches(&context, query)? {
             continue;
         }
         seen += 1;
@@ -76,8 +76,8 @@ pub(crate) fn matching(services: &Services, member: MemberId, query: &Query) -> 
         if is_on_page && seen <= total {
             is_more = found.len() >= limit || len_bytes > MAX_PAGE_BYTES;
             if !is_more {
-                len_bytes += kept.bytes.len() + kept.context.len();
-                found.push(Found { token, kept, context });
+                len_bytes += event.bytes.len() + event.context.len();
+                found.push(Found { token, stored: event, context });
             }
         }
         if seen >= total || (is_more && query.max_event_count.is_none()) {
@@ -97,10 +97,16 @@ fn candidates(services: &Services, member: MemberId, query: &Query) -> Result<Ve
     let from_ms = from.map_or(0, Moment::unix_millis);
     let mut all = Vec::new();
     match query.lookup() {
-        None => all = places(&*services.events, member, None, from_ms, MAX_SCANNED + 1)?,
+        None => all = list_event_keys(&*services.events, member, None, from_ms, MAX_SCANNED + 1)?,
         Some(lookup) => {
             for key in &lookup.keys {
-                all.extend(places(&*services.events, member, Some((lookup.field, key)), from_ms, MAX_SCANNED + 1)?);
+                all.extend(list_event_keys(
+                    &*services.events,
+                    member,
+                    Some((lookup.field, key)),
+                    from_ms,
+                    MAX_SCANNED + 1,
+                )?);
                 if all.len() > MAX_SCANNED {
                     break;
                 }
@@ -112,7 +118,7 @@ fn candidates(services: &Services, member: MemberId, query: &Query) -> Result<Ve
     }
     if query.order_by == OrderBy::RecordTime {
         for (time, key) in &mut all {
-            *time = kept(&*services.events, member, key)?.map_or(*time, |kept| kept.record_ms);
+            *time = load_event(&*services.events, member, key)?.map_or(*time, |event| event.record_ms);
         }
     }
     all.sort();

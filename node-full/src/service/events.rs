@@ -1,14 +1,14 @@
 //! Submitting events that a member signed itself, and reading committed and pending events.
 
 use super::{
-    call::{placed, recorded},
+    call::{event_with_receipt, recorded},
     public::timeline::entry_view,
+    queued,
     services::Services,
-    waiting,
 };
 use crate::{
     api::{
-        code::Code, fault::Fault, names::parameter, packs::Outbox, problem::Problem, proof::StreamedEvent,
+        code::Code, error::NodeError, names::parameter, packs::Outbox, problem::Problem, proof::StreamedEvent,
         recorded::Recorded, text,
     },
     ledger::{index::Index, node::Node},
@@ -30,7 +30,7 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
         Ok(receipt) => receipt,
         Err(fault) => match Index::new(&services.node.view()).event_index(&id)? {
             // The event is already committed, so this is a retry.
-            Some(index) => placed(services, index)?.1,
+            Some(index) => event_with_receipt(services, index)?.1,
             None => return Err(Problem::from(fault).of_kind(kind)),
         },
     };
@@ -40,7 +40,7 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
 /// Lists a member's events that wait in the outbox for a quorum.
 pub(crate) fn pending(services: &Services, member: MemberId) -> Result<Outbox, Problem> {
     let pending = services.outbox.of_member(member)?;
-    Ok(Outbox { waiting: pending.iter().map(|entry| waiting::view(&entry.event, Some(entry.since))).collect() })
+    Ok(Outbox { waiting: pending.iter().map(|entry| queued::view(&entry.event, Some(entry.since))).collect() })
 }
 
 /// Returns the log index at which a stream starts: after the event with the stream id `last_id`, or at the end of the log.
@@ -49,14 +49,14 @@ pub(crate) fn stream_start(node: &Node, last_id: Option<&str>) -> Result<u64, Pr
     let numbers =
         id.split_once('.').and_then(|(height, place)| Some((Height(height.parse().ok()?), place.parse::<u64>().ok()?)));
     let (height, place) = numbers.ok_or_else(|| parameter("after"))?;
-    let entries = node.view().block_entries(height).map_err(Fault::from)?.ok_or_else(|| parameter("after"))?;
+    let entries = node.view().block_entries(height).map_err(NodeError::from)?.ok_or_else(|| parameter("after"))?;
     Ok(entries.start.saturating_add(place).saturating_add(1))
 }
 
 /// Returns the event at `index`, if there is one yet, with its stream id: `<height>.<position in the block>`.
-pub(crate) fn streamed(node: &Node, index: LeafIndex) -> Result<Option<(String, StreamedEvent)>, Fault> {
+pub(crate) fn streamed(node: &Node, index: LeafIndex) -> Result<Option<(String, StreamedEvent)>, NodeError> {
     let Some(placed) = node.view().event(index)? else { return Ok(None) };
-    let event = Event::from_bytes(&placed.event).map_err(|_| Fault::new(Code::NodeStore))?;
+    let event = Event::from_bytes(&placed.event).map_err(|_| NodeError::new(Code::NodeStore))?;
     let (entry, member, height) = (entry_view(&event.log_entry()), event.head().member.0, placed.height.0);
     Ok(Some((format!("{height}.{}", placed.place), StreamedEvent { entry, member, height, index: index.0 })))
 }

@@ -3,7 +3,7 @@
 use super::import;
 use crate::{
     api::{
-        fault::Result,
+        error::Result,
         messages::{self, Language},
     },
     ledger::{
@@ -68,7 +68,7 @@ impl Export {
     /// Writes the list as a file in `format`.
     pub(crate) fn file(self, node: &Node, member: MemberId, language: Language, format: Format) -> Result<Vec<u8>> {
         let table = self.table(&Index::new(&node.view()), member, language)?;
-        medproof_lists::write(format, &table.headings, &table.rows).map_err(|cause| import::fault(&cause))
+        medproof_lists::write(format, &table.headings, &table.rows).map_err(|cause| import::to_node_error(&cause))
     }
 
     const fn headings(self, language: Language) -> &'static [&'static str] {

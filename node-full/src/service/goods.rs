@@ -1,7 +1,7 @@
 //! Creating lots, packs and units.
 
 use super::{
-    call::{Call, recorded},
+    call::{MemberRequest, recorded},
     services::Services,
     units,
 };
@@ -18,7 +18,11 @@ use medproof_core::identity::Serial;
 use medproof_rules::body::{Act, LotRelease, PackRegister};
 
 /// Releases a lot.
-pub(crate) async fn release_lot(services: &Services, call: &Call<'_>, request: NewLot) -> Result<Recorded, Problem> {
+pub(crate) async fn release_lot(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    request: NewLot,
+) -> Result<Recorded, Problem> {
     let NewLot { product, lot, expiry } = request;
     let lot = LotRelease { product: names::product(&product)?, lot: names::lot(&lot)?, expiry: names::day(&expiry)? };
     submit_once(services, call, || Ok(Act::LotRelease(lot))).await
@@ -27,7 +31,7 @@ pub(crate) async fn release_lot(services: &Services, call: &Call<'_>, request: N
 /// Registers the serials of a lot.
 pub(crate) async fn register_packs(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     request: NewPacks,
 ) -> Result<Recorded, Problem> {
     let NewPacks { product, lot, quantity, serials } = request;
@@ -41,7 +45,7 @@ pub(crate) async fn register_packs(
 /// Registers additional codes for packs.
 pub(crate) async fn add_aliases(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     request: NewPackAliases,
 ) -> Result<Recorded, Problem> {
     let NewPackAliases { aliases } = request;
@@ -52,13 +56,21 @@ pub(crate) async fn add_aliases(
 }
 
 /// Puts packs and units into a unit, which is created if needed.
-pub(crate) async fn pack(services: &Services, call: &Call<'_>, request: UnitContents) -> Result<Recorded, Problem> {
+pub(crate) async fn pack(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    request: UnitContents,
+) -> Result<Recorded, Problem> {
     let UnitContents { sscc, items } = request;
     submit_once(services, call, || units::packing(&services.node, &sscc, &items)).await
 }
 
 /// Takes the listed items out of a unit, or all items if none is listed.
-pub(crate) async fn unpack(services: &Services, call: &Call<'_>, request: UnitContents) -> Result<Recorded, Problem> {
+pub(crate) async fn unpack(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    request: UnitContents,
+) -> Result<Recorded, Problem> {
     let UnitContents { sscc, items } = request;
     submit_once(services, call, || units::unpacking(&services.node, &sscc, &items)).await
 }
@@ -66,7 +78,7 @@ pub(crate) async fn unpack(services: &Services, call: &Call<'_>, request: UnitCo
 /// Builds and submits an action, unless the request is a retry. Building could fail on the state that the first attempt left.
 async fn submit_once(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     build: impl FnOnce() -> Result<Act, Problem>,
 ) -> Result<Recorded, Problem> {
     match call.sent_before(services)? {

@@ -3,12 +3,12 @@
 use super::{
     approval::{Request, validators_view},
     approving,
-    call::Call,
+    call::MemberRequest,
     services::Services,
 };
 use crate::{
     api::{
-        chain::{InForce, NewParameters, NewValidators, ParametersView, SigningSet},
+        chain::{CurrentParameters, NewParameters, NewValidators, ParametersView, SigningSet},
         code::Code,
         names::parameter,
         problem::Problem,
@@ -22,7 +22,7 @@ use medproof_core::{
 };
 use medproof_rules::{
     Rule,
-    body::{Act, Body, ParametersSet, RulesVersion, ValidatorsChange},
+    body::{Act, Body, ParametersChange, RulesVersion, ValidatorsChange},
 };
 
 /// Returns the validators that sign the next block.
@@ -34,7 +34,11 @@ pub(crate) fn validators(node: &Node) -> Result<SigningSet, Problem> {
 }
 
 /// Builds the approval request for a new validator set.
-pub(crate) fn propose_validators(services: &Services, call: &Call<'_>, new: NewValidators) -> Result<Request, Problem> {
+pub(crate) fn propose_validators(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    new: NewValidators,
+) -> Result<Request, Problem> {
     let validators = new.validators.into_iter().map(|validator| {
         let key = from_hex(&validator.key).map(PublicKey).ok_or_else(|| parameter("key"))?;
         Ok(Validator { key, power: validator.power })
@@ -53,14 +57,18 @@ pub(crate) fn propose_validators(services: &Services, call: &Call<'_>, new: NewV
 }
 
 /// Returns the current parameters and the version of the rules.
-pub(crate) fn parameters(node: &Node) -> Result<InForce, Problem> {
+pub(crate) fn parameters(node: &Node) -> Result<CurrentParameters, Problem> {
     let (view, ledger) = (node.view(), node.ledger());
     let parameters = ParametersView::from(&ledger.parameters(&view)?);
-    Ok(InForce { parameters, rules_version: ledger.rules_version(&view)? })
+    Ok(CurrentParameters { parameters, rules_version: ledger.rules_version(&view)? })
 }
 
 /// Builds the approval request for new parameters or a new rules version. Omitted parameters keep their values.
-pub(crate) fn propose_parameters(services: &Services, call: &Call<'_>, new: NewParameters) -> Result<Request, Problem> {
+pub(crate) fn propose_parameters(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    new: NewParameters,
+) -> Result<Request, Problem> {
     if let Some(version) = new.rules_version {
         if (new.heartbeat_ms, new.undo_days, new.trusting_period_ms) != (None, None, None) {
             return Err(parameter("rules_version"));
@@ -77,12 +85,12 @@ pub(crate) fn propose_parameters(services: &Services, call: &Call<'_>, new: NewP
     if parameters == current {
         return Err(Problem::new(Rule::GovernanceSame));
     }
-    let body = Body::new(call.id, Act::Parameters(ParametersSet { parameters, approval: None }));
+    let body = Body::new(call.id, Act::Parameters(ParametersChange { parameters, approval: None }));
     Body::decode(body.kind(), &body.to_bytes()).map_err(|_| Problem::new(Code::ApprovalParameters))?;
     request_approval(services, call, body)
 }
 
-fn request_approval(services: &Services, call: &Call<'_>, body: Body) -> Result<Request, Problem> {
+fn request_approval(services: &Services, call: &MemberRequest<'_>, body: Body) -> Result<Request, Problem> {
     let role = call.role(services, body.kind(), None)?;
     approving::request(services, call.caller.member, role, body)
 }

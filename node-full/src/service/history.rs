@@ -4,7 +4,7 @@ use super::{access::Caller, actor::Actor};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{index::Index, rows::Rows},
 };
@@ -95,7 +95,7 @@ impl History {
             }
         }
         if unknown.iter().any(|head| target.is_some_and(|target| target.head != **head)) {
-            return Err(Fault::new(Code::NodeUndoAmbiguous));
+            return Err(NodeError::new(Code::NodeUndoAmbiguous));
         }
         Ok(target)
     }
@@ -112,8 +112,8 @@ impl History {
             Ok(Some(target)) if target.head.member == caller.member => target,
             // The rules refuse these, with the codes that the European system expects.
             Ok(_) => return Ok(None),
-            Err(fault) if fault.code() == Code::NodeUndoAmbiguous => return Ok(Some(fault.code())),
-            Err(fault) => return Err(fault),
+            Err(error) if error.code() == Code::NodeUndoAmbiguous => return Ok(Some(error.code())),
+            Err(error) => return Err(error),
         };
         Ok(if target.outstanding() == 0 {
             Some(Rule::UndoNothing.into())
@@ -148,7 +148,7 @@ impl<'a> HistoryReader<'a> {
     /// Reads the history of a pack, given by its canonical identity.
     pub(crate) fn read(&mut self, pack: &PackId) -> Result<History> {
         let path = self.index.paths().pack(pack);
-        let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(Fault::new(Rule::PackAbsent)) };
+        let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(NodeError::new(Rule::PackAbsent)) };
         let steps = self.index.custody(&path)?;
         let before_last = if let Some(Prior::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
         let mut history = History { leaf, dispensings: Vec::new(), undoable: None };
@@ -210,6 +210,6 @@ impl<'a> HistoryReader<'a> {
     }
 }
 
-fn broken() -> Fault {
-    Fault::new(Code::NodeIndex).with("table", "events")
+fn broken() -> NodeError {
+    NodeError::new(Code::NodeIndex).with("table", "events")
 }

@@ -6,28 +6,28 @@ use std::collections::BTreeSet;
 /// Returns the pinyin initials of a name, with other letters in lower case. There are several results if the first
 /// character has several readings: 曾 is Zeng as a family name, but usually Ceng elsewhere.
 pub(crate) fn initials(name: &str) -> BTreeSet<String> {
-    typed(name, Pinyin::first_letter)
+    romanize(name, Pinyin::first_letter)
 }
 
 /// Returns the pinyin spellings of a Chinese name, each as one word, such as `lv` and `lu` for 吕. Empty for other
 /// names.
-pub(crate) fn sounds(name: &str) -> BTreeSet<String> {
+pub(crate) fn pinyin_spellings(name: &str) -> BTreeSet<String> {
     if name.to_pinyin().flatten().next().is_none() {
         return BTreeSet::new();
     }
-    typed(name, Pinyin::plain).iter().flat_map(|sound| ["v", "u"].map(|typed| sound.replace('ü', typed))).collect()
+    romanize(name, Pinyin::plain).iter().flat_map(|sound| ["v", "u"].map(|typed| sound.replace('ü', typed))).collect()
 }
 
 /// Splits a Chinese name written as one word into family name and given name.
-pub(crate) fn parts(name: &str) -> Option<(&str, &str)> {
+pub(crate) fn split_name(name: &str) -> Option<(&str, &str)> {
     let count = name.chars().count();
     let is_chinese = (2..=4).contains(&count) && name.to_pinyin().all(|sound| sound.is_some());
-    let is_double = count > 2 && DOUBLE.iter().any(|family| name.starts_with(family));
+    let is_double = count > 2 && COMPOUND_SURNAMES.iter().any(|family| name.starts_with(family));
     let (end, _) = name.char_indices().nth(if is_double { 2 } else { 1 }).filter(|_| is_chinese)?;
     name.split_at_checked(end)
 }
 
-fn typed(name: &str, write: fn(Pinyin) -> &'static str) -> BTreeSet<String> {
+fn romanize(name: &str, write: fn(Pinyin) -> &'static str) -> BTreeSet<String> {
     let mut letters = name
         .to_pinyin()
         .zip(name.chars())
@@ -40,7 +40,7 @@ fn typed(name: &str, write: fn(Pinyin) -> &'static str) -> BTreeSet<String> {
 }
 
 /// Two-character family names that are still in use.
-const DOUBLE: [&str; 24] = [
+const COMPOUND_SURNAMES: [&str; 24] = [
     "欧阳", "上官", "司马", "司徒", "诸葛", "皇甫", "令狐", "慕容", "尉迟", "长孙", "宇文", "夏侯", "东方", "南宫",
     "公孙", "端木", "澹台", "申屠", "轩辕", "呼延", "赫连", "闻人", "钟离", "鲜于",
 ];
@@ -63,9 +63,9 @@ mod tests {
     fn names_are_typed_in_pinyin() {
         for (name, typed) in [("欧阳丽华", "ouyanglihua"), ("曾伟", "zengwei"), ("吕布", "lvbu"), ("吕布", "lubu")]
         {
-            assert!(sounds(name).contains(typed), "{name} {:?}", sounds(name));
+            assert!(pinyin_spellings(name).contains(typed), "{name} {:?}", pinyin_spellings(name));
         }
-        assert!(sounds("Ada").is_empty() && sounds("").is_empty());
+        assert!(pinyin_spellings("Ada").is_empty() && pinyin_spellings("").is_empty());
     }
 
     #[test]
@@ -78,7 +78,7 @@ mod tests {
             ("张", None),
             ("买买提·艾力", None),
         ] {
-            assert_eq!(parts(name), expected, "{name}");
+            assert_eq!(split_name(name), expected, "{name}");
         }
     }
 }

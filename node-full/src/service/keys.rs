@@ -24,15 +24,15 @@ pub(crate) fn protect_last(index: &Index<'_>, member: MemberId, update: &KeyUpda
 /// Returns true if the member has no other unrevoked key.
 fn is_last(index: &Index<'_>, member: MemberId, number: KeyNumber) -> Result<bool, Problem> {
     let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))? else { return Ok(false) };
-    let mut counting = Vec::new();
+    let mut valid = Vec::new();
     for known in (1..=leaf.newest_key.0).map(KeyNumber) {
         if let Some(Leaf::Key(key)) = index.leaf(&index.paths().key(member, known))?
             && key.revoked_at.is_none()
         {
-            counting.push(known);
+            valid.push(known);
         }
     }
-    Ok(counting == [number])
+    Ok(valid == [number])
 }
 
 /// Generates and stores the member's next key. Allowed only for the caller's own member.

@@ -2,7 +2,7 @@
 
 use super::{
     access::Caller,
-    accounts::{Entered, session_id},
+    accounts::{Authenticated, session_id},
     audit::{Decision, Entry, LOGIN_ACTION, actor},
     services::Services,
     token::{Scope, issuer},
@@ -10,18 +10,20 @@ use super::{
 use crate::{
     api::{
         account::{Login, Session},
-        fault::Result,
+        error::Result,
     },
     ledger::clock::Clock,
 };
 use tokio::task::block_in_place;
 
 /// Checks the credentials, and records a failure in the audit log. Failures count against `address`.
-pub(crate) async fn authenticate(services: &Services, login: &Login, address: u64) -> Result<Entered> {
+pub(crate) async fn authenticate(services: &Services, login: &Login, address: u64) -> Result<Authenticated> {
     let accounts = &services.accounts;
     let entered = match login {
-        Login::OpenId { code, state } => block_in_place(|| accounts.enter_as(services.openid.identify(code, state)?)),
-        _ => accounts.enter(login, address).await,
+        Login::OpenId { code, state } => {
+            block_in_place(|| accounts.log_in_with_identity(services.openid.identify(code, state)?))
+        }
+        _ => accounts.log_in(login, address).await,
     };
     entered.inspect_err(|fault| {
         let actor = match login {
@@ -34,7 +36,7 @@ pub(crate) async fn authenticate(services: &Services, login: &Login, address: u6
 }
 
 /// Starts a session, and records the login in the audit log.
-pub(crate) fn start_session(services: &Services, entered: &Entered) -> Result<Session> {
+pub(crate) fn start_session(services: &Services, entered: &Authenticated) -> Result<Session> {
     // Tokens follow the wall clock, even on a demonstration chain with a simulated time.
     let renewal = services.accounts.begin(entered, Clock::wall().now().0)?;
     block_in_place(|| services.audit.record(logged_in(services, &entered.caller), Vec::new()))?;

@@ -1,15 +1,15 @@
 //! Medicine search and product changes.
 
 use super::{
-    call::Call,
-    initials::{initials, sounds},
+    call::MemberRequest,
+    initials::{initials, pinyin_spellings},
     services::Services,
     spelling::spellings,
 };
 use crate::{
     api::{
         code::Code,
-        fault::Fault,
+        error::NodeError,
         medicine::{
             Medicine, MedicineInfo, MedicineLot, Medicines, NewMedicine, NewProductAlias, Product, RegisteredMedicine,
         },
@@ -69,7 +69,7 @@ pub(crate) fn by_codes(node: &Node, codes: &str) -> Result<Medicines, Problem> {
 /// Registers a product.
 pub(crate) async fn register(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     medicine: NewMedicine,
 ) -> Result<RegisteredMedicine, Problem> {
     let product = names::product(&medicine.product)?;
@@ -85,15 +85,19 @@ pub(crate) async fn register(
 }
 
 /// Changes a product, and its issuer if the request names one.
-pub(crate) async fn change(services: &Services, call: &Call<'_>, medicine: NewMedicine) -> Result<Recorded, Problem> {
-    let act = changed(&Index::new(&services.node.view()), medicine)?;
+pub(crate) async fn change(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    medicine: NewMedicine,
+) -> Result<Recorded, Problem> {
+    let act = change_action(&Index::new(&services.node.view()), medicine)?;
     call.submit(services, act).await
 }
 
 /// Registers another code for a product.
 pub(crate) async fn add_alias(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     request: NewProductAlias,
 ) -> Result<Recorded, Problem> {
     let alias = ProductAlias { alias: names::product(&request.alias)?, canonical: names::product(&request.product)? };
@@ -110,7 +114,7 @@ fn entry(index: &Index<'_>, product: &ProductCode) -> Result<Medicine, Problem> 
     let Some((_, leaf)) = index.product(product)? else { return Err(Problem::new(Code::NodeIndex)) };
     let lots = index.lots(product)?.into_iter().map(|lot| MedicineLot {
         lot: lot.lot.as_str().to_owned(),
-        expiry: clock::written_day(lot.expiry),
+        expiry: clock::format_day(lot.expiry),
         state: state_name(lot.state).to_owned(),
     });
     Ok(Medicine { product: describe(index, product, &leaf)?, lots: lots.collect() })
@@ -119,12 +123,12 @@ fn entry(index: &Index<'_>, product: &ProductCode) -> Result<Medicine, Problem> 
 /// Finds products whose names, pinyin, strength, codes, holder or ATC code contain all of the lower-case `words`. If
 /// `lot` is given, only products with that lot match. Falls back to fuzzy matching if nothing is found, and then
 /// returns true as the second value.
-fn find(index: &Index<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), Fault> {
+fn find(index: &Index<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), NodeError> {
     let found = with_words(index, words, lot, |text, word| text.contains(word))?;
-    if !found.is_empty() || words.iter().all(|word| slips(word) == 0) {
+    if !found.is_empty() || words.iter().all(|word| max_typos(word) == 0) {
         return Ok((found, false));
     }
-    let similar = with_words(index, words, lot, is_nearly)?;
+    let similar = with_words(index, words, lot, fuzzy_contains)?;
     let is_similar = !similar.is_empty();
     Ok((similar, is_similar))
 }
@@ -134,7 +138,7 @@ fn with_words(
     words: &[String],
     lot: Option<&Lot>,
     has: fn(&str, &str) -> bool,
-) -> Result<Vec<ProductCode>, Fault> {
+) -> Result<Vec<ProductCode>, NodeError> {
     let mut found = Vec::new();
     for (product, info) in index.products()? {
         let has_lot = match lot {
@@ -149,17 +153,17 @@ fn with_words(
 }
 
 /// Returns true if `text` contains `word`, allowing for typos.
-fn is_nearly(text: &str, word: &str) -> bool {
-    text.contains(word) || text.split_whitespace().any(|own| strsim::osa_distance(own, word) <= slips(word))
+fn fuzzy_contains(text: &str, word: &str) -> bool {
+    text.contains(word) || text.split_whitespace().any(|own| strsim::osa_distance(own, word) <= max_typos(word))
 }
 
 /// Returns the edit distance allowed for `word`. Codes and short words must match exactly. The limit is one, because
 /// amoxicillin and ampicillin differ by only two letters.
-fn slips(word: &str) -> usize {
-    usize::from(word.chars().count() >= SHORTEST && word.chars().all(char::is_alphabetic))
+fn max_typos(word: &str) -> usize {
+    usize::from(word.chars().count() >= MIN_FUZZY_LENGTH && word.chars().all(char::is_alphabetic))
 }
 
-const SHORTEST: usize = 5;
+const MIN_FUZZY_LENGTH: usize = 5;
 
 fn has_words(
     index: &Index<'_>,
@@ -167,13 +171,15 @@ fn has_words(
     info: &ProductInfo,
     words: &[String],
     has: fn(&str, &str) -> bool,
-) -> Result<bool, Fault> {
+) -> Result<bool, NodeError> {
     if words.is_empty() {
         return Ok(true);
     }
     let mut texts = vec![info.name_zh.clone(), info.name_en.to_lowercase(), info.holder.to_lowercase()];
     texts.extend([info.strength.to_lowercase(), info.strength.replace(' ', "").to_lowercase()]);
-    texts.extend(initials(&info.name_zh).into_iter().chain(sounds(&info.name_zh)).chain(spellings(&info.name_en)));
+    texts.extend(
+        initials(&info.name_zh).into_iter().chain(pinyin_spellings(&info.name_zh)).chain(spellings(&info.name_en)),
+    );
     texts.extend([info.atc.to_lowercase(), info.approval_number.to_lowercase(), product.code().to_lowercase()]);
     texts.extend(index.aliases(product)?.iter().map(|alias| alias.code().to_lowercase()));
     Ok(words.iter().all(|word| texts.iter().any(|text| has(text, word))))
@@ -181,11 +187,11 @@ fn has_words(
 
 /// Builds a product change. Omitted optional fields keep their values, so that random serials and storage limits are
 /// not lost by accident.
-fn changed(index: &Index<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
+fn change_action(index: &Index<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
     let product = names::product(&medicine.product)?;
     // The rules reject an alias or an unknown product.
-    let stands = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
-    let is_random = stands.is_some_and(|(_, leaf)| leaf.random_serials);
+    let current = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
+    let is_random = current.is_some_and(|(_, leaf)| leaf.random_serials);
     Ok(Act::ProductChange(ProductChange {
         random_serials: medicine.random_serials.unwrap_or(is_random),
         new_issuer: medicine.issuer.map(MemberId),
@@ -202,7 +208,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slip_is_forgiven_in_a_long_word_alone() {
+    fn typos_are_tolerated_only_in_long_words() {
         for (text, word, is_found) in [
             ("amoxicillin", "amoxicilin", true),
             ("amoxicillin", "amoxycillin", true),
@@ -212,7 +218,7 @@ mod tests {
             ("iron", "iran", false),
             ("1:09504000059101", "09504000059102", false),
         ] {
-            assert_eq!(is_nearly(text, word), is_found, "{text} {word}");
+            assert_eq!(fuzzy_contains(text, word), is_found, "{text} {word}");
         }
     }
 }

@@ -6,7 +6,7 @@ use super::{
     access::Caller,
     approval::Request,
     approving,
-    call::{Call, recorded},
+    call::{MemberRequest, recorded},
     keys, role,
     services::Services,
 };
@@ -35,7 +35,7 @@ use medproof_core::{
 };
 use medproof_rules::body::{
     Act, Body, KeyCompromised, KeyRegister, KeyRevoke, MemberAdmit, MemberChange, MemberReason, MemberRoles,
-    MemberStanding, NewKey,
+    MemberStatusChange, NewKey,
 };
 
 /// The result of a change to a member or its keys.
@@ -87,7 +87,7 @@ pub(crate) fn list(node: &Node) -> Result<Members, Problem> {
 /// Admits a member with its first key.
 pub(crate) async fn admit(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     new: NewMember,
     approval: Option<&str>,
 ) -> Result<ChangeOutcome, Problem> {
@@ -105,14 +105,14 @@ pub(crate) async fn admit(
 /// Changes a member's information, roles or status.
 pub(crate) async fn change(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     member: MemberId,
     update: MemberUpdate,
     approval: Option<&str>,
 ) -> Result<ChangeOutcome, Problem> {
     let standing = |reason| {
         let reason = MemberReason::from_number(reason).ok_or_else(|| parameter("reason"))?;
-        Ok::<_, Problem>(MemberStanding { member, reason, approval: None })
+        Ok::<_, Problem>(MemberStatusChange { member, reason, approval: None })
     };
     let act = match update {
         MemberUpdate::Info { name_zh, name_en, gln, domains } => {
@@ -131,7 +131,7 @@ pub(crate) async fn change(
 /// Rotates, registers or revokes a member's key, or marks it as compromised.
 pub(crate) async fn change_keys(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     member: MemberId,
     update: KeyUpdate,
     approval: Option<&str>,
@@ -163,13 +163,13 @@ pub(crate) async fn change_keys(
 /// Sends an action, or builds its approval request. A regulator's staff act as the regulator, except in a key rotation.
 async fn submit(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     act: Act,
     approval: Option<&str>,
 ) -> Result<ChangeOutcome, Problem> {
     text::check_act(&act)?;
     let is_own = matches!(act, Act::KeyRotate(_));
-    let is_office = role::is_office(&services.node, call.caller)?;
+    let is_office = role::is_regulator(&services.node, call.caller)?;
     let body = Body::new(call.id, act);
     let role_for = |kind| if is_office && !is_own { Ok(Role::Regulator) } else { call.role(services, kind, None) };
     match approval {

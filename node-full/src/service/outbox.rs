@@ -19,14 +19,14 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         chain,
         genesis_file::Role,
         index::Index,
         items::{self, Canonical},
-        node::{self, Acted, Node},
+        node::{self, Node, SubmitStatus},
         rows::{Change, Rows},
     },
 };
@@ -59,13 +59,13 @@ pub struct Outbox {
     /// Notified when items are unlocked.
     freed: Notify,
     /// The ledger height at which each queued event was first resubmitted.
-    handed_in: Mutex<HashMap<Digest, Height>>,
+    resubmitted_at: Mutex<HashMap<Digest, Height>>,
     /// Height of the block that a node without peers was deciding when it stopped.
     interrupted: Option<Height>,
 }
 
 /// A lock on the items of one request. Other requests for them wait until it is dropped.
-pub struct Held<'a> {
+pub struct ItemGuard<'a> {
     outbox: &'a Outbox,
     items: Vec<Path>,
 }
@@ -73,7 +73,7 @@ pub struct Held<'a> {
 /// A queued event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Waiting {
+pub struct QueuedEvent {
     /// The time at which it was queued.
     pub since: UnixMillis,
     /// The event with its current signature.
@@ -86,12 +86,12 @@ impl Outbox {
         let standing =
             chain::standing(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
         let interrupted = standing.map(|standing| standing.next.height);
-        Self { node, rows, held: Mutex::default(), freed: Notify::new(), handed_in: Mutex::default(), interrupted }
+        Self { node, rows, held: Mutex::default(), freed: Notify::new(), resubmitted_at: Mutex::default(), interrupted }
     }
 
     /// Locks `items`, waiting until no other request holds any of them. Fails with the item's index if one has a queued
     /// event.
-    pub async fn hold(&self, items: &[Canonical]) -> Result<Held<'_>> {
+    pub async fn hold(&self, items: &[Canonical]) -> Result<ItemGuard<'_>> {
         if let Some(height) = self.interrupted {
             // The interrupted block may change these items, and on a node without peers its events are not in the
             // outbox.
@@ -110,39 +110,40 @@ impl Outbox {
                         }
                     }
                     held.extend(&items);
-                    return Ok(Held { outbox: self, items });
+                    return Ok(ItemGuard { outbox: self, items });
                 }
             }
             freed.await;
         }
     }
 
-    /// Submits an action on the locked items. If the ledger does not accept it within `patience`, the event stays
+    /// Submits an action on the locked items. If the ledger does not accept it within `commit_timeout`, the event stays
     /// queued.
-    pub async fn enter(
+    pub async fn submit(
         &self,
-        _: &Held<'_>,
+        _: &ItemGuard<'_>,
         (member, role): (MemberId, Role),
         body: &Body,
-        patience: Duration,
-    ) -> Result<Acted> {
+        commit_timeout: Duration,
+    ) -> Result<SubmitStatus> {
         let since = self.node.clock().now();
-        let kept: Mutex<Option<Event>> = Mutex::default();
-        let keep = |event: &Event| -> Result {
-            let before = kept.lock().unwrap_or_else(PoisonError::into_inner).replace(event.clone());
-            let mut changes = before.map_or_else(|| Ok(Vec::new()), |before| self.removed(&before))?;
-            changes.extend(self.written(&Waiting { since, event: event.clone() })?);
+        let saved: Mutex<Option<Event>> = Mutex::default();
+        let save = |event: &Event| -> Result {
+            let before = saved.lock().unwrap_or_else(PoisonError::into_inner).replace(event.clone());
+            let mut changes = before.map_or_else(|| Ok(Vec::new()), |before| self.delete_changes(&before))?;
+            changes.extend(self.insert_changes(&QueuedEvent { since, event: event.clone() })?);
             self.rows.put(changes)
         };
-        let first = |event: &Event| if self.node.is_alone() { Ok(()) } else { keep(event) };
-        let acted = self.node.act_within(member, role, body, patience, &first).await;
+        let before_send = |event: &Event| if self.node.is_alone() { Ok(()) } else { save(event) };
+        let acted = self.node.act_within(member, role, body, commit_timeout, &before_send).await;
         match &acted {
-            Ok(Acted::Waiting(event)) => keep(event)?,
+            Ok(SubmitStatus::Waiting(event)) => save(event)?,
             // The node may be stopping, for example. Leave the event queued, because other validators may have it.
-            Err(fault) if !is_final(fault) => {}
-            _ => {
-                kept.into_inner().unwrap_or_else(PoisonError::into_inner).map_or(Ok(()), |event| self.forget(&event))?
-            }
+            Err(error) if !is_final(error) => {}
+            _ => saved
+                .into_inner()
+                .unwrap_or_else(PoisonError::into_inner)
+                .map_or(Ok(()), |event| self.remove(&event))?,
         }
         acted
     }
@@ -169,25 +170,28 @@ impl Outbox {
     }
 
     /// Returns the queued events of `member`.
-    pub fn of_member(&self, member: MemberId) -> Result<Vec<Waiting>> {
+    pub fn of_member(&self, member: MemberId) -> Result<Vec<QueuedEvent>> {
         Ok(self.all()?.into_iter().filter(|waiting| waiting.event.head().member == member).collect())
     }
 
     /// Returns the queued event of `member` with this request ID.
-    pub fn of_call(&self, member: MemberId, call: &Digest) -> Result<Option<Event>> {
+    pub fn find_by_request(&self, member: MemberId, call: &Digest) -> Result<Option<Event>> {
         let of_member = self.of_member(member)?.into_iter().map(|waiting| waiting.event);
         Ok(of_member.filter(|_| *call != Digest::ZERO).find(|event| is_of_call(event, call)))
     }
 
     /// Resubmits all queued events. Removes and returns those that the rules rejected.
     ///
-    /// The rows that `told` builds for a rejection are written in the same transaction as the removal, so they cannot
+    /// The rows that `on_refusal` builds for a rejection are written in the same transaction as the removal, so they cannot
     /// be lost.
-    pub async fn tend(&self, told: impl Fn(&Event, &Fault) -> Result<Vec<Change>>) -> Result<Vec<(Event, Fault)>> {
+    pub async fn retry_all(
+        &self,
+        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<Change>>,
+    ) -> Result<Vec<(Event, NodeError)>> {
         let mut running = JoinSet::new();
         let mut all = self.all()?;
-        all.retain(|waiting| !self.is_being_entered(&waiting.event));
-        self.handed_in().retain(|id, _| all.iter().any(|waiting| waiting.event.head().id() == *id));
+        all.retain(|waiting| !self.is_being_submitted(&waiting.event));
+        self.resubmitted_at().retain(|id, _| all.iter().any(|waiting| waiting.event.head().id() == *id));
         // Send in counter order, because an event that is too far ahead must wait for earlier ones.
         all.sort_by_key(|waiting| waiting.event.head().counter);
         for waiting in all {
@@ -196,42 +200,44 @@ impl Outbox {
                 continue;
             }
             if self.is_on_ledger(&waiting.event)? {
-                self.forget(&waiting.event)?;
+                self.remove(&waiting.event)?;
             } else if waiting.event.head().not_after < chain::tip(&self.node.view())?.time() {
                 self.renew(waiting);
             } else {
                 let node = Arc::clone(&self.node);
-                self.handed_in().entry(waiting.event.head().id()).or_insert(chain::tip(&node.view())?.height());
+                self.resubmitted_at().entry(waiting.event.head().id()).or_insert(chain::tip(&node.view())?.height());
                 running.spawn(async move {
-                    let sent = timeout(PATIENCE, node.submit(waiting.event.clone())).await;
+                    let sent = timeout(RESUBMIT_TIMEOUT, node.submit(waiting.event.clone())).await;
                     (waiting, sent)
                 });
             }
         }
         let mut refused = Vec::new();
         while let Some(ended) = running.join_next().await {
-            let (waiting, sent) = ended.map_err(|cause| Fault::new(Code::NodeStopped).caused_by(cause))?;
+            let (waiting, sent) = ended.map_err(|cause| NodeError::new(Code::NodeStopped).caused_by(cause))?;
             let sent = match sent {
                 Ok(sent) => sent.map(|_| ()),
-                Err(_) => match self.passed_over(&waiting.event)? {
-                    Some(fault) => Err(fault),
+                Err(_) => match self.skip_reason(&waiting.event)? {
+                    Some(error) => Err(error),
                     // There is still no quorum.
                     None => continue,
                 },
             };
             match sent {
-                Ok(()) => self.forget(&waiting.event)?,
+                Ok(()) => self.remove(&waiting.event)?,
                 // The event was committed between the check and the submission.
-                Err(_) if self.is_on_ledger(&waiting.event)? => self.forget(&waiting.event)?,
+                Err(_) if self.is_on_ledger(&waiting.event)? => self.remove(&waiting.event)?,
                 // It becomes valid once the earlier events are committed. Signing it again could apply it twice.
-                Err(fault) if node::is_ahead(&fault) => {}
-                Err(fault) if node::is_about_number(&fault) || RENEWED.contains(&fault.code()) => self.renew(waiting),
-                Err(fault) if is_final(&fault) => {
-                    self.node.author().give_back(waiting.event.head());
-                    let mut changes = self.removed(&waiting.event)?;
-                    changes.extend(told(&waiting.event, &fault)?);
+                Err(error) if node::is_ahead(&error) => {}
+                Err(error) if node::is_counter_error(&error) || FIXED_BY_SIGNING_AGAIN.contains(&error.code()) => {
+                    self.renew(waiting)
+                }
+                Err(error) if is_final(&error) => {
+                    self.node.author().release_counter(waiting.event.head());
+                    let mut changes = self.delete_changes(&waiting.event)?;
+                    changes.extend(on_refusal(&waiting.event, &error)?);
                     self.rows.put(changes)?;
-                    refused.push((waiting.event, fault));
+                    refused.push((waiting.event, error));
                 }
                 // A temporary error, such as a full pool.
                 Err(_) => {}
@@ -242,33 +248,33 @@ impl Outbox {
 
     /// Returns the reason why blocks since the resubmission skipped `event`, if the newest state rejects it. Proposers
     /// do not report the events they drop.
-    fn passed_over(&self, event: &Event) -> Result<Option<Fault>> {
-        let handed_in = self.handed_in().get(&event.head().id()).copied();
+    fn skip_reason(&self, event: &Event) -> Result<Option<NodeError>> {
+        let resubmitted_at = self.resubmitted_at().get(&event.head().id()).copied();
         let height = chain::tip(&self.node.view())?.height();
-        if handed_in.is_none_or(|before| height <= before) { Ok(None) } else { self.node.refusal(event) }
+        if resubmitted_at.is_none_or(|before| height <= before) { Ok(None) } else { self.node.refusal(event) }
     }
 
     /// Signs a queued event again, because the old one can never be accepted. If signing fails, the event stays queued.
-    fn renew(&self, waiting: Waiting) {
-        if let Err(fault) = self.signed_anew(waiting) {
-            tracing::error!(code = fault.code().as_str(), "what waits for the ledger was not signed anew");
+    fn renew(&self, waiting: QueuedEvent) {
+        if let Err(error) = self.sign_again(waiting) {
+            tracing::error!(code = error.code().as_str(), "what waits for the ledger was not signed anew");
         }
     }
 
-    fn signed_anew(&self, waiting: Waiting) -> Result {
+    fn sign_again(&self, waiting: QueuedEvent) -> Result {
         let head = waiting.event.head();
         let role = Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?;
         let body = Body::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
         // Release the old number for reuse. Hundreds of gaps would put all later events too far ahead.
-        self.node.author().give_back(head);
+        self.node.author().release_counter(head);
         let event = self.node.sign(head.member, role, &body)?;
-        let mut changes = self.removed(&waiting.event)?;
-        changes.extend(self.written(&Waiting { event, since: waiting.since })?);
+        let mut changes = self.delete_changes(&waiting.event)?;
+        changes.extend(self.insert_changes(&QueuedEvent { event, since: waiting.since })?);
         self.rows.put(changes)
     }
 
-    fn forget(&self, event: &Event) -> Result {
-        self.rows.put(self.removed(event)?)
+    fn remove(&self, event: &Event) -> Result {
+        self.rows.put(self.delete_changes(event)?)
     }
 
     /// Returns true if the ledger has the event, or an event for the same request that covers all its items. That event
@@ -281,29 +287,29 @@ impl Outbox {
             return Ok(true);
         }
         let Ok(body) = Body::decode(head.kind, event.body()) else { return Ok(false) };
-        let Some(at) = index.of_call(head.member, &body.idempotency)? else { return Ok(false) };
+        let Some(at) = index.find_by_request(head.member, &body.idempotency)? else { return Ok(false) };
         let found = index.event(at)?.and_then(|found| Body::decode(found.head().kind, found.body()).ok());
-        let named = found.map(|found| named_by(&found.act)).unwrap_or_default();
-        Ok(named_by(&body.act).iter().all(|named_here| named.contains(named_here)))
+        let named = found.map(|found| items_with_amounts(&found.act)).unwrap_or_default();
+        Ok(items_with_amounts(&body.act).iter().all(|named_here| named.contains(named_here)))
     }
 
     /// Returns true if a running request holds items of the event and will report the outcome itself.
-    fn is_being_entered(&self, event: &Event) -> bool {
+    fn is_being_submitted(&self, event: &Event) -> bool {
         let (items, held) = (self.paths(&items(event)), self.held());
         items.iter().any(|item| held.contains(item))
     }
 
-    fn all(&self) -> Result<Vec<Waiting>> {
+    fn all(&self) -> Result<Vec<QueuedEvent>> {
         let rows = self.rows.from(OUTBOX, &[], usize::MAX)?;
         rows.iter().map(|(_, value)| read(value).ok_or_else(broken)).collect()
     }
 
-    fn written(&self, waiting: &Waiting) -> Result<Vec<Change>> {
+    fn insert_changes(&self, waiting: &QueuedEvent) -> Result<Vec<Change>> {
         let value = [&waiting.since.0.to_be_bytes()[..], &waiting.event.to_bytes()].concat();
         self.changes(&waiting.event, Some(value), Some(waiting.event.head().kind.0.to_be_bytes().to_vec()))
     }
 
-    fn removed(&self, event: &Event) -> Result<Vec<Change>> {
+    fn delete_changes(&self, event: &Event) -> Result<Vec<Change>> {
         self.changes(event, None, None)
     }
 
@@ -320,8 +326,8 @@ impl Outbox {
         items.iter().map(|item| item.path(&paths)).collect()
     }
 
-    fn handed_in(&self) -> MutexGuard<'_, HashMap<Digest, Height>> {
-        self.handed_in.lock().unwrap_or_else(PoisonError::into_inner)
+    fn resubmitted_at(&self) -> MutexGuard<'_, HashMap<Digest, Height>> {
+        self.resubmitted_at.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn held(&self) -> MutexGuard<'_, HashSet<Path>> {
@@ -329,7 +335,7 @@ impl Outbox {
     }
 }
 
-impl Drop for Held<'_> {
+impl Drop for ItemGuard<'_> {
     fn drop(&mut self) {
         let mut held = self.outbox.held();
         for item in &self.items {
@@ -343,48 +349,48 @@ impl Drop for Held<'_> {
 /// Returns the items of an event.
 pub fn items(event: &Event) -> Vec<Canonical> {
     let body = Body::decode(event.head().kind, event.body());
-    body.map_or_else(|_| Vec::new(), |body| items::of(&body.act))
+    body.map_or_else(|_| Vec::new(), |body| items::affected_by(&body.act))
 }
 
 /// Returns the items of an action, with amounts for partial dispensing.
-fn named_by(act: &Act) -> Vec<(Canonical, Option<NonZeroU16>)> {
+fn items_with_amounts(act: &Act) -> Vec<(Canonical, Option<NonZeroU16>)> {
     let amounts = if let Act::DispensePartly(partly) = act { partly.portions.as_slice() } else { &[] };
     let amounts = amounts.iter().map(|portion| Some(portion.amount)).chain(std::iter::repeat(None));
-    items::of(act).into_iter().zip(amounts).collect()
+    items::affected_by(act).into_iter().zip(amounts).collect()
 }
 
 /// Returns the error for dispensing an item that has a queued event of `kind`.
-pub fn refusal(kind: EventKind) -> Fault {
+pub fn refusal(kind: EventKind) -> NodeError {
     let is_out = matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY);
-    Fault::new(if is_out { Code::NodeOutboxWaiting } else { Code::NodeOutboxAside })
+    NodeError::new(if is_out { Code::NodeOutboxWaiting } else { Code::NodeOutboxAside })
 }
 
 /// Returns true if no block will take the event.
-fn is_final(fault: &Fault) -> bool {
-    fault.is_of_rules() || fault.code() == Code::RequestKeyReused
+fn is_final(error: &NodeError) -> bool {
+    error.is_rule_refusal() || error.code() == Code::RequestKeyReused
 }
 
-fn broken() -> Fault {
-    Fault::new(Code::NodeIndex).with("table", OUTBOX)
+fn broken() -> NodeError {
+    NodeError::new(Code::NodeIndex).with("table", OUTBOX)
 }
 
 fn is_of_call(event: &Event, call: &Digest) -> bool {
     Body::decode(event.head().kind, event.body()).is_ok_and(|body| body.idempotency == *call)
 }
 
-fn read(value: &[u8]) -> Option<Waiting> {
+fn read(value: &[u8]) -> Option<QueuedEvent> {
     let (since, event) = value.split_first_chunk::<8>()?;
-    Some(Waiting { since: UnixMillis(u64::from_be_bytes(*since)), event: Event::from_bytes(event).ok()? })
+    Some(QueuedEvent { since: UnixMillis(u64::from_be_bytes(*since)), event: Event::from_bytes(event).ok()? })
 }
 
 const OUTBOX: &str = "outbox";
 const ITEM: &str = "outbox-pack";
 
 /// Errors that signing again fixes, besides a bad number: an expired event or an invalid key.
-const RENEWED: [Code; 2] = [Code::Rule(Rule::EventLate), Code::Rule(Rule::EventKey)];
+const FIXED_BY_SIGNING_AGAIN: [Code; 2] = [Code::Rule(Rule::EventLate), Code::Rule(Rule::EventKey)];
 
 /// Timeout for one resubmission.
-const PATIENCE: Duration = Duration::from_secs(5);
+const RESUBMIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Maximum wait for the block that a restart interrupted.
 const RESUME_TIMEOUT: Duration = Duration::from_secs(5);

@@ -7,7 +7,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::index::Index,
 };
@@ -25,10 +25,10 @@ use std::{
 
 /// The log indexes of each member's trade steps.
 #[derive(Debug, Default)]
-pub struct Parties(Mutex<Known>);
+pub struct TradeIndex(Mutex<IndexedSteps>);
 
 #[derive(Debug, Default)]
-struct Known {
+struct IndexedSteps {
     /// All steps before this log index have been processed.
     next: u64,
     /// Oldest first.
@@ -43,7 +43,7 @@ struct Known {
 
 /// A filter for trade steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Which {
+pub(crate) enum StepFilter {
     /// Steps that the member sent, or in which it is the counterparty.
     All,
     /// Despatches to the member with no recorded delivery.
@@ -52,30 +52,30 @@ pub(crate) enum Which {
     Unsent,
 }
 
-impl Parties {
-    /// Returns up to `most` of a member's matching steps before `before`, newest first.
+impl TradeIndex {
+    /// Returns up to `limit` of a member's matching steps before `before`, newest first.
     pub(crate) fn steps(
         &self,
         index: &Index<'_>,
-        (member, which): (MemberId, Which),
+        (member, filter): (MemberId, StepFilter),
         before: LeafIndex,
-        most: usize,
+        limit: usize,
     ) -> Result<Vec<LeafIndex>> {
-        let mut known = self.0.lock().map_err(|_| Fault::new(Code::NodeIndex))?;
-        known.read_on(index)?;
-        match which {
-            Which::Awaited => return Ok(newest(known.awaited.get(&member), before, most)),
-            Which::Unsent => return Ok(newest(known.unsent.get(&member), before, most)),
-            Which::All => {}
+        let mut indexed = self.0.lock().map_err(|_| NodeError::new(Code::NodeIndex))?;
+        indexed.catch_up(index)?;
+        match filter {
+            StepFilter::Awaited => return Ok(newest(indexed.awaited.get(&member), before, limit)),
+            StepFilter::Unsent => return Ok(newest(indexed.unsent.get(&member), before, limit)),
+            StepFilter::All => {}
         }
-        let steps = known.steps.get(&member).map_or(&[][..], Vec::as_slice);
+        let steps = indexed.steps.get(&member).map_or(&[][..], Vec::as_slice);
         let end = steps.partition_point(|place| place.0 < before.0);
-        Ok(steps.iter().take(end).rev().take(most).copied().collect())
+        Ok(steps.iter().take(end).rev().take(limit).copied().collect())
     }
 }
 
-impl Known {
-    fn read_on(&mut self, index: &Index<'_>) -> Result {
+impl IndexedSteps {
+    fn catch_up(&mut self, index: &Index<'_>) -> Result {
         for place in index.of_kinds_since(&KINDS, LeafIndex(self.next), usize::MAX)? {
             if let Some(event) = index.event(place)? {
                 self.add(place, &event);
@@ -121,8 +121,8 @@ impl Known {
 }
 
 /// Returns the last log indexes before `before`, newest first.
-fn newest<T>(places: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, most: usize) -> Vec<LeafIndex> {
-    places.into_iter().flat_map(|places| places.range(..before).rev()).take(most).map(|(place, _)| *place).collect()
+fn newest<T>(places: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, limit: usize) -> Vec<LeafIndex> {
+    places.into_iter().flat_map(|places| places.range(..before).rev()).take(limit).map(|(place, _)| *place).collect()
 }
 
 /// Decodes a trade step and its document commitments. Returns `None` for other events.

@@ -5,7 +5,7 @@ use super::{
     token::{MAX_HOURS, issuer},
 };
 use crate::{
-    api::{fault::Result, patient::PatientToken},
+    api::{error::Result, patient::PatientToken},
     ledger::clock::Clock,
 };
 use tokio::task::block_in_place;

@@ -1,13 +1,16 @@
 //! Recalls and other restrictions on lots and products.
 
-use super::{access::Caller, call::Call, role, services::Services, stock};
+use super::{access::Caller, call::MemberRequest, role, services::Services, stock};
 use crate::{
     api::{
-        fault,
+        error,
         medicine::Names,
         names::{self, parameter, product_text, state_name},
         problem::Problem,
-        recall::{Impact, Measure, MeasuredLot, MeasuredProduct, Measures, NewMeasure, TakenMeasure},
+        recall::{
+            Impact, NewRestriction, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction,
+            Restrictions,
+        },
     },
     ledger::{clock, index::Index, node::Node},
 };
@@ -18,19 +21,23 @@ use medproof_core::{
 use medproof_rules::{
     Rule,
     body::{
-        Act, Depth, HoldReason, LotHold, LotMeasure, LotRecallReason, ProductLift, ProductMeasure, ProductRecallReason,
-        RecallReason, Severity,
+        Act, HoldReason, LotHold, LotRecallReason, LotRestriction, ProductLift, ProductRecallReason,
+        ProductRestriction, RecallDepth, RecallReason, Severity,
     },
 };
 
 /// Records a recall or another measure on the ledger.
-pub(crate) async fn apply(services: &Services, call: &Call<'_>, request: &NewMeasure) -> Result<TakenMeasure, Problem> {
+pub(crate) async fn apply(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    request: &NewRestriction,
+) -> Result<RecordedRestriction, Problem> {
     let (act, cause_recorded) = act(&services.node, request)?;
-    Ok(TakenMeasure { recorded: call.submit(services, act).await?, cause_recorded })
+    Ok(RecordedRestriction { recorded: call.submit(services, act).await?, cause_recorded })
 }
 
 /// Lists the products and lots that are recalled, withdrawn, quarantined or locked.
-pub(crate) fn in_force(node: &Node) -> Result<Measures, Problem> {
+pub(crate) fn in_force(node: &Node) -> Result<Restrictions, Problem> {
     let view = node.view();
     let index = Index::new(&view);
     let (mut products, mut lots) = (Vec::new(), Vec::new());
@@ -39,23 +46,23 @@ pub(crate) fn in_force(node: &Node) -> Result<Measures, Problem> {
         if let Some((_, leaf)) = index.product(&product)?
             && is_measure(leaf.state.known())
         {
-            products.push(MeasuredProduct {
+            products.push(RestrictedProduct {
                 product: product_text(&product),
                 names: names.clone(),
                 state: state_name(leaf.state).to_owned(),
             });
         }
         for lot in index.lots(&product)?.into_iter().filter(|lot| is_measure(lot.state.known())) {
-            lots.push(MeasuredLot {
+            lots.push(RestrictedLot {
                 product: product_text(&product),
                 names: names.clone(),
                 lot: lot.lot.as_str().to_owned(),
-                expiry: clock::written_day(lot.expiry),
+                expiry: clock::format_day(lot.expiry),
                 state: state_name(lot.state).to_owned(),
             });
         }
     }
-    Ok(Measures { products, lots })
+    Ok(Restrictions { products, lots })
 }
 
 /// Lists who holds packs of a product or lot. The regulator and the issuer see all stock, others only their own.
@@ -68,7 +75,7 @@ pub(crate) fn impact(
     let view = node.view();
     let index = Index::new(&view);
     let (product, leaf) = index.product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
-    let sees_all = role::is_office(node, caller)? || leaf.issuer == caller.member;
+    let sees_all = role::is_regulator(node, caller)? || leaf.issuer == caller.member;
     let stock = index.stock(Some(&product), lot)?;
     let seen = stock.iter().filter(|row| sees_all || row.member == caller.member);
     let stock = seen.map(stock::row).collect();
@@ -80,26 +87,26 @@ const fn is_measure(state: Option<State>) -> bool {
 }
 
 /// Builds the action for a request. If the request states a cause, also returns whether the ledger will record it.
-fn act(node: &Node, asks: &NewMeasure) -> Result<(Act, Option<bool>), Problem> {
-    let (act, cause) = (asks.act()?, asks.cause()?);
+fn act(node: &Node, request: &NewRestriction) -> Result<(Act, Option<bool>), Problem> {
+    let (act, cause) = (request.act()?, request.cause()?);
     let (act, is_recorded) = with_cause(node, act, cause)?;
     Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))
 }
 
 /// Adds the cause to a recall, and returns whether the chain supports causes. On an older chain the recall goes ahead
 /// without it.
-fn with_cause(node: &Node, act: Act, reason: RecallReason) -> fault::Result<(Act, bool)> {
-    let knows_causes = node.ledger().rules_version(&node.view())? >= CAUSES_SINCE;
+fn with_cause(node: &Node, act: Act, reason: RecallReason) -> error::Result<(Act, bool)> {
+    let supports_causes = node.ledger().rules_version(&node.view())? >= CAUSES_SINCE;
     let act = match act {
-        act if !knows_causes || reason == RecallReason::NotStated => act,
+        act if !supports_causes || reason == RecallReason::NotStated => act,
         Act::LotRecall(measure) => Act::LotRecallReason(LotRecallReason { measure, reason }),
         Act::ProductRecall(measure) => Act::ProductRecallReason(ProductRecallReason { measure, reason }),
         act => act,
     };
-    Ok((act, knows_causes))
+    Ok((act, supports_causes))
 }
 
-impl NewMeasure {
+impl NewRestriction {
     fn act(&self) -> Result<Act, Problem> {
         let product = names::product(&self.product)?;
         match self.lot.as_deref().map(names::lot).transpose()? {
@@ -109,9 +116,9 @@ impl NewMeasure {
     }
 
     fn of_lot(&self, product: ProductCode, lot: Lot) -> Result<Act, Problem> {
-        if matches!(self.measure, Measure::Recall | Measure::Withdraw) {
-            let fields = LotMeasure { product, lot, severity: self.severity()?, depth: self.depth()? };
-            return Ok(if matches!(self.measure, Measure::Recall) {
+        if matches!(self.measure, RestrictionAction::Recall | RestrictionAction::Withdraw) {
+            let fields = LotRestriction { product, lot, severity: self.severity()?, depth: self.depth()? };
+            return Ok(if matches!(self.measure, RestrictionAction::Recall) {
                 Act::LotRecall(fields)
             } else {
                 Act::LotWithdraw(fields)
@@ -119,20 +126,20 @@ impl NewMeasure {
         }
         let fields = LotHold { product, lot, reason: self.reason()? };
         Ok(match self.measure {
-            Measure::Quarantine => Act::LotQuarantine(fields),
-            Measure::ReleaseQuarantine => Act::LotReleaseQuarantine(fields),
-            Measure::Lock => Act::LotLock(fields),
-            Measure::Unlock => Act::LotUnlock(fields),
+            RestrictionAction::Quarantine => Act::LotQuarantine(fields),
+            RestrictionAction::ReleaseQuarantine => Act::LotReleaseQuarantine(fields),
+            RestrictionAction::Lock => Act::LotLock(fields),
+            RestrictionAction::Unlock => Act::LotUnlock(fields),
             _ => Act::LotLift(fields),
         })
     }
 
     fn of_product(&self, product: ProductCode) -> Result<Act, Problem> {
-        let measure = |product| Ok(ProductMeasure { product, severity: self.severity()?, depth: self.depth()? });
+        let measure = |product| Ok(ProductRestriction { product, severity: self.severity()?, depth: self.depth()? });
         match self.measure {
-            Measure::Recall => measure(product).map(Act::ProductRecall),
-            Measure::Withdraw => measure(product).map(Act::ProductWithdraw),
-            Measure::Lift => Ok(Act::ProductLift(ProductLift { product, reason: self.reason()? })),
+            RestrictionAction::Recall => measure(product).map(Act::ProductRecall),
+            RestrictionAction::Withdraw => measure(product).map(Act::ProductWithdraw),
+            RestrictionAction::Lift => Ok(Act::ProductLift(ProductLift { product, reason: self.reason()? })),
             _ => Err(parameter("lot")),
         }
     }
@@ -141,14 +148,14 @@ impl NewMeasure {
         Severity::from_number(self.severity).ok_or_else(|| parameter("severity"))
     }
 
-    fn depth(&self) -> Result<Depth, Problem> {
-        Depth::from_number(self.depth).ok_or_else(|| parameter("depth"))
+    fn depth(&self) -> Result<RecallDepth, Problem> {
+        RecallDepth::from_number(self.depth).ok_or_else(|| parameter("depth"))
     }
 
     fn cause(&self) -> Result<RecallReason, Problem> {
         let cause = RecallReason::from_number(self.cause).ok_or_else(|| parameter("cause"))?;
-        let is_told = cause == RecallReason::NotStated || matches!(self.measure, Measure::Recall);
-        if is_told { Ok(cause) } else { Err(parameter("cause")) }
+        let is_allowed = cause == RecallReason::NotStated || matches!(self.measure, RestrictionAction::Recall);
+        if is_allowed { Ok(cause) } else { Err(parameter("cause")) }
     }
 
     fn reason(&self) -> Result<HoldReason, Problem> {

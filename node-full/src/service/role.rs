@@ -4,7 +4,7 @@ use super::access::{Caller, Staff, page_role};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
         phrases::CAUSE_PHRASE,
     },
     ledger::{genesis_file::Role, node::Node},
@@ -13,7 +13,7 @@ use medproof_core::event::{EventKind, MemberRole};
 use medproof_rules::{Rule, body::Capacity, kind};
 
 /// Returns true if `caller` has the regulator staff role at a member that is a regulator.
-pub fn is_office(node: &Node, caller: &Caller) -> Result<bool> {
+pub fn is_regulator(node: &Node, caller: &Caller) -> Result<bool> {
     Ok(caller.staff.contains(&Staff::Regulator) && node.roles(caller.member)?.contains(&Role::Regulator))
 }
 
@@ -29,14 +29,14 @@ pub fn named_or_allowed(
     let roles = node.roles(caller.member)?;
     let named = roles.iter().copied().find(|role| page_role(*role) == name).ok_or_else(|| {
         let choices = roles.iter().map(|role| page_role(*role)).collect::<Vec<_>>().join(", ");
-        Fault::new(Code::RequestParameter)
+        NodeError::new(Code::RequestParameter)
             .with("name", "as")
             .with(CAUSE_PHRASE, "invalid.choice")
             .with("expected", choices)
     })?;
     // Acting as the regulator also requires the regulator staff role.
-    let may = named != Role::Regulator || caller.staff.contains(&Staff::Regulator);
-    if may { Ok(named) } else { Err(Fault::new(Code::AccessStaffRole)) }
+    let is_allowed = named != Role::Regulator || caller.staff.contains(&Staff::Regulator);
+    if is_allowed { Ok(named) } else { Err(NodeError::new(Code::AccessStaffRole)) }
 }
 
 /// Returns the member role in which `caller` may send an event of `kind`.
@@ -44,7 +44,7 @@ pub fn named_or_allowed(
 /// Not all staff of a regulator member are regulators. Actions reserved for the regulator also need the regulator staff
 /// role.
 pub fn allowed(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<Capacity>) -> Result<Role> {
-    let Some(kind) = kind::find(kind) else { return Err(Fault::new(Rule::EventKind)) };
+    let Some(kind) = kind::find(kind) else { return Err(NodeError::new(Rule::EventKind)) };
     let allows = |role: &Role| {
         let number = MemberRole(*role as u8);
         capacity.map_or_else(|| !kind.senders_of(number).is_empty(), |capacity| kind.allows(number, capacity))
@@ -52,9 +52,9 @@ pub fn allowed(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<C
     // Try the regulator role last, so that a member with several roles acts in its trade role.
     let mut roles = node.roles(caller.member)?.into_iter().rev().filter(allows).peekable();
     if roles.peek().is_none() {
-        return Err(Fault::new(Rule::EventSender));
+        return Err(NodeError::new(Rule::EventSender));
     }
-    let is_office = |role: &Role| *role == Role::Regulator && kind.senders_of(MemberRole(1)).contains('r');
-    let may = |role: &Role| !is_office(role) || caller.staff.contains(&Staff::Regulator);
-    roles.find(may).ok_or_else(|| Fault::new(Code::AccessStaffRole))
+    let needs_regulator = |role: &Role| *role == Role::Regulator && kind.senders_of(MemberRole(1)).contains('r');
+    let is_allowed = |role: &Role| !needs_regulator(role) || caller.staff.contains(&Staff::Regulator);
+    roles.find(is_allowed).ok_or_else(|| NodeError::new(Code::AccessStaffRole))
 }

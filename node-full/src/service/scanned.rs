@@ -2,7 +2,7 @@
 //! state.
 
 use crate::{
-    api::{code::Code, fault::Result, names::product_text, packs::ItemName, problem::Problem},
+    api::{code::Code, error::Result, names::product_text, packs::ItemName, problem::Problem},
     ledger::{chain::tip, index::Index, items::Subject, proofs},
 };
 use medproof_core::{
@@ -28,13 +28,14 @@ pub(crate) fn read(index: &Index<'_>, scan: &str) -> std::result::Result<(Subjec
     }
     let none = || Problem::new(Code::RequestBody).with("cause", "a scan names no pack and no unit");
     let mut readings = scan.plausible();
-    let reading = if readings.len() > 1 { settled(index, &readings)? } else { readings.pop().ok_or_else(none)? };
+    let reading =
+        if readings.len() > 1 { select_reading(index, &readings)? } else { readings.pop().ok_or_else(none)? };
     Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
 }
 
 /// Selects one reading. Fails if the scan could mean another pack, even if both have the same verdict.
-fn settled(index: &Index<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
-    let verdicts = readings.iter().map(|reading| judged(index, reading)).collect::<Result<Vec<_>>>()?;
+fn select_reading(index: &Index<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
+    let verdicts = readings.iter().map(|reading| local_verdict(index, reading)).collect::<Result<Vec<_>>>()?;
     let fitting = readings.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
     let fitting: Vec<&Target> = fitting.map(|(reading, _)| &reading.target).collect();
     let is_one = fitting.iter().all(|target| fitting.first() == Some(target));
@@ -46,7 +47,7 @@ fn settled(index: &Index<'_>, readings: &[Reading]) -> std::result::Result<Readi
 }
 
 /// Returns the verdict that a client would reach for this reading from a proof.
-fn judged(index: &Index<'_>, reading: &Reading) -> Result<Verdict> {
+fn local_verdict(index: &Index<'_>, reading: &Reading) -> Result<Verdict> {
     let facts = proofs::facts(index.view(), &scan_keys(reading))?;
     let policy = Policy::new(Purpose::Dispenser, verdict::Mode::Online);
     Ok(judge_own(reading, facts, tip(index.view())?, &policy))
@@ -88,7 +89,7 @@ fn first_registered(index: &Index<'_>, packs: &[PackId]) -> Result<Option<PackId
 
 /// Returns the first mismatch between a pack's printed data and the ledger, checking codes, then lot, then expiry date.
 pub(crate) fn disagreement(index: &Index<'_>, reading: &Reading) -> Result<Option<Rule>> {
-    let reasons = judged(index, reading)?.reasons;
+    let reasons = local_verdict(index, reading)?.reasons;
     let differing = [Rule::CodesDiffer, Rule::LotMismatch, Rule::ExpiryMismatch];
     Ok(differing.into_iter().find(|rule| reasons.contains(&rule.code())))
 }

@@ -6,18 +6,18 @@ use super::{
     audit_anchor,
     capture::Captures,
     commitments,
-    house::House,
-    mirror,
+    in_flight::InFlightEvents,
+    inventory::Inventory,
     outbox::Outbox,
-    parties::Parties,
+    parties::TradeIndex,
+    queued,
     records::Records,
-    sent::Sent,
+    replication,
     subscriptions::Subscriptions,
-    waiting,
     witnesses::Witnesses,
 };
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{chain::Ledger, index::Index, node::Node, pool::Receipt, rows::Rows},
 };
 use medproof_core::header::UnixMillis;
@@ -44,13 +44,13 @@ pub struct Services {
     /// The EPCIS capture service.
     pub captures: Arc<Captures>,
     /// Wards, reorder levels and dispensing totals.
-    pub house: House,
+    pub house: Inventory,
     /// Dispensings and holds that are waiting for a quorum.
     pub outbox: Outbox,
     /// Submitted events that are not in a block yet.
-    pub sent: Sent,
+    pub sent: InFlightEvents,
     /// Trade steps by member.
-    pub parties: Parties,
+    pub parties: TradeIndex,
     /// Patients and their records.
     pub records: Arc<Records>,
     /// Subscriptions of other systems to new events.
@@ -64,15 +64,15 @@ impl Services {
     pub fn new(node: Arc<Node>) -> Result<Self> {
         let rows: Arc<dyn Rows> = Arc::<Ledger>::clone(node.ledger());
         Ok(Self {
-            events: mirror::events(&node),
+            events: replication::events(&node),
             accounts: Accounts::new(Arc::clone(&rows)).with_failure_quota(node.config().api.limits.report),
             openid: OpenId::new(node.config().login.clone()),
             audit: Arc::new(Audit::open(Arc::clone(&rows))?),
             captures: Arc::new(Captures::new(Arc::clone(&node), Arc::clone(&rows))),
-            house: House::new(Arc::clone(&rows)),
+            house: Inventory::new(Arc::clone(&rows)),
             outbox: Outbox::new(Arc::clone(&node), Arc::clone(&rows)),
-            sent: Sent::default(),
-            parties: Parties::default(),
+            sent: InFlightEvents::default(),
+            parties: TradeIndex::default(),
             subscriptions: Arc::new(Subscriptions::new(Arc::clone(&node), Arc::clone(&rows))),
             records: Records::open(node.folder(), Arc::clone(&rows), node.config().records.clone()),
             witnesses: Arc::new(Witnesses::new(Arc::clone(&node))?),
@@ -83,33 +83,33 @@ impl Services {
 
     /// Resumes interrupted capture jobs. Then, until the node stops, periodically flushes and anchors the audit log,
     /// retries the outbox and updates the inventory.
-    pub async fn keep(self: Arc<Self>) {
-        if let Err(fault) = self.captures.resume() {
-            tracing::error!(code = fault.code().as_str(), "capture jobs were not taken up again");
+    pub async fn run_maintenance(self: Arc<Self>) {
+        if let Err(error) = self.captures.resume() {
+            tracing::error!(code = error.code().as_str(), "capture jobs were not taken up again");
         }
         let mut tick = tokio::time::interval(TICK);
         for round in 0_u64.. {
             tick.tick().await;
             let now = self.node.clock().now();
-            let mut done = self.audit.flush(now).and(waiting::tend(&self.outbox, self.node.clock()).await);
-            done = done.and(block_in_place(|| self.house.keep(&Index::new(&self.node.view()))));
+            let mut done = self.audit.flush(now).and(queued::retry_outbox(&self.outbox, self.node.clock()).await);
+            done = done.and(block_in_place(|| self.house.refresh(&Index::new(&self.node.view()))));
             if round % ANCHOR_ROUNDS == 0 && audit_anchor::is_due(&*self.rows, now) {
                 // Time out so that the outbox is not delayed. Without a quorum, this is retried in an hour.
-                let anchored = timeout(ANCHOR_TIME, self.anchor()).await;
+                let anchored = timeout(ANCHOR_TIMEOUT, self.anchor()).await;
                 done = done.and(anchored.map_or(Ok(()), |anchored| anchored.map(|_| ())));
             }
-            if let Err(fault) = done {
-                tracing::error!(code = fault.code().as_str(), "the node's own records were not kept");
+            if let Err(error) = done {
+                tracing::error!(code = error.code().as_str(), "the node's own records were not kept");
             }
         }
     }
 
     /// Renews the anchors whenever a new block makes them due, until the node stops.
-    pub async fn keep_anchors(self: Arc<Self>) {
+    pub async fn run_anchor_renewal(self: Arc<Self>) {
         let mut tip = self.node.ledger().tip();
         loop {
-            if let Err(fault) = block_in_place(|| self.node.anchors().renew(&self.node.view())) {
-                tracing::error!(%fault, "the anchors were not renewed");
+            if let Err(error) = block_in_place(|| self.node.anchors().renew(&self.node.view())) {
+                tracing::error!(fault = %error, "the anchors were not renewed");
                 tokio::time::sleep(TICK).await;
             } else if tip.changed().await.is_err() {
                 return;
@@ -118,13 +118,13 @@ impl Services {
     }
 
     /// Submits record commitments to the ledger as they become due, until the node stops.
-    pub async fn keep_commitments(self: Arc<Self>) {
+    pub async fn run_record_commitments(self: Arc<Self>) {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tick.tick().await;
-            if let Err(fault) = self.commit_records(self.node.clock().now()).await {
-                tracing::error!(code = fault.code().as_str(), "commitments to patients' records could not be read");
+            if let Err(error) = self.commit_records(self.node.clock().now()).await {
+                tracing::error!(code = error.code().as_str(), "commitments to patients' records could not be read");
             }
         }
     }
@@ -141,7 +141,7 @@ impl Services {
 }
 
 /// Timeout for anchoring the audit log.
-const ANCHOR_TIME: Duration = Duration::from_secs(30);
+const ANCHOR_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Interval of the background tasks.
 const TICK: Duration = Duration::from_secs(10);

@@ -7,17 +7,17 @@ use std::collections::BTreeSet;
 /// `ä`.
 pub(crate) fn spellings(name: &str) -> BTreeSet<String> {
     let lower = name.trim().to_lowercase();
-    let whole = DecomposingNormalizerBorrowed::new_nfkd().normalize(&lower).into_owned();
+    let decomposed = DecomposingNormalizerBorrowed::new_nfkd().normalize(&lower).into_owned();
     let with_e = ["a", "o", "u"]
         .into_iter()
-        .fold(whole.clone(), |text, vowel| text.replace(&format!("{vowel}{TWO_DOTS}"), &format!("{vowel}e")));
-    [plain(&whole), plain(&with_e)].into()
+        .fold(decomposed.clone(), |text, vowel| text.replace(&format!("{vowel}{DIAERESIS}"), &format!("{vowel}e")));
+    [strip_diacritics(&decomposed), strip_diacritics(&with_e)].into()
 }
 
 /// Removes diacritics.
-fn plain(decomposed: &str) -> String {
+fn strip_diacritics(decomposed: &str) -> String {
     let letters = decomposed.chars().filter(|letter| !ACCENTS.contains(letter));
-    letters.fold(String::new(), |text, letter| match WHOLE.iter().find(|(whole, _)| *whole == letter) {
+    letters.fold(String::new(), |text, letter| match REPLACEMENTS.iter().find(|(whole, _)| *whole == letter) {
         Some((_, typed)) => text + typed,
         None => text + letter.encode_utf8(&mut [0; 4]),
     })
@@ -25,10 +25,10 @@ fn plain(decomposed: &str) -> String {
 
 /// The Unicode combining marks used by European letters.
 const ACCENTS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{36f}';
-const TWO_DOTS: char = '\u{308}';
+const DIAERESIS: char = '\u{308}';
 
 /// Letters that Unicode does not decompose, with their ASCII replacements.
-const WHOLE: [(char, &str); 8] =
+const REPLACEMENTS: [(char, &str); 8] =
     [('ß', "ss"), ('æ', "ae"), ('œ', "oe"), ('ø', "o"), ('ł', "l"), ('đ', "d"), ('ð', "d"), ('ı', "i")];
 
 #[cfg(test)]

@@ -2,8 +2,8 @@
 
 use super::{network, services::Services};
 use crate::{
-    api::{chain::Ready, code::Code, fault::Fault, health::NodeHealth, messages::Language, problem::Problem},
-    ledger::{chain::tip, copies, node::Node},
+    api::{chain::Readiness, code::Code, error::NodeError, health::NodeHealth, messages::Language, problem::Problem},
+    ledger::{backup, chain::tip, node::Node},
 };
 use medproof_core::{
     header::{Header, Height, UnixMillis},
@@ -11,7 +11,7 @@ use medproof_core::{
 };
 
 /// Checks that the newest block is recent and that the node's clock agrees with its peers.
-pub(crate) fn readiness(services: &Services, now: UnixMillis, language: Language) -> Result<Ready, Problem> {
+pub(crate) fn readiness(services: &Services, now: UnixMillis, language: Language) -> Result<Readiness, Problem> {
     let header = tip(&services.node.view())?.clone();
     let age_ms = age(now, header.time());
     let network = network::health(&services.node, &services.witnesses, language)?;
@@ -22,19 +22,19 @@ pub(crate) fn readiness(services: &Services, now: UnixMillis, language: Language
             .extra("network", serde_json::json!(network))
             .retry_after_s(5));
     }
-    Ok(Ready { status: "ready".into(), height: header.height().0, age_ms, network })
+    Ok(Readiness { status: "ready".into(), height: header.height().0, age_ms, network })
 }
 
 /// Reports on blocks, disk space and backups.
 pub(crate) fn node_health(services: &Services, now: UnixMillis, language: Language) -> Result<NodeHealth, Problem> {
     let (view, file) = (services.node.view(), services.node.folder().store());
     let header = tip(&view)?;
-    let lost = |cause: &std::io::Error| Problem::from(Fault::file(&file, cause));
+    let lost = |cause: &std::io::Error| Problem::from(NodeError::file(&file, cause));
     let size = std::fs::metadata(&file).map_err(|cause| lost(&cause))?.len();
     let disk = rustix::fs::statvfs(&file).map_err(|cause| lost(&cause.into()))?;
-    let backup = copies::last(&*services.rows)?;
+    let backup = backup::last(&*services.rows)?;
     let began = || view.header(Height(0)).map(|first| first.map_or(now, |first| first.time()));
-    let since = backup.map_or_else(began, Ok).map_err(Fault::from)?;
+    let since = backup.map_or_else(began, Ok).map_err(NodeError::from)?;
     Ok(NodeHealth {
         version: env!("CARGO_PKG_VERSION").into(),
         height: header.height().0,

@@ -2,13 +2,13 @@
 
 use crate::{
     api::{
-        fault::Result,
+        error::Result,
         names::{product_text, state_name},
         packs::OpenedPack,
         stock::StockRow,
     },
     ledger::{
-        clock::written_day,
+        clock::format_day,
         index::{Index, Stock},
         items::{self, Canonical},
     },
@@ -27,7 +27,7 @@ pub(crate) fn own(index: &Index<'_>, member: MemberId, product: Option<&ProductC
         let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&stock.product, &stock.lot))? else {
             return Ok(row(&stock));
         };
-        let (expiry, state) = (written_day(lot.expiry), state_name(lot.state).to_owned());
+        let (expiry, state) = (format_day(lot.expiry), state_name(lot.state).to_owned());
         Ok(StockRow { expiry: Some(expiry), state: Some(state), ..row(&stock) })
     };
     rows.map(with_lot).collect()
@@ -50,13 +50,13 @@ pub(crate) fn row(row: &Stock) -> StockRow {
 /// Returns the partly dispensed packs of `member`, newest first.
 pub(crate) fn opened(index: &Index<'_>, member: MemberId) -> Result<Vec<OpenedPack>> {
     let (mut seen, mut opened) = (HashSet::new(), Vec::new());
-    let mut places = index.newest_of_kind(number::DISPENSE_PARTLY, MOST_EVENTS)?;
-    places.extend(index.newest_of_kind(number::DISPENSE_RETURN, MOST_EVENTS)?);
+    let mut places = index.newest_of_kind(number::DISPENSE_PARTLY, MAX_EVENTS)?;
+    places.extend(index.newest_of_kind(number::DISPENSE_RETURN, MAX_EVENTS)?);
     places.sort_by_key(|place| Reverse(place.0));
     for place in places {
         let Some(event) = index.event(place)? else { continue };
         let Ok(body) = Body::decode(event.head().kind, event.body()) else { continue };
-        for item in items::of(&body.act) {
+        for item in items::affected_by(&body.act) {
             let Canonical::Pack(pack) = item else { continue };
             if seen.insert(pack.clone())
                 && let Some(found) = opened_pack(index, member, &pack)?
@@ -80,9 +80,9 @@ fn opened_pack(index: &Index<'_>, member: MemberId, pack: &PackId) -> Result<Opt
         serial: pack.serial.as_str().to_owned(),
         lot: lot.map(|lot| lot.as_str().to_owned()),
         left: leaf.quantity_left,
-        since: written_day(leaf.since),
+        since: format_day(leaf.since),
     }))
 }
 
 /// Number of recent events searched for opened packs. Older packs can still be looked up by their code.
-const MOST_EVENTS: usize = 10_000;
+const MAX_EVENTS: usize = 10_000;

@@ -15,7 +15,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{folder::Folder, keyring, node::Node},
     service::access::{Caller, Purpose, Staff},
@@ -119,7 +119,7 @@ impl Issuer {
     /// Issues a token with the claims of `scope`.
     pub(crate) fn issue_scoped(&self, caller: &Caller, scope: Scope, now: UnixMillis, hours: u8) -> Result<String> {
         if hours == 0 || u64::from(hours) > MAX_HOURS || caller.staff.is_empty() {
-            return Err(Fault::new(Code::TokenHours).with("most", MAX_HOURS));
+            return Err(NodeError::new(Code::TokenHours).with("most", MAX_HOURS));
         }
         let iat = now.0 / 1_000;
         let claims = Claims {
@@ -159,16 +159,16 @@ impl Verifier {
     /// Checks a token, and returns its bearer and its scope.
     pub(crate) fn check_scoped(&self, token: &str, now: UnixMillis) -> Result<(Caller, Scope)> {
         if token.len() > MAX_TOKEN_BYTES {
-            return Err(Fault::new(Code::TokenMalformed));
+            return Err(NodeError::new(Code::TokenMalformed));
         }
-        let (message, signature) = token.rsplit_once('.').ok_or_else(|| Fault::new(Code::TokenMalformed))?;
-        let (header, claims) = message.split_once('.').ok_or_else(|| Fault::new(Code::TokenMalformed))?;
+        let (message, signature) = token.rsplit_once('.').ok_or_else(|| NodeError::new(Code::TokenMalformed))?;
+        let (header, claims) = message.split_once('.').ok_or_else(|| NodeError::new(Code::TokenMalformed))?;
         self.check_header(header)?;
         let signature = URL_SAFE_NO_PAD.decode(signature).ok();
         let signature = signature.and_then(|bytes| Signature::from_slice(&bytes).ok());
-        let signature = signature.ok_or_else(|| Fault::new(Code::TokenMalformed))?;
+        let signature = signature.ok_or_else(|| NodeError::new(Code::TokenMalformed))?;
         let verified = self.key.verify_strict(message.as_bytes(), &signature);
-        verified.map_err(|_| Fault::new(Code::TokenSignature))?;
+        verified.map_err(|_| NodeError::new(Code::TokenSignature))?;
         // Parse the claims only after the signature has been verified.
         let Payload { claims, scope } = parse(claims)?;
         Ok((self.check_claims(claims, now.0 / 1_000)?, scope))
@@ -178,27 +178,27 @@ impl Verifier {
         let header: Header = parse(text)?;
         let is_typ = header.typ.as_deref().is_none_or(|typ| typ.eq_ignore_ascii_case("JWT"));
         if header.alg != ALGORITHM || !is_typ {
-            return Err(Fault::new(Code::TokenAlgorithm));
+            return Err(NodeError::new(Code::TokenAlgorithm));
         }
-        if header.kid == self.kid { Ok(()) } else { Err(Fault::new(Code::TokenKey)) }
+        if header.kid == self.kid { Ok(()) } else { Err(NodeError::new(Code::TokenKey)) }
     }
 
     fn check_claims(&self, claims: Claims, now: u64) -> Result<Caller> {
         if claims.aud != AUDIENCE {
-            return Err(Fault::new(Code::TokenAudience));
+            return Err(NodeError::new(Code::TokenAudience));
         }
         if claims.iss != self.name {
-            return Err(Fault::new(Code::TokenIssuer));
+            return Err(NodeError::new(Code::TokenIssuer));
         }
         if claims.exp <= now {
-            return Err(Fault::new(Code::TokenExpired));
+            return Err(NodeError::new(Code::TokenExpired));
         }
         let starts = claims.nbf.unwrap_or(0).max(claims.iat);
         if starts > now.saturating_add(CLOCK_TOLERANCE) {
-            return Err(Fault::new(Code::TokenEarly));
+            return Err(NodeError::new(Code::TokenEarly));
         }
         if claims.exp.saturating_sub(claims.iat) > MAX_HOURS * 3_600 {
-            return Err(Fault::new(Code::TokenHours).with("most", MAX_HOURS));
+            return Err(NodeError::new(Code::TokenHours).with("most", MAX_HOURS));
         }
         Ok(Caller {
             subject: claims.sub,
@@ -225,7 +225,7 @@ pub fn bearer(header: &str) -> Result<&str> {
     let (scheme, token) = header.split_once(' ').unwrap_or((header, ""));
     let is_token = |c: char| c.is_ascii_alphanumeric() || "-._~+/=".contains(c);
     if !scheme.eq_ignore_ascii_case("Bearer") || token.is_empty() || !token.chars().all(is_token) {
-        return Err(Fault::new(Code::TokenMalformed));
+        return Err(NodeError::new(Code::TokenMalformed));
     }
     Ok(token)
 }
@@ -237,13 +237,13 @@ fn kid(key: &VerifyingKey) -> String {
 }
 
 fn part(value: &impl Serialize) -> Result<String> {
-    let json = serde_json::to_vec(value).map_err(|cause| Fault::new(Code::TokenMalformed).caused_by(cause))?;
+    let json = serde_json::to_vec(value).map_err(|cause| NodeError::new(Code::TokenMalformed).caused_by(cause))?;
     Ok(URL_SAFE_NO_PAD.encode(json))
 }
 
 fn parse<T: DeserializeOwned>(part: &str) -> Result<T> {
-    let json = URL_SAFE_NO_PAD.decode(part).map_err(|_| Fault::new(Code::TokenMalformed))?;
-    serde_json::from_slice(&json).map_err(|_| Fault::new(Code::TokenMalformed))
+    let json = URL_SAFE_NO_PAD.decode(part).map_err(|_| NodeError::new(Code::TokenMalformed))?;
+    serde_json::from_slice(&json).map_err(|_| NodeError::new(Code::TokenMalformed))
 }
 
 /// Maximum token lifetime, in hours.

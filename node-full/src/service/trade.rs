@@ -1,9 +1,9 @@
 //! Trade steps. The ledger holds a commitment to each document, and the node stores the document.
 
 use super::{
-    call::{Call, placed, recorded},
+    call::{MemberRequest, event_with_receipt, recorded},
     documents,
-    parties::{self, Which},
+    parties::{self, StepFilter},
     services::Services,
 };
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
         code::Code,
         names::parameter,
         problem::Problem,
-        trade::{KeptDocument, NewStep, Step, TakenStep, TradeStep},
+        trade::{NewTradeStep, RecordedStep, Step, TradeDocument, TradeStep},
     },
     ledger::{
         clock,
@@ -40,19 +40,23 @@ pub(crate) struct Page {
 }
 
 /// Stores the document of a trade step and records its commitment on the ledger.
-pub(crate) async fn record_step(services: &Services, call: &Call<'_>, new: &NewStep) -> Result<TakenStep, Problem> {
+pub(crate) async fn record_step(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    new: &NewTradeStep,
+) -> Result<RecordedStep, Problem> {
     let follows = new.follows.as_deref().map(|text| id(text).ok_or_else(|| parameter("follows"))).transpose()?;
     let receipt = match call.sent_before(services)? {
         Some((_, receipt)) => receipt,
         None => {
             let (trade, counterparty) = (new_id(&services.node, new.trade.as_deref())?, MemberId(new.counterparty));
             let fields = body::TradeStep { trade, follows, counterparty };
-            take(services, call, act(new.step, fields), &new.document).await?
+            submit_step(services, call, act(new.step, fields), &new.document).await?
         }
     };
-    let (event, _) = placed(services, receipt.index)?;
+    let (event, _) = event_with_receipt(services, receipt.index)?;
     let (fields, commitments) = parties::read(&event).ok_or_else(|| Problem::new(Code::NodeIndex))?;
-    Ok(TakenStep {
+    Ok(RecordedStep {
         recorded: recorded(&receipt),
         trade: to_hex(&fields.trade.0),
         document: commitments.first().map(|commitment| to_hex(&commitment.0)),
@@ -63,7 +67,7 @@ pub(crate) async fn record_step(services: &Services, call: &Call<'_>, new: &NewS
 pub(crate) fn list(
     services: &Services,
     member: MemberId,
-    which: Which,
+    which: StepFilter,
     before: LeafIndex,
     limit: Option<usize>,
 ) -> Result<Page, Problem> {
@@ -93,19 +97,24 @@ pub(crate) fn id(text: &str) -> Option<TradeId> {
 
 /// Stores a step's document and submits the step. After an error, the document is deleted unless the step may still
 /// reach the ledger.
-async fn take(services: &Services, call: &Call<'_>, act: Act, document: &Value) -> Result<Receipt, Problem> {
-    let commitment = documents::keep(&*services.rows, document)?;
+async fn submit_step(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    act: Act,
+    document: &Value,
+) -> Result<Receipt, Problem> {
+    let commitment = documents::store(&*services.rows, document)?;
     let body = Body::new(call.id, act).with_documents(vec![commitment]);
     let sent = call.send(services, body, None).await;
-    if sent.as_ref().is_err_and(|problem| never_gets_there(services, problem)) {
-        documents::forget(&*services.rows, &commitment)?;
+    if sent.as_ref().is_err_and(|problem| is_permanent_failure(services, problem)) {
+        documents::remove(&*services.rows, &commitment)?;
     }
     sent
 }
 
 /// Returns true if a failed step can never be accepted. Other validators may have a newer state and accept a step that
 /// this node rejected.
-fn never_gets_there(services: &Services, problem: &Problem) -> bool {
+fn is_permanent_failure(services: &Services, problem: &Problem) -> bool {
     match problem.known() {
         Some(Code::NodeStopped | Code::NodeQuorum | Code::NodeSlow) => false,
         Some(Code::Rule(_)) => services.node.is_alone(),
@@ -134,21 +143,21 @@ fn step_view(
     fields: &body::TradeStep,
     documents: &[Digest],
 ) -> Result<TradeStep, Problem> {
-    let mut kept = Vec::new();
+    let mut stored = Vec::new();
     for commitment in documents {
         let document = documents::find(&*services.rows, commitment)?;
-        kept.push(KeptDocument { commitment: to_hex(&commitment.0), document });
+        stored.push(TradeDocument { commitment: to_hex(&commitment.0), document });
     }
     let head = event.head();
     Ok(TradeStep {
         index: place.0,
         step: kind::find(head.kind).map(|kind| kind.name.to_owned()),
-        day: clock::written_day(head.day),
+        day: clock::format_day(head.day),
         member: head.member.0,
         counterparty: fields.counterparty.0,
         trade: to_hex(&fields.trade.0),
         follows: fields.follows.map(|follows| to_hex(&follows.0)),
-        documents: kept,
+        documents: stored,
     })
 }
 

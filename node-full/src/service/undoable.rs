@@ -1,8 +1,8 @@
 //! Checks whether a pack's last event can be undone, using a dry run of the rules.
 
-use super::{call::Call, services::Services};
+use super::{call::MemberRequest, services::Services};
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{
         index::Index,
         items::{self, Subject},
@@ -17,14 +17,14 @@ use medproof_core::{
 use medproof_rules::body::{Act, Body, Capacity, Site, Undo, number};
 
 /// Returns the kind of event that took all or part of a pack out of stock, if the caller may undo it now.
-pub(crate) fn undoable(services: &Services, call: &Call<'_>, pack: &PackId) -> Result<Option<EventKind>> {
+pub(crate) fn undoable(services: &Services, call: &MemberRequest<'_>, pack: &PackId) -> Result<Option<EventKind>> {
     let view = services.node.view();
     let index = Index::new(&view);
     let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(None) };
-    let Some(undone) = left_by(leaf.state) else { return Ok(None) };
+    let Some(undone) = undoable_kind(leaf.state) else { return Ok(None) };
     // A missing role is reported by the undo request itself.
     let Ok(role) = call.role(services, number::UNDO, Some(Capacity::Shipper)) else { return Ok(None) };
-    let named = items::name(&index, Capacity::Shipper, &[Subject::Pack(pack.clone())])?;
+    let named = items::resolve(&index, Capacity::Shipper, &[Subject::Pack(pack.clone())])?;
     let site = Site(services.node.config().member.site);
     let body = Body::new(Digest::ZERO, Act::Undo(Undo { undone, site, items: named.items }));
     let checked = services.node.check_each(call.caller.member, role, &[body])?;
@@ -32,7 +32,7 @@ pub(crate) fn undoable(services: &Services, call: &Call<'_>, pack: &PackId) -> R
 }
 
 /// Returns the undoable kind of event that leads to this state, if any.
-fn left_by(state: StateCode) -> Option<EventKind> {
+fn undoable_kind(state: StateCode) -> Option<EventKind> {
     Some(match state.known()? {
         State::PartlyDispensed => number::DISPENSE_PARTLY,
         State::Dispensed => number::DISPENSE,

@@ -34,7 +34,7 @@ pub(crate) fn packing(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, 
     let index = Index::new(&view);
     let (unit, subjects) = (names::sscc(sscc)?, subjects(&index, scans)?);
     let (unit, unit_salt) = items::unit_to_pack(&index, unit)?;
-    let items = all_named(&index, &subjects)?;
+    let items = resolve_all(&index, &subjects)?;
     Ok(Act::Aggregate(Aggregate { unit, unit_salt, items }))
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act
     if subjects.is_empty() {
         return Ok(Act::Dissolve(Dissolve { unit: unit.unit, salt }));
     }
-    let items = items::without_salts(all_named(&index, &subjects)?);
+    let items = items::without_salts(resolve_all(&index, &subjects)?);
     Ok(Act::Disaggregate(Disaggregate { unit: unit.unit, unit_salt: salt, items }))
 }
 
@@ -58,10 +58,10 @@ fn subjects(index: &Index<'_>, scans: &[String]) -> Result<Vec<Subject>, Problem
 }
 
 /// Resolves all subjects, and fails if any of them cannot be resolved.
-fn all_named(index: &Index<'_>, subjects: &[Subject]) -> Result<Items, Problem> {
-    let named = items::name(index, Capacity::Holder, subjects)?;
+fn resolve_all(index: &Index<'_>, subjects: &[Subject]) -> Result<Items, Problem> {
+    let named = items::resolve(index, Capacity::Holder, subjects)?;
     for (place, found) in named.found.into_iter().enumerate() {
-        found.map_err(|fault| Problem::from(fault).extra("item", place))?;
+        found.map_err(|error| Problem::from(error).extra("item", place))?;
     }
     Ok(named.items)
 }

@@ -1,10 +1,10 @@
 //! Verdicts for programs that cannot verify proofs themselves. They must trust this node, and the response says so.
 
-use super::{call::Call, scanned, services::Services, undoable::undoable};
+use super::{call::MemberRequest, scanned, services::Services, undoable::undoable};
 use crate::{
     api::{
         code::Code,
-        packs::{GivenVerdict, Verdicts},
+        packs::{NodeVerdict, Verdicts},
         problem::Problem,
     },
     ledger::{
@@ -28,7 +28,7 @@ use std::collections::BTreeSet;
 /// Returns a verdict for each scan. `purpose` uses the client's names.
 pub(crate) fn verdicts(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     scans: &[String],
     purpose: &str,
     now: UnixMillis,
@@ -36,8 +36,9 @@ pub(crate) fn verdicts(
     proofs::check_scan_count(scans.len())?;
     let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
     let many = Judge { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
-    let given = many.settled.iter().zip(scans).map(|(settled, scan)| given(services, call, settled, scan));
-    let verdicts = given.collect::<Result<_, _>>()?;
+    let responses =
+        many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(services, call, settled, scan));
+    let verdicts = responses.collect::<Result<_, _>>()?;
     Ok(Verdicts { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
 }
 
@@ -52,9 +53,9 @@ struct Judge<'a> {
 impl Judge<'_> {
     /// Judges `scans`, using several proofs if their readings do not fit into one.
     fn settle(&self, scans: &[String]) -> Result<ManySettled, Problem> {
-        let questions = questions(scans)?;
-        if scans.len() < 2 || questions.iter().flatten().collect::<BTreeSet<_>>().len() <= MAX_KEYS {
-            return self.settle_with_one_proof(scans, &questions);
+        let key_sets = keys_for_scans(scans)?;
+        if scans.len() < 2 || key_sets.iter().flatten().collect::<BTreeSet<_>>().len() <= MAX_KEYS {
+            return self.settle_with_one_proof(scans, &key_sets);
         }
         let (first, second) = scans.split_at(scans.len() / 2);
         let (mut many, rest) = (self.settle(first)?, self.settle(second)?);
@@ -62,37 +63,37 @@ impl Judge<'_> {
         if !many.contents.is_empty() || !rest.contents.is_empty() {
             // Count each unit's contents over all scans, using the reading selected for each scan.
             let codes: Vec<String> = many.settled.iter().filter_map(|settled| settled.code.clone()).collect();
-            many.contents = self.settle_with_one_proof(&codes, &self::questions(&codes)?)?.contents;
+            many.contents = self.settle_with_one_proof(&codes, &self::keys_for_scans(&codes)?)?.contents;
         }
         Ok(many)
     }
 
-    fn settle_with_one_proof(&self, scans: &[String], questions: &[Vec<Key>]) -> Result<ManySettled, Problem> {
-        let proof = proofs::prove(self.view, questions, Some(self.anchor.header().height()))?;
-        settled(self.anchor, scans, &proof, self.purpose, self.now)
+    fn settle_with_one_proof(&self, scans: &[String], key_sets: &[Vec<Key>]) -> Result<ManySettled, Problem> {
+        let proof = proofs::prove(self.view, key_sets, Some(self.anchor.header().height()))?;
+        verify_as_client(self.anchor, scans, &proof, self.purpose, self.now)
     }
 }
 
 /// Returns the keys for every reading of every scan. Fails at the first unreadable scan.
-fn questions(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
-    let mut questions = Vec::with_capacity(scans.len());
+fn keys_for_scans(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
+    let mut key_sets = Vec::with_capacity(scans.len());
     for scan in scans {
         let codes = scan_codes(scan);
         for code in if codes.is_empty() { std::slice::from_ref(scan) } else { &codes } {
-            questions.push(proofs::questions(code)?);
+            key_sets.push(proofs::keys_for_scan(code)?);
         }
     }
-    Ok(questions)
+    Ok(key_sets)
 }
 
 /// Judges one scan for the purpose `receiver`.
 pub(crate) fn for_receiver(anchor: &Anchor, scan: &str, proof: &Proof, now: UnixMillis) -> Result<Settled, Problem> {
-    let mut many = settled(anchor, &[scan.to_owned()], proof, "receiver", now)?;
+    let mut many = verify_as_client(anchor, &[scan.to_owned()], proof, "receiver", now)?;
     many.settled.pop().ok_or_else(|| Problem::new(Code::NodeState))
 }
 
 /// Verifies a proof like a client that has only the anchor.
-fn settled(
+fn verify_as_client(
     anchor: &Anchor,
     scans: &[String],
     proof: &Proof,
@@ -111,7 +112,12 @@ fn settled(
     many.map_err(|problem| Problem::new(Code::RequestBody).with("cause", problem.code))
 }
 
-fn given(services: &Services, call: &Call<'_>, settled: &Settled, scan: &str) -> Result<GivenVerdict, Problem> {
+fn verdict_response(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    settled: &Settled,
+    scan: &str,
+) -> Result<NodeVerdict, Problem> {
     let verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
     let item = canonical(services, scan)?;
     let waiting = item.as_ref().map(|item| services.outbox.waiting(item)).transpose()?.flatten();
@@ -120,7 +126,7 @@ fn given(services: &Services, call: &Call<'_>, settled: &Settled, scan: &str) ->
         _ => None,
     };
     let [waiting, undoable] = [waiting, undoable].map(|kind| kind.map(|kind| kind.0));
-    Ok(GivenVerdict { verdict, reading: json!(settled.reading), waiting, undoable })
+    Ok(NodeVerdict { verdict, reading: json!(settled.reading), waiting, undoable })
 }
 
 /// Returns the registered pack or unit for a scan.

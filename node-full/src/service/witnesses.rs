@@ -6,7 +6,7 @@ use super::checkpoint::{Checkpoint, VerifierKey};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{config, node::Node, outgoing},
 };
@@ -40,7 +40,7 @@ struct Round {
 }
 
 struct Refusal {
-    fault: Fault,
+    fault: NodeError,
     /// The log size that the witness saw at another node. The error no longer applies once this node reaches that size.
     ends_at: Option<TreeSize>,
 }
@@ -53,16 +53,16 @@ impl Witnesses {
     }
 
     /// Requests cosignatures periodically until the node stops.
-    pub async fn keep(self: Arc<Self>) {
+    pub async fn run(self: Arc<Self>) {
         if self.all.is_empty() {
             return;
         }
         loop {
             let this = Arc::clone(&self);
-            if let Ok(Err(fault)) = tokio::task::spawn_blocking(move || this.ask()).await {
-                tracing::error!(%fault, "the node cannot sign a checkpoint");
+            if let Ok(Err(error)) = tokio::task::spawn_blocking(move || this.request_cosignatures()).await {
+                tracing::error!(fault = %error, "the node cannot sign a checkpoint");
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -74,7 +74,7 @@ impl Witnesses {
     }
 
     /// Returns the witness errors that still apply at log size `size`.
-    pub(crate) fn faults(&self, size: TreeSize) -> Vec<Fault> {
+    pub(crate) fn errors(&self, size: TreeSize) -> Vec<NodeError> {
         let last = self.last();
         let refusals = last.iter().flat_map(|round| &round.refusals);
         refusals
@@ -83,13 +83,13 @@ impl Witnesses {
             .collect()
     }
 
-    fn ask(&self) -> Result {
+    fn request_cosignatures(&self) -> Result {
         let view = self.node.view();
         let own = Checkpoint::of(&self.node, &view)?;
-        let suffices = |round: &Round| {
-            round.checkpoint.text == own.text && round.refusals.is_empty() && round.at.elapsed() < RENEWAL
+        let is_fresh = |round: &Round| {
+            round.checkpoint.text == own.text && round.refusals.is_empty() && round.at.elapsed() < RENEWAL_INTERVAL
         };
-        if self.last().as_ref().is_some_and(suffices) {
+        if self.last().as_ref().is_some_and(is_fresh) {
             return Ok(());
         }
         let mut round = Round { at: Instant::now(), checkpoint: own.clone(), refusals: Vec::new() };
@@ -111,11 +111,11 @@ impl Witnesses {
 impl Witness {
     fn new(config::Witness { url, key }: &config::Witness) -> Result<Self> {
         let key = VerifierKey::of_witness(key.trim()).filter(|_| outgoing::is_safe(url));
-        let key = key.ok_or_else(|| Fault::new(Code::NodeWitnessConfig).with("address", url))?;
+        let key = key.ok_or_else(|| NodeError::new(Code::NodeWitnessConfig).with("address", url))?;
         Ok(Self {
             url: format!("{}/add-checkpoint", url.trim_end_matches('/')),
             key,
-            agent: outgoing::agent(None, PATIENCE)?,
+            agent: outgoing::agent(None, REQUEST_TIMEOUT)?,
         })
     }
 
@@ -123,11 +123,11 @@ impl Witness {
     /// log size it knows.
     fn cosign(&self, checkpoint: &Checkpoint, view: &View) -> std::result::Result<String, Refusal> {
         let mut old = TreeSize(0);
-        for _ in 0..TRIES {
-            let (status, answer) = self.send(old, checkpoint, view).map_err(|cause| self.failed(cause))?;
-            match (status, answer.trim_end().parse().map(TreeSize)) {
+        for _ in 0..MAX_ATTEMPTS {
+            let (status, response) = self.send(old, checkpoint, view).map_err(|cause| self.failed(cause))?;
+            match (status, response.trim_end().parse().map(TreeSize)) {
                 (200, _) => {
-                    let line = answer.lines().find(|line| self.key.has_cosigned(&checkpoint.text, line));
+                    let line = response.lines().find(|line| self.key.has_cosigned(&checkpoint.text, line));
                     return line
                         .map(|line| format!("{line}\n"))
                         .ok_or_else(|| self.refusal(Code::NodeWitnessSignature));
@@ -153,12 +153,12 @@ impl Witness {
         let proof: String =
             proof.iter().flat_map(|proof| proof.hashes()).map(|hash| STANDARD.encode(hash.as_bytes()) + "\n").collect();
         let request = self.agent.post(&self.url).config().http_status_as_error(false).build();
-        let mut answer = request.send(format!("old {}\n{proof}\n{checkpoint}", old.0))?;
-        Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(MAX_ANSWER_BYTES).read_to_string()?))
+        let mut response = request.send(format!("old {}\n{proof}\n{checkpoint}", old.0))?;
+        Ok((response.status().as_u16(), response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string()?))
     }
 
     fn refusal(&self, code: Code) -> Refusal {
-        Refusal { fault: Fault::new(code).with("name", &self.key.name), ends_at: None }
+        Refusal { fault: NodeError::new(code).with("name", &self.key.name), ends_at: None }
     }
 
     fn failed(&self, cause: impl std::fmt::Display) -> Refusal {
@@ -166,10 +166,10 @@ impl Witness {
     }
 }
 
-const PAUSE: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Cosignatures are timestamped, so an unchanged log is cosigned again after this long.
-const RENEWAL: Duration = Duration::from_secs(300);
-const PATIENCE: Duration = Duration::from_secs(5);
-const TRIES: usize = 4;
-const MAX_ANSWER_BYTES: u64 = 64 << 10;
+const RENEWAL_INTERVAL: Duration = Duration::from_secs(300);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+const MAX_ATTEMPTS: usize = 4;
+const MAX_RESPONSE_BYTES: u64 = 64 << 10;

@@ -12,7 +12,7 @@ use medproof_core::{
     header::{Header, HeaderFields, Height, UnixMillis},
     state::Path,
 };
-use medproof_store::{LeafChanges, LogTail, LoggedEvent, NewBlock, Options, Staged, Store, View};
+use medproof_store::{LeafChanges, LogTail, LoggedEvent, NewBlock, Options, StagedChanges, Store, View};
 use std::{env, fs, sync::mpsc, thread, time::Instant};
 use support::{Chain, Rng, certify, key, logged};
 
@@ -24,7 +24,7 @@ fn main() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
     let options = Options { cache_bytes: 512 << 20, ..Options::default() };
-    machine();
+    print_machine_info();
     let store = Store::create(&path, &key(), &options).unwrap();
     let mut bench = Bench { chain: Chain::new(), known: Vec::new(), rng: Rng(1), tail: LogTail::empty() };
     let rows = [
@@ -81,21 +81,21 @@ impl Bench {
     fn packs(&mut self, store: &Store, name: &str, size: u64, blocks: u64, update: bool) -> String {
         let batches: Vec<LeafChanges> = (0..blocks).map(|_| self.batch(size, update)).collect();
         let (start, cpu) = (Instant::now(), cpu_seconds());
-        let (send, receive) = mpsc::sync_channel::<Staged>(0);
+        let (send, receive) = mpsc::sync_channel::<StagedChanges>(0);
         let (send_view, views) = mpsc::channel::<View>();
         let (mut staging, mut committing) = (0.0, 0.0);
         let first = store.view();
         thread::scope(|scope| {
             let stager = scope.spawn(move || {
-                let (mut time, mut view, mut below): (f64, View, Option<Staged>) = (0.0, first, None);
+                let (mut time, mut view, mut below): (f64, View, Option<StagedChanges>) = (0.0, first, None);
                 for (number, batch) in batches.into_iter().enumerate() {
                     // The second-to-last block is committed, but the last one may not be yet.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }
                     let start = Instant::now();
-                    let below_it: Vec<&Staged> = below.iter().collect();
-                    let staged = store.stage_on(&view, &below_it, &batch).unwrap();
+                    let pending: Vec<&StagedChanges> = below.iter().collect();
+                    let staged = store.stage_on(&view, &pending, &batch).unwrap();
                     time += start.elapsed().as_secs_f64();
                     below = Some(staged.clone());
                     if send.send(staged).is_err() {
@@ -142,7 +142,7 @@ impl Bench {
     }
 
     /// Builds a block with a single event, since one event can change ten thousand packs.
-    fn block(&mut self, staged: Staged) -> NewBlock {
+    fn block(&mut self, staged: StagedChanges) -> NewBlock {
         let chain = &mut self.chain;
         let height = chain.headers.len() as u64;
         let events: Vec<LoggedEvent> = vec![logged(height, 0)];
@@ -168,7 +168,7 @@ impl Bench {
         println!("\n| proof | µs of CPU | bytes |\n|---|---|---|");
         let mut one = |name: &str, paths: usize, known: bool| {
             let rounds = 2000;
-            let asked: Vec<Vec<Path>> = (0..rounds)
+            let queries: Vec<Vec<Path>> = (0..rounds)
                 .map(|_| {
                     let pick = |rng: &mut Rng| {
                         if known { self.known[rng.below(self.known.len() as u64) as usize] } else { rng.pack(50) }
@@ -176,9 +176,10 @@ impl Bench {
                     (0..paths).map(|_| pick(&mut self.rng)).collect()
                 })
                 .collect();
-            asked.iter().take(200).for_each(|asked| drop(view.prove(asked).unwrap()));
+            queries.iter().take(200).for_each(|queries| drop(view.prove(queries).unwrap()));
             let cpu = cpu_seconds();
-            let bytes: usize = asked.iter().map(|asked| view.prove(asked).unwrap().unwrap().to_wire().len()).sum();
+            let bytes: usize =
+                queries.iter().map(|queries| view.prove(queries).unwrap().unwrap().to_wire().len()).sum();
             println!(
                 "| {name} | {:.1} | {} |",
                 (cpu_seconds() - cpu) * 1e6 / f64::from(rounds),
@@ -192,7 +193,7 @@ impl Bench {
     }
 }
 
-fn machine() {
+fn print_machine_info() {
     let cpus = thread::available_parallelism().map_or(0, usize::from);
     let load = fs::read_to_string("/proc/loadavg").unwrap_or_default();
     println!("{cpus} cores, load {}", load.trim());

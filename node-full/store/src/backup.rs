@@ -10,7 +10,7 @@
 
 use crate::{
     disk::{FileDisk, sync_folder_of},
-    error::{Mark, StoreError, StoreVersion},
+    error::{HeaderRef, StoreError, StoreVersion},
     migrate::migrate,
     sealed::StoreKey,
     store::{Options, STORE_VERSION, Store},
@@ -33,7 +33,7 @@ pub struct Manifest {
     /// The version of the store file.
     pub version: StoreVersion,
     /// The newest header; `None` in a store without blocks.
-    pub newest: Option<Mark>,
+    pub newest: Option<HeaderRef>,
     /// The chain ID; `None` in a store without blocks.
     pub chain_id: Option<Digest>,
     /// Number of log entries.
@@ -61,8 +61,8 @@ impl Store {
         let file = folder.join(STORE_FILE);
         copy(&view, &file, key, progress)?;
         let (file_bytes, file_hash) = hash_file(&file)?;
-        let manifest = Manifest::of(&view, file_bytes, file_hash)?;
-        write_whole(&folder.join(MANIFEST_FILE), manifest.to_json().as_bytes())?;
+        let manifest = Manifest::from_view(&view, file_bytes, file_hash)?;
+        write_atomically(&folder.join(MANIFEST_FILE), manifest.to_json().as_bytes())?;
         Ok(manifest)
     }
 
@@ -79,10 +79,10 @@ impl Store {
             return Err(StoreError::NewerVersion { found: manifest.version, known: STORE_VERSION });
         }
         // Use a dedicated file name, because an older store is migrated in place and migration creates a sibling file.
-        let unfinished = path.with_file_name(RESTORING);
-        for left in [&unfinished, &unfinished.with_extension("v1")] {
-            if left.try_exists()? {
-                fs::remove_file(left)?;
+        let unfinished = path.with_file_name(RESTORE_TEMP_FILE);
+        for leftover in [&unfinished, &unfinished.with_extension("v1")] {
+            if leftover.try_exists()? {
+                fs::remove_file(leftover)?;
             }
         }
         fs::copy(folder.join(STORE_FILE), &unfinished)?;
@@ -112,11 +112,11 @@ impl Manifest {
             Err(cause) if cause.kind() == std::io::ErrorKind::NotFound => return Err(StoreError::Manifest),
             text => text?,
         };
-        let json: Json = serde_json::from_slice(&text).map_err(|_| StoreError::Manifest)?;
+        let json: ManifestJson = serde_json::from_slice(&text).map_err(|_| StoreError::Manifest)?;
         json.parse().ok_or(StoreError::Manifest)
     }
 
-    fn of(view: &View, file_bytes: u64, file_hash: Digest) -> Result<Self, StoreError> {
+    fn from_view(view: &View, file_bytes: u64, file_hash: Digest) -> Result<Self, StoreError> {
         let counts = view.counts()?;
         Ok(Self {
             version: STORE_VERSION,
@@ -130,7 +130,7 @@ impl Manifest {
     }
 
     fn to_json(&self) -> String {
-        let json = Json {
+        let json = ManifestJson {
             format: FORMAT.into(),
             version: self.version.0,
             height: self.newest.map(|mark| mark.height.0),
@@ -147,7 +147,7 @@ impl Manifest {
 
 /// The JSON representation of the manifest.
 #[derive(Serialize, Deserialize)]
-struct Json {
+struct ManifestJson {
     format: String,
     version: u16,
     height: Option<u64>,
@@ -159,10 +159,10 @@ struct Json {
     file_sha256: String,
 }
 
-impl Json {
+impl ManifestJson {
     fn parse(self) -> Option<Manifest> {
         let newest = match (self.height, &self.header_hash) {
-            (Some(height), Some(hash)) => Some(Mark { height: Height(height), hash: digest(hash)? }),
+            (Some(height), Some(hash)) => Some(HeaderRef { height: Height(height), hash: digest(hash)? }),
             (None, None) => None,
             _ => return None,
         };
@@ -210,7 +210,7 @@ fn hash_file(path: &Path) -> Result<(u64, Digest), StoreError> {
 }
 
 /// Writes a file atomically.
-fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), StoreError> {
+fn write_atomically(path: &Path, bytes: &[u8]) -> Result<(), StoreError> {
     let unfinished: PathBuf = path.with_extension("unfinished");
     fs::write(&unfinished, bytes)?;
     File::open(&unfinished)?.sync_all()?;
@@ -232,16 +232,16 @@ const MANIFEST_FILE: &str = "manifest.json";
 const FORMAT: &str = "medproof-store-backup";
 
 /// Name of the temporary file used during a restore, in the same folder as the target.
-const RESTORING: &str = "restoring.redb";
+const RESTORE_TEMP_FILE: &str = "restoring.redb";
 
 #[cfg(test)]
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::{Row, migrate::PREVIOUS, older::turn_back};
+    use crate::{Row, downgrade::downgrade_store, migrate::PREVIOUS_VERSION};
 
     #[test]
-    fn a_backup_of_an_older_version_is_brought_up() {
+    fn restore_migrates_an_older_backup() {
         let folder = tempfile::tempdir().unwrap();
         let at = |name: &str| folder.path().join(name);
         let (path, backup, key) = (at("ledger.redb"), at("backup"), StoreKey::new([5; 32]));
@@ -250,9 +250,9 @@ mod tests {
         let manifest = store.backup_to(&backup, &key, &mut |_| {}).unwrap();
         drop(store);
         let file = backup.join(STORE_FILE);
-        turn_back(&file, &key).unwrap();
+        downgrade_store(&file, &key).unwrap();
         let (file_bytes, file_hash) = hash_file(&file).unwrap();
-        let older = Manifest { version: PREVIOUS, file_bytes, file_hash, ..manifest };
+        let older = Manifest { version: PREVIOUS_VERSION, file_bytes, file_hash, ..manifest };
         fs::write(backup.join(MANIFEST_FILE), older.to_json()).unwrap();
         fs::remove_file(&path).unwrap();
         // A safety copy from `migrate`, and a leftover from an interrupted restore.

@@ -1,10 +1,10 @@
 //! Blocks to be committed, and their validation.
 
 use crate::{
-    error::{BlockFault, StoreError},
+    error::{BlockError, StoreError},
     log::TileRow,
     rows::Row,
-    tree::Staged,
+    tree::StagedChanges,
     view::View,
 };
 use medproof_core::{
@@ -27,7 +27,7 @@ pub struct NewBlock {
     /// The block's events, in order.
     pub events: Vec<LoggedEvent>,
     /// The staged state changes.
-    pub staged: Staged,
+    pub staged: StagedChanges,
     /// Rows to write to the caller's own tables.
     pub rows: Vec<Row>,
 }
@@ -55,38 +55,38 @@ pub struct Undecided {
 }
 
 /// The result of validating a block against the store.
-pub(crate) struct Checked {
+pub(crate) struct CheckedBlock {
     pub(crate) fields: HeaderFields,
     pub(crate) tiles: Vec<TileRow>,
 }
 
 impl NewBlock {
     /// Validates the block against its header and verifies its certificate.
-    pub(crate) fn check(&self, view: &View) -> Result<Checked, StoreError> {
-        let fields = self.header.fields().ok_or(StoreError::Block(BlockFault::Version))?;
+    pub(crate) fn check(&self, view: &View) -> Result<CheckedBlock, StoreError> {
+        let fields = self.header.fields().ok_or(StoreError::Block(BlockError::Version))?;
         self.check_parent(view, &fields)?;
         self.check_certificate(view)?;
         let known = self.next_set.as_ref().is_some_and(|set| *set.hash() == fields.next_set_hash);
         if !known && view.set(&fields.next_set_hash)?.is_none() {
-            return Err(StoreError::Block(BlockFault::Set));
+            return Err(StoreError::Block(BlockError::Set));
         }
         if self.staged.base != view.root_summary() {
-            return Err(StoreError::Block(BlockFault::Staged));
+            return Err(StoreError::Block(BlockError::Staged));
         }
         if self.staged.state_root() != fields.state_root {
-            return Err(StoreError::Block(BlockFault::StateRoot));
+            return Err(StoreError::Block(BlockError::StateRoot));
         }
         let (tail, tiles) = view.log_tail()?.append_rows(self.events.iter().map(|event| &event.entry[..]))?;
         if (tail.size(), tail.root()) != (fields.log_size, fields.log_root) {
-            return Err(StoreError::Block(BlockFault::Log { expected: tail.size(), found: fields.log_size }));
+            return Err(StoreError::Block(BlockError::Log { expected: tail.size(), found: fields.log_size }));
         }
-        Ok(Checked { fields, tiles })
+        Ok(CheckedBlock { fields, tiles })
     }
 
     fn check_parent(&self, view: &View, fields: &HeaderFields) -> Result<(), StoreError> {
         let expected = view.tip().map_or(Height(0), |tip| Height(tip.height().0 + 1));
         if fields.height != expected {
-            return Err(StoreError::Block(BlockFault::Height { expected, found: fields.height }));
+            return Err(StoreError::Block(BlockError::Height { expected, found: fields.height }));
         }
         let follows = view.tip().is_none_or(|tip| {
             *tip.chain_id() == fields.chain_id
@@ -94,17 +94,17 @@ impl NewBlock {
                 && *tip.next_set_hash() == fields.set_hash
                 && tip.time() < fields.time
         });
-        if follows { Ok(()) } else { Err(StoreError::Block(BlockFault::Parent)) }
+        if follows { Ok(()) } else { Err(StoreError::Block(BlockError::Parent)) }
     }
 
     fn check_certificate(&self, view: &View) -> Result<(), StoreError> {
         match (&self.certificate, view.tip()) {
             (None, None) => Ok(()),
             (Some(certificate), Some(_)) => {
-                let set = view.set(self.header.set_hash())?.ok_or(StoreError::Block(BlockFault::Set))?;
-                certificate.verify(&self.header, &set).map_err(|error| StoreError::Block(BlockFault::Certified(error)))
+                let set = view.set(self.header.set_hash())?.ok_or(StoreError::Block(BlockError::Set))?;
+                certificate.verify(&self.header, &set).map_err(|error| StoreError::Block(BlockError::Certified(error)))
             }
-            _ => Err(StoreError::Block(BlockFault::Certificate)),
+            _ => Err(StoreError::Block(BlockError::Certificate)),
         }
     }
 }

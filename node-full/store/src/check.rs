@@ -5,12 +5,12 @@
 //! leaves.
 
 use crate::{
-    error::{Fault, StoreError},
-    log::{LogTail, hashes_of},
+    error::{DamageKind, StoreError},
+    log::{LogTail, decode_tile},
     record::Record,
     tables::{self, ROW_PREFIX},
     tip::check_certificate,
-    tree::{BUCKET_LEAVES, NodeKey, Summary, TreeRead, recomputed},
+    tree::{BUCKET_LEAVES, NodeKey, SubtreeSummary, TreeRead, recompute_summary},
     view::View,
 };
 use medproof_core::{
@@ -56,7 +56,7 @@ pub struct Report {
 
 impl Report {
     /// Records the result of checking one section.
-    pub(crate) fn take(&mut self, result: Result<u64, StoreError>) {
+    pub(crate) fn record(&mut self, result: Result<u64, StoreError>) {
         match result {
             Ok(checked) => self.checked += checked,
             Err(error) => self.damage.push(error),
@@ -111,18 +111,19 @@ impl<'a> Check<'a> {
     }
 
     fn chain(&mut self) -> Result<(), StoreError> {
-        let mut before: Option<Header> = None;
+        let mut previous: Option<Header> = None;
         self.total = self.view.tip().map_or(0, |tip| tip.height().0 + 1);
         for height in (0..self.total).map(Height) {
             let header = self.view.header(height)?.ok_or(absent(Record::Header(height)))?;
-            let follows = header.height() == height && before.as_ref().is_none_or(|before| follows(before, &header));
+            let follows =
+                header.height() == height && previous.as_ref().is_none_or(|previous| follows(previous, &header));
             ensure(follows, Record::Header(height))?;
             check_certificate(self.view, &header)?;
             for hash in [header.set_hash(), header.next_set_hash()] {
                 let set = self.view.set(hash)?.ok_or(absent(Record::Set(*hash)))?;
                 ensure(set.hash() == hash, Record::Set(*hash))?;
             }
-            before = Some(header);
+            previous = Some(header);
             self.step();
         }
         let changes = self.view.hand_overs(Height(0), usize::MAX)?;
@@ -163,7 +164,7 @@ impl<'a> Check<'a> {
     fn tile(&self, key: &[u8; 9], hashes: &[u8]) -> Result<(), StoreError> {
         let [level, index @ ..] = key;
         let (level, index) = (*level, u64::from_be_bytes(*index));
-        let width = u16::try_from(hashes_of(hashes).map_or(0, |hashes| hashes.len())).unwrap_or(u16::MAX);
+        let width = u16::try_from(decode_tile(hashes).map_or(0, |hashes| hashes.len())).unwrap_or(u16::MAX);
         ensure(self.view.tile(level, index, width)?.as_deref() == Some(hashes), Record::Tile { level, index })
     }
 
@@ -179,8 +180,8 @@ impl<'a> Check<'a> {
     }
 
     /// Checks a subtree against its expected summary and returns the number of node rows in it.
-    fn subtree(&mut self, key: &NodeKey, expected: Summary) -> Result<u64, StoreError> {
-        ensure(recomputed(self.view, key, expected.leaves)? == expected, key.record())?;
+    fn subtree(&mut self, key: &NodeKey, expected: SubtreeSummary) -> Result<u64, StoreError> {
+        ensure(recompute_summary(self.view, key, expected.leaves)? == expected, key.record())?;
         if expected.leaves <= BUCKET_LEAVES {
             (0..expected.leaves).for_each(|_| self.step());
             return Ok(0);
@@ -207,19 +208,19 @@ impl<'a> Check<'a> {
     }
 }
 
-fn follows(before: &Header, header: &Header) -> bool {
-    before.chain_id() == header.chain_id()
-        && before.next_set_hash() == header.set_hash()
-        && before.time() < header.time()
-        && header.fields().is_some_and(|fields| fields.parent_hash == before.hash())
+fn follows(previous: &Header, header: &Header) -> bool {
+    previous.chain_id() == header.chain_id()
+        && previous.next_set_hash() == header.set_hash()
+        && previous.time() < header.time()
+        && header.fields().is_some_and(|fields| fields.parent_hash == previous.hash())
 }
 
-fn ensure(holds: bool, record: Record) -> Result<(), StoreError> {
-    if holds { Ok(()) } else { Err(StoreError::damaged(record, Fault::Contradicts)) }
+fn ensure(condition: bool, record: Record) -> Result<(), StoreError> {
+    if condition { Ok(()) } else { Err(StoreError::damaged(record, DamageKind::Contradicts)) }
 }
 
 const fn absent(record: Record) -> StoreError {
-    StoreError::damaged(record, Fault::Absent)
+    StoreError::damaged(record, DamageKind::Absent)
 }
 
 const STEPS_PER_REPORT: u64 = 4096;

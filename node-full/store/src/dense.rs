@@ -5,17 +5,17 @@
 
 /// Yields each item of `sorted` once, making two passes over each chunk while its pages are still in memory.
 pub(crate) fn order<T>(sorted: &[T]) -> impl Iterator<Item = &T> {
-    sorted.chunks(1_000).flat_map(|stretch| {
+    sorted.chunks(1_000).flat_map(|chunk| {
         [0, 1]
             .into_iter()
-            .flat_map(move |first| stretch.chunks(5).flat_map(move |five| five.iter().skip(first).step_by(2)))
+            .flat_map(move |first| chunk.chunks(5).flat_map(move |five| five.iter().skip(first).step_by(2)))
     })
 }
 
 #[cfg(test)]
 mod tests {
     #[test]
-    fn nothing_is_left_out_or_taken_twice() {
+    fn yields_every_item_exactly_once() {
         for len in (0..12).chain(998..1_008) {
             let sorted = Vec::from_iter(0..len);
             let mut ordered: Vec<u32> = super::order(&sorted).copied().collect();

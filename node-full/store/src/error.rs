@@ -12,7 +12,7 @@ pub struct StoreVersion(pub u16);
 /// A reference to a block header by height and hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "height and hash identify a header")]
-pub struct Mark {
+pub struct HeaderRef {
     /// The header's height.
     pub height: Height,
     /// The header's hash.
@@ -52,19 +52,19 @@ pub enum StoreError {
         /// The record that could not be read.
         record: Record,
         /// The kind of damage.
-        fault: Fault,
+        fault: DamageKind,
     },
     /// An earlier error stopped the store. It must be reopened.
     Stopped,
     /// The store lacks a previously seen header, so it has been replaced with an older copy.
     RolledBack {
         /// The newest header recorded outside the store.
-        newest: Mark,
+        newest: HeaderRef,
         /// The store's header at that height, or its newest header if it has none there.
-        found: Option<Mark>,
+        found: Option<HeaderRef>,
     },
     /// The block is not a valid successor of the store's newest header.
-    Block(BlockFault),
+    Block(BlockError),
     /// A backup's manifest is missing, invalid or does not match the backup file.
     Manifest,
     /// The remote server that holds the data is unavailable. Contains the name of its configuration section.
@@ -81,7 +81,7 @@ pub enum StoreError {
 /// The way in which a record is damaged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Fault {
+pub enum DamageKind {
     /// The page failed authentication.
     Page(PageIndex),
     /// The record is missing.
@@ -100,7 +100,7 @@ pub struct PageIndex(pub u64);
 /// The reason a block was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum BlockFault {
+pub enum BlockError {
     /// The header's height is not the next height.
     Height {
         /// The next height.
@@ -162,16 +162,16 @@ impl StoreError {
             Self::NewerVersion { found, known } | Self::OlderVersion { found, known } => {
                 vec![("found", found.0.to_string()), ("known", known.0.to_string())]
             }
-            Self::Damaged { record, fault } => {
+            Self::Damaged { record, fault: reason } => {
                 let mut values = record.values();
-                values.push(("fault", fault.word()));
+                values.push(("fault", reason.label()));
                 values
             }
             Self::RolledBack { newest, found } => {
                 let found = found.map_or_else(|| "—".to_owned(), |mark| mark.height.0.to_string());
                 vec![("height", newest.height.0.to_string()), ("found", found)]
             }
-            Self::Block(fault) => vec![("fault", fault.word().to_owned())],
+            Self::Block(reason) => vec![("fault", reason.label().to_owned())],
             Self::Away(name) => vec![("name", (*name).to_owned())],
             Self::Io { text, .. } => vec![("cause", text.clone())],
             Self::Missing
@@ -185,14 +185,14 @@ impl StoreError {
     }
 
     /// Builds the error for a damaged record.
-    pub(crate) const fn damaged(record: Record, fault: Fault) -> Self {
-        Self::Damaged { record, fault }
+    pub(crate) const fn damaged(record: Record, reason: DamageKind) -> Self {
+        Self::Damaged { record, fault: reason }
     }
 }
 
-impl Fault {
+impl DamageKind {
     /// Returns a short, language-independent label.
-    fn word(self) -> String {
+    fn label(self) -> String {
         match self {
             Self::Page(page) => format!("page-{}", page.0),
             Self::Absent => "absent".to_owned(),
@@ -202,9 +202,9 @@ impl Fault {
     }
 }
 
-impl BlockFault {
+impl BlockError {
     /// Returns a short, language-independent label.
-    const fn word(self) -> &'static str {
+    const fn label(self) -> &'static str {
         match self {
             Self::Height { .. } => "height",
             Self::Version => "version",
@@ -239,8 +239,8 @@ impl fmt::Display for StoreError {
                 "the store has version {} and this program works with {}: run `medproof migrate`",
                 found.0, known.0
             ),
-            Self::Damaged { record, fault } => {
-                write!(f, "{record} is damaged ({fault}): run `medproof fsck`, then restore a backup")
+            Self::Damaged { record, fault: reason } => {
+                write!(f, "{record} is damaged ({reason}): run `medproof fsck`, then restore a backup")
             }
             Self::Stopped => f.write_str("an earlier fault stopped the store: see the first error, then restart"),
             Self::RolledBack { newest, found } => {
@@ -250,7 +250,7 @@ impl fmt::Display for StoreError {
                 }
                 f.write_str(": an older copy was put in its place, restore the newest one")
             }
-            Self::Block(fault) => write!(f, "the block does not follow: {fault}"),
+            Self::Block(reason) => write!(f, "the block does not follow: {reason}"),
             Self::Manifest => f.write_str("the backup's manifest does not belong to its file: use another backup"),
             Self::Away(name) => write!(f, "the server of [{name}] does not give what was asked for: try again"),
             Self::Io { text, .. } => write!(f, "the system refused a read or a write: {text}"),
@@ -260,7 +260,7 @@ impl fmt::Display for StoreError {
 
 impl std::error::Error for StoreError {}
 
-impl fmt::Display for Fault {
+impl fmt::Display for DamageKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Page(page) => write!(f, "page {} does not authenticate", page.0),
@@ -271,7 +271,7 @@ impl fmt::Display for Fault {
     }
 }
 
-impl fmt::Display for BlockFault {
+impl fmt::Display for BlockError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Height { expected, found } => write!(f, "height {} instead of {}", found.0, expected.0),

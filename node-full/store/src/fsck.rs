@@ -3,7 +3,7 @@
 use crate::{
     check::{Check, Progress, Report, SECTIONS, Section},
     disk::FileDisk,
-    error::{Fault, StoreError},
+    error::{DamageKind, StoreError},
     record::Record,
     scratch::ScratchDisk,
     sealed::{FileHeader, HEADER_BYTES, StoreKey},
@@ -21,22 +21,22 @@ use std::{
 pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(Progress)) -> Result<Report, StoreError> {
     let mut report = Report::default();
     for copy in [0, 1] {
-        report.take(FileHeader::read_copy(&FileDisk::open(path)?, copy * HEADER_BYTES).map(|_| 1));
+        report.record(FileHeader::read_copy(&FileDisk::open(path)?, copy * HEADER_BYTES).map(|_| 1));
     }
     for section in SECTIONS {
-        match one_section(path, key, section, progress) {
-            Err(StoreError::Damaged { record: Record::Engine, fault }) => {
-                report.take(Err(StoreError::damaged(Record::Engine, fault)));
+        match check_section(path, key, section, progress) {
+            Err(StoreError::Damaged { record: Record::Engine, fault: kind }) => {
+                report.record(Err(StoreError::damaged(Record::Engine, kind)));
                 break;
             }
-            found @ (Ok(_) | Err(StoreError::Damaged { .. })) => report.take(found),
+            found @ (Ok(_) | Err(StoreError::Damaged { .. })) => report.record(found),
             Err(error) => return Err(error),
         }
     }
     Ok(report)
 }
 
-fn one_section(
+fn check_section(
     path: &Path,
     key: &StoreKey,
     section: Section,
@@ -49,5 +49,5 @@ fn one_section(
         let store = Store::open_unchecked(disk, key, &Options::default())?;
         Check::run(&store.view(), section, progress)
     }));
-    checked.unwrap_or(Err(StoreError::damaged(Record::Engine, Fault::Contradicts)))
+    checked.unwrap_or(Err(StoreError::damaged(Record::Engine, DamageKind::Contradicts)))
 }

@@ -31,15 +31,16 @@ mod backup;
 mod block;
 mod block_writer;
 mod check;
+mod compat;
 mod dense;
 mod disk;
+#[cfg(any(test, feature = "older"))]
+mod downgrade;
 mod error;
 mod fsck;
 mod log;
 mod migrate;
 mod newest;
-#[cfg(any(test, feature = "older"))]
-mod older;
 mod record;
 mod remote;
 mod rows;
@@ -56,19 +57,21 @@ mod view;
 pub use backup::{BACKUP_FILES, Manifest};
 pub use block::{LoggedEvent, NewBlock, Undecided};
 pub use check::{Progress, Report, Section};
+#[doc(hidden)]
+pub use compat::*;
 pub use disk::{Disk, FileDisk};
-pub use error::{BlockFault, Fault, Mark, PageIndex, StoreError, StoreVersion};
+#[cfg(feature = "older")]
+pub use downgrade::downgrade_store;
+pub use error::{BlockError, DamageKind, HeaderRef, PageIndex, StoreError, StoreVersion};
 pub use fsck::fsck;
 pub use log::LogTail;
-pub use migrate::{Migrated, migrate};
+pub use migrate::{MigrationReport, migrate};
 pub use newest::{read_newest, write_newest};
-#[cfg(feature = "older")]
-pub use older::turn_back;
 pub use record::Record;
 pub use remote::{Remote, RemoteEvents, RemoteRows};
 pub use rows::{KeyValue, Row, RowRange};
 pub use sealed::StoreKey;
 pub use store::{LeafChanges, Options, STORE_VERSION, Store};
 pub use transfer::{field, named_table, put_field};
-pub use tree::Staged;
+pub use tree::StagedChanges;
 pub use view::{Counts, PlacedEvent, View};

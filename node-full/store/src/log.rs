@@ -4,7 +4,7 @@
 //! 256·*n*. The last tile of a level may hold fewer. A hash never changes once written.
 
 use crate::{
-    error::{BlockFault, StoreError},
+    error::{BlockError, StoreError},
     tables::tile_key,
 };
 use medproof_core::{
@@ -73,7 +73,7 @@ impl LogTail {
     ) -> Result<(Self, Vec<TileRow>), StoreError> {
         let hashed = |entry: &'a [u8]| match entry.len() {
             0..=MAX_ENTRY_BYTES => Ok(LogHash::leaf(entry)),
-            _ => Err(StoreError::Block(BlockFault::Entry)),
+            _ => Err(StoreError::Block(BlockError::Entry)),
         };
         let mut fresh: Vec<LogHash> = entries.into_iter().map(hashed).collect::<Result<_, _>>()?;
         let mut tail = self.clone();
@@ -87,10 +87,10 @@ impl LogTail {
             partial.extend_from_slice(&fresh);
             let (first, level_byte) = (count / TILE_WIDTH, u8::try_from(level).unwrap_or(u8::MAX));
             for (index, tile) in (first..).zip(partial.chunks(TILE_WIDTH as usize)) {
-                rows.push((tile_key(level_byte, index), bytes_of(tile)));
+                rows.push((tile_key(level_byte, index), encode_tile(tile)));
             }
             let (full, rest) = partial.as_chunks::<{ TILE_WIDTH as usize }>();
-            fresh = full.iter().map(|tile| folded(tile)).collect();
+            fresh = full.iter().map(|tile| merkle_root(tile)).collect();
             *partial = rest.to_vec();
             count /= TILE_WIDTH;
             level += 1;
@@ -100,13 +100,13 @@ impl LogTail {
 }
 
 /// Computes the root over consecutive hashes. Their count must be a power of two.
-pub(crate) fn folded(hashes: &[LogHash]) -> LogHash {
+pub(crate) fn merkle_root(hashes: &[LogHash]) -> LogHash {
     match hashes {
         [] => LogHash::empty_root(),
         [hash] => *hash,
         _ => {
             let (left, right) = hashes.split_at(hashes.len() / 2);
-            LogHash::node(&folded(left), &folded(right))
+            LogHash::node(&merkle_root(left), &merkle_root(right))
         }
     }
 }
@@ -116,19 +116,19 @@ fn subtree_roots(mut hashes: &[LogHash]) -> Vec<LogHash> {
     let mut roots = Vec::new();
     while let Some(log2) = hashes.len().checked_ilog2() {
         let (subtree, rest) = hashes.split_at_checked(1 << log2).unwrap_or_default();
-        roots.push(folded(subtree));
+        roots.push(merkle_root(subtree));
         hashes = rest;
     }
     roots
 }
 
 /// Encodes a tile's hashes as a row value.
-fn bytes_of(hashes: &[LogHash]) -> Vec<u8> {
+fn encode_tile(hashes: &[LogHash]) -> Vec<u8> {
     hashes.iter().flat_map(|hash| hash.as_bytes()).copied().collect()
 }
 
 /// Decodes a tile's row value.
-pub(crate) fn hashes_of(bytes: &[u8]) -> Option<Vec<LogHash>> {
+pub(crate) fn decode_tile(bytes: &[u8]) -> Option<Vec<LogHash>> {
     let (hashes, []) = bytes.as_chunks() else { return None };
     Some(hashes.iter().map(|hash| LogHash::from_bytes(*hash)).collect())
 }
@@ -168,9 +168,9 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_fits_its_length() {
+    fn rejects_oversized_entry() {
         let long = vec![0; MAX_ENTRY_BYTES + 1];
-        assert_eq!(LogTail::empty().append([&long[..]]), Err(StoreError::Block(BlockFault::Entry)));
+        assert_eq!(LogTail::empty().append([&long[..]]), Err(StoreError::Block(BlockError::Entry)));
         assert!(LogTail::empty().append(long.get(1..)).is_ok());
     }
 }

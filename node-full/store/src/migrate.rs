@@ -10,11 +10,11 @@
 
 use crate::{
     disk::{FileDisk, sync_folder_of},
-    error::{Fault, StoreError, StoreVersion},
+    error::{DamageKind, StoreError, StoreVersion},
     log::{TILE_WIDTH, put_entry},
     record::Record,
     sealed::{FileHeader, StoreKey},
-    source::{Source, snapshot},
+    source::{RowSource, snapshot},
     store::{Options, STORE_VERSION, Store},
     tables,
 };
@@ -28,7 +28,7 @@ use std::{
 /// The result of a migration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Migrated {
+pub struct MigrationReport {
     /// The original version.
     pub from: StoreVersion,
     /// The new version.
@@ -40,7 +40,11 @@ pub struct Migrated {
 /// Migrates a store from the previous version. Returns `None` if it is already current.
 ///
 /// `progress` is called with the number of rows copied.
-pub fn migrate(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<Option<Migrated>, StoreError> {
+pub fn migrate(
+    path: &Path,
+    key: &StoreKey,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Option<MigrationReport>, StoreError> {
     let disk = Arc::new(FileDisk::open(path)?);
     let (from, to) = (FileHeader::read(&*disk)?.version, STORE_VERSION);
     if from == to {
@@ -49,13 +53,14 @@ pub fn migrate(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Re
     if from > to {
         return Err(StoreError::NewerVersion { found: from, known: to });
     }
-    if from != PREVIOUS {
+    if from != PREVIOUS_VERSION {
         return Err(StoreError::OlderVersion { found: from, known: to });
     }
     let [new, backup] = ["migrating", "v1"].map(|ending| path.with_extension(ending));
     // A backup that is a hard link to the store is left over from an attempt interrupted before the final rename.
     if backup.try_exists()? {
-        let [same, own] = [fs::metadata(&backup)?, fs::metadata(path)?].map(|about| (about.dev(), about.ino()));
+        let [same, own] =
+            [fs::metadata(&backup)?, fs::metadata(path)?].map(|metadata| (metadata.dev(), metadata.ino()));
         if same != own {
             return Err(StoreError::Exists);
         }
@@ -69,13 +74,13 @@ pub fn migrate(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Re
     fs::hard_link(path, &backup)?;
     fs::rename(&new, path)?;
     sync_folder_of(path)?;
-    Ok(Some(Migrated { from, to, backup }))
+    Ok(Some(MigrationReport { from, to, backup }))
 }
 
 fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
-    let (db, health) = Store::engine_of(disk, key, &Options::default())?;
+    let (db, health) = Store::open_engine(disk, key, &Options::default())?;
     let txn = snapshot(&db, &health)?;
-    let source = Source { txn: &txn, health: &health };
+    let source = RowSource { txn: &txn, health: &health };
     let new = Store::create(path, key, &Options::default())?;
     let mut rows = 0;
     let mut step = || {
@@ -95,10 +100,14 @@ fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnM
 }
 
 /// Groups version 1's per-entry rows into bundles.
-fn bundles(source: Source<'_>, put: &mut crate::source::Visit<'_>, step: &mut dyn FnMut()) -> Result<(), StoreError> {
+fn bundles(
+    source: RowSource<'_>,
+    put: &mut crate::source::RowVisitor<'_>,
+    step: &mut dyn FnMut(),
+) -> Result<(), StoreError> {
     let mut bundle: (u64, Vec<u8>) = (0, Vec::new());
     source.each_row(ENTRY_ROWS, &mut |key, entry| {
-        let malformed = StoreError::damaged(Record::Engine, Fault::Malformed);
+        let malformed = StoreError::damaged(Record::Engine, DamageKind::Malformed);
         let number = key.try_into().map(u64::from_be_bytes).map_err(|_| malformed)? / TILE_WIDTH;
         if number != bundle.0 {
             put(&bundle.0.to_be_bytes(), &bundle.1)?;
@@ -115,13 +124,13 @@ fn bundles(source: Source<'_>, put: &mut crate::source::Visit<'_>, step: &mut dy
 pub(crate) const ENTRY_ROWS: &str = "entry";
 
 /// The version that can be migrated to the current one.
-pub(crate) const PREVIOUS: StoreVersion = StoreVersion(1);
+pub(crate) const PREVIOUS_VERSION: StoreVersion = StoreVersion(1);
 
 #[cfg(test)]
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::{Row, older::turn_back};
+    use crate::{Row, downgrade::downgrade_store};
 
     #[test]
     fn version_1_becomes_version_2_and_stays_as_a_backup() {
@@ -144,8 +153,8 @@ mod tests {
         assert_eq!(before.len(), 3);
         drop(store);
         assert_eq!(migrate(&path, &key, &mut |_| {}), Ok(None));
-        turn_back(&path, &key).unwrap();
-        let (found, known) = (PREVIOUS, STORE_VERSION);
+        downgrade_store(&path, &key).unwrap();
+        let (found, known) = (PREVIOUS_VERSION, STORE_VERSION);
         let open = || Store::open(&path, &key, &Options::default());
         assert_eq!(open().err(), Some(StoreError::OlderVersion { found, known }));
         // Simulate a file left behind by a crashed attempt.

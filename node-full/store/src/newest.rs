@@ -9,7 +9,7 @@
 
 use crate::{
     disk::sync_folder_of,
-    error::{Fault, Mark, StoreError},
+    error::{DamageKind, HeaderRef, StoreError},
     record::Record,
 };
 use medproof_core::{
@@ -23,16 +23,16 @@ use std::{
 };
 
 /// Reads the newest header seen. Returns `None` if none has been saved yet.
-pub fn read_newest(path: &Path) -> Result<Option<Mark>, StoreError> {
+pub fn read_newest(path: &Path) -> Result<Option<HeaderRef>, StoreError> {
     match fs::read(path) {
-        Ok(bytes) => decode(&bytes).map(Some).ok_or(StoreError::damaged(Record::Newest, Fault::Malformed)),
+        Ok(bytes) => decode(&bytes).map(Some).ok_or(StoreError::damaged(Record::Newest, DamageKind::Malformed)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(error.into()),
     }
 }
 
 /// Atomically and durably replaces the saved newest header.
-pub fn write_newest(path: &Path, mark: &Mark) -> Result<(), StoreError> {
+pub fn write_newest(path: &Path, mark: &HeaderRef) -> Result<(), StoreError> {
     let text = [MAGIC, &mark.height.0.to_be_bytes(), &mark.hash.0].concat();
     let unfinished = path.with_extension("unfinished");
     let mut file = File::create(&unfinished)?;
@@ -43,10 +43,10 @@ pub fn write_newest(path: &Path, mark: &Mark) -> Result<(), StoreError> {
     Ok(sync_folder_of(path)?)
 }
 
-fn decode(bytes: &[u8]) -> Option<Mark> {
+fn decode(bytes: &[u8]) -> Option<HeaderRef> {
     let (text, sum) = bytes.split_last_chunk::<32>()?;
     let (height, hash) = text.strip_prefix(MAGIC)?.split_first_chunk()?;
-    let mark = Mark { height: Height(u64::from_be_bytes(*height)), hash: Digest(hash.try_into().ok()?) };
+    let mark = HeaderRef { height: Height(u64::from_be_bytes(*height)), hash: Digest(hash.try_into().ok()?) };
     (sha256(text).0 == *sum).then_some(mark)
 }
 

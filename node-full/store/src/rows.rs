@@ -3,8 +3,8 @@
 use crate::{
     error::StoreError,
     record::Record,
-    sealed::Health,
-    tables::{Bytes, row_table},
+    sealed::DamageTracker,
+    tables::{BytesTable, row_table},
 };
 use redb::WriteTransaction;
 use std::ops::Bound;
@@ -65,20 +65,20 @@ impl RowRange {
 }
 
 /// Writes rows, one table after another.
-pub(crate) fn write(txn: &WriteTransaction, rows: &[Row], health: &Health) -> Result<(), StoreError> {
+pub(crate) fn write(txn: &WriteTransaction, rows: &[Row], health: &DamageTracker) -> Result<(), StoreError> {
     let mut sorted: Vec<&Row> = rows.iter().collect();
     sorted.sort_by(|a, b| (a.table, &a.key).cmp(&(b.table, &b.key)));
     for group in sorted.chunk_by(|a, b| a.table == b.table) {
         let Some(first) = group.first() else { continue };
-        let blame = |key: &[u8]| Record::Row { table: first.table.into(), key: key.to_vec() };
+        let record = |key: &[u8]| Record::Row { table: first.table.into(), key: key.to_vec() };
         let name = row_table(first.table);
-        let mut table = txn.open_table(Bytes::new(&name)).map_err(|e| health.blame(e, blame(&first.key)))?;
+        let mut table = txn.open_table(BytesTable::new(&name)).map_err(|e| health.to_error(e, record(&first.key)))?;
         for row in group {
             let done = match &row.value {
                 Some(value) => table.insert(&row.key[..], &value[..]).map(drop),
                 None => table.remove(&row.key[..]).map(drop),
             };
-            done.map_err(|e| health.blame(e, blame(&row.key)))?;
+            done.map_err(|e| health.to_error(e, record(&row.key)))?;
         }
     }
     Ok(())

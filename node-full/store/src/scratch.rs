@@ -13,11 +13,11 @@ use std::{
 #[derive(Debug)]
 pub(crate) struct ScratchDisk<D> {
     below: D,
-    written: Mutex<Written>,
+    written: Mutex<Overlay>,
 }
 
 #[derive(Debug)]
-struct Written {
+struct Overlay {
     len_bytes: u64,
     /// Blocks that were written, by number.
     blocks: BTreeMap<u64, Vec<u8>>,
@@ -26,18 +26,18 @@ struct Written {
 impl<D: Disk> ScratchDisk<D> {
     pub(crate) fn over(below: D) -> io::Result<Self> {
         let len_bytes = below.len_bytes()?;
-        Ok(Self { below, written: Mutex::new(Written { len_bytes, blocks: BTreeMap::new() }) })
+        Ok(Self { below, written: Mutex::new(Overlay { len_bytes, blocks: BTreeMap::new() }) })
     }
 
-    fn written(&self) -> MutexGuard<'_, Written> {
+    fn written(&self) -> MutexGuard<'_, Overlay> {
         self.written.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Reads a block from the underlying disk, padding with zeros past its end.
     fn block_below(&self, number: u64) -> io::Result<Vec<u8>> {
         let mut block = vec![0; BLOCK_BYTES as usize];
-        let there = self.below.len_bytes()?.saturating_sub(number * BLOCK_BYTES).min(BLOCK_BYTES);
-        if let Some(part) = block.get_mut(..usize::try_from(there).unwrap_or(0)) {
+        let available = self.below.len_bytes()?.saturating_sub(number * BLOCK_BYTES).min(BLOCK_BYTES);
+        if let Some(part) = block.get_mut(..usize::try_from(available).unwrap_or(0)) {
             self.below.read_at(number * BLOCK_BYTES, part)?;
         }
         Ok(block)
@@ -57,13 +57,13 @@ impl<D: Disk> Disk for ScratchDisk<D> {
         let mut at = offset_bytes;
         let mut rest = out;
         while !rest.is_empty() {
-            let (number, inside) = (at / BLOCK_BYTES, (at % BLOCK_BYTES) as usize);
+            let (number, block_offset) = (at / BLOCK_BYTES, (at % BLOCK_BYTES) as usize);
             let block = match written.blocks.get(&number) {
                 Some(block) => block.clone(),
                 None => self.block_below(number)?,
             };
-            let (now, later) = rest.split_at_mut(rest.len().min(block.len() - inside));
-            now.iter_mut().zip(block.iter().skip(inside)).for_each(|(to, from)| *to = *from);
+            let (now, later) = rest.split_at_mut(rest.len().min(block.len() - block_offset));
+            now.iter_mut().zip(block.iter().skip(block_offset)).for_each(|(to, from)| *to = *from);
             at += now.len() as u64;
             rest = later;
         }
@@ -75,13 +75,13 @@ impl<D: Disk> Disk for ScratchDisk<D> {
         let mut at = offset_bytes;
         let mut rest = bytes;
         while !rest.is_empty() {
-            let (number, inside) = (at / BLOCK_BYTES, (at % BLOCK_BYTES) as usize);
+            let (number, block_offset) = (at / BLOCK_BYTES, (at % BLOCK_BYTES) as usize);
             let mut block = match written.blocks.remove(&number) {
                 Some(block) => block,
                 None => self.block_below(number)?,
             };
-            let (now, later) = rest.split_at(rest.len().min(block.len() - inside));
-            block.iter_mut().skip(inside).zip(now).for_each(|(to, from)| *to = *from);
+            let (now, later) = rest.split_at(rest.len().min(block.len() - block_offset));
+            block.iter_mut().skip(block_offset).zip(now).for_each(|(to, from)| *to = *from);
             written.blocks.insert(number, block);
             at += now.len() as u64;
             rest = later;

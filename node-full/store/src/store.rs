@@ -5,15 +5,15 @@ use crate::{
     block_writer::BlockWriter,
     check::{Check, Progress, Report, SECTIONS},
     disk::{Disk, FileDisk, sync_folder_of},
-    error::{Fault, Mark, StoreError, StoreVersion},
+    error::{DamageKind, HeaderRef, StoreError, StoreVersion},
     record::Record,
     remote::Remote,
     rows::{self, Row},
-    sealed::{FileHeader, Health, SealedDisk, StoreKey},
-    source::{Source, Visit},
-    tables::{self, Bytes},
+    sealed::{DamageTracker, FileHeader, SealedDisk, StoreKey},
+    source::{RowSource, RowVisitor},
+    tables::{self, BytesTable},
     tip::{check_newest, check_tip},
-    tree::{self, NodeCache, Staged},
+    tree::{self, NodeCache, StagedChanges},
     view::View,
 };
 use medproof_core::{header::Height, log::LeafIndex, state::Path as LeafPath};
@@ -32,7 +32,7 @@ pub const STORE_VERSION: StoreVersion = StoreVersion(2);
 pub type LeafChanges = BTreeMap<LeafPath, Option<Vec<u8>>>;
 
 /// A callback that produces rows by passing each one to a visitor.
-pub(crate) type Fill<'a> = dyn FnMut(&mut Visit<'_>) -> Result<(), StoreError> + 'a;
+pub(crate) type RowProducer<'a> = dyn FnMut(&mut RowVisitor<'_>) -> Result<(), StoreError> + 'a;
 
 /// Options for opening a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ pub struct Options {
     /// Maximum size of the page cache, in bytes.
     pub cache_bytes: usize,
     /// The newest header recorded outside the store, used to detect rollbacks.
-    pub newest: Option<Mark>,
+    pub newest: Option<HeaderRef>,
 }
 
 impl Default for Options {
@@ -53,7 +53,7 @@ impl Default for Options {
 /// An encrypted file holding all of a node's data, updated in one transaction per block.
 pub struct Store {
     db: Database,
-    health: Arc<Health>,
+    health: Arc<DamageTracker>,
     cache: Arc<NodeCache>,
     disk: Arc<dyn Disk>,
     remote: Remote,
@@ -91,12 +91,12 @@ impl Store {
         let store = Self::start(disk, sealed, options)?;
         store.write(|txn| {
             for table in tables::FIXED {
-                txn.open_table(table).map_err(|e| store.health.blame(e, Record::Engine))?;
+                txn.open_table(table).map_err(|e| store.health.to_error(e, Record::Engine))?;
             }
-            txn.open_table(tables::LEAF).map_err(|e| store.health.blame(e, Record::Engine))?;
+            txn.open_table(tables::LEAF).map_err(|e| store.health.to_error(e, Record::Engine))?;
             Ok(())
         })?;
-        store.with_current()
+        store.load()
     }
 
     /// Like [`open`](Self::open), but on any disk.
@@ -118,7 +118,7 @@ impl Store {
             return Err(StoreError::OlderVersion { found, known });
         }
         let sealed = SealedDisk::open(Arc::clone(&disk), &header, key)?;
-        Self::start(disk, sealed, options)?.with_current()
+        Self::start(disk, sealed, options)?.load()
     }
 
     /// Makes the store use `remote` for data that is not in its file.
@@ -134,12 +134,17 @@ impl Store {
     }
 
     /// Computes the state that results from applying `changes` to `view`, without writing it.
-    pub fn stage(&self, view: &View, changes: &LeafChanges) -> Result<Staged, StoreError> {
+    pub fn stage(&self, view: &View, changes: &LeafChanges) -> Result<StagedChanges, StoreError> {
         tree::stage(view, changes)
     }
 
     /// Like [`stage`](Self::stage), but on top of the uncommitted blocks in `below`, oldest first.
-    pub fn stage_on(&self, view: &View, below: &[&Staged], changes: &LeafChanges) -> Result<Staged, StoreError> {
+    pub fn stage_on(
+        &self,
+        view: &View,
+        below: &[&StagedChanges],
+        changes: &LeafChanges,
+    ) -> Result<StagedChanges, StoreError> {
         tree::stage_on(view, below, changes)
     }
 
@@ -161,8 +166,8 @@ impl Store {
     pub fn replace_rows(&self, emptied: &[&str], rows: &[Row]) -> Result<View, StoreError> {
         self.write(|txn| {
             for table in emptied {
-                txn.delete_table(Bytes::new(&tables::row_table(table)))
-                    .map_err(|e| self.health.blame(e, Record::Engine))?;
+                txn.delete_table(BytesTable::new(&tables::row_table(table)))
+                    .map_err(|e| self.health.to_error(e, Record::Engine))?;
             }
             rows::write(txn, rows, &self.health)
         })?;
@@ -172,15 +177,15 @@ impl Store {
     /// Removes `events`, which are now held remotely, and records that any event before `end` may be remote. Log
     /// entries are not removed.
     pub fn move_events(&self, events: &[LeafIndex], end: LeafIndex) -> Result<View, StoreError> {
-        let blame = |e: redb::Error| self.health.blame(e, Record::Event(end));
+        let to_error = |e: redb::Error| self.health.to_error(e, Record::Event(end));
         let end = end.max(self.view().moved_before());
         self.write(|txn| {
-            let mut table = txn.open_table(tables::EVENT).map_err(|e| blame(e.into()))?;
+            let mut table = txn.open_table(tables::EVENT).map_err(|e| to_error(e.into()))?;
             for index in events.iter().filter(|index| **index < end) {
-                table.remove(&index.0.to_be_bytes()[..]).map_err(|e| blame(e.into()))?;
+                table.remove(&index.0.to_be_bytes()[..]).map_err(|e| to_error(e.into()))?;
             }
-            let mut meta = txn.open_table(tables::META).map_err(|e| blame(e.into()))?;
-            meta.insert(tables::META_MOVED, &end.0.to_be_bytes()[..]).map(drop).map_err(|e| blame(e.into()))
+            let mut meta = txn.open_table(tables::META).map_err(|e| to_error(e.into()))?;
+            meta.insert(tables::META_MOVED, &end.0.to_be_bytes()[..]).map(drop).map_err(|e| to_error(e.into()))
         })?;
         self.refresh()
     }
@@ -188,11 +193,11 @@ impl Store {
     /// Durably stores an undecided proposal alongside any others for the same height and round. Committing the block at
     /// that height removes it.
     pub fn put_undecided(&self, height: Height, proposal: &Undecided) -> Result<(), StoreError> {
-        let blame = |e: redb::Error| self.health.blame(e, Record::Undecided(height));
+        let to_error = |e: redb::Error| self.health.to_error(e, Record::Undecided(height));
         self.write(|txn| {
-            let mut table = txn.open_table(tables::UNDECIDED).map_err(|e| blame(e.into()))?;
+            let mut table = txn.open_table(tables::UNDECIDED).map_err(|e| to_error(e.into()))?;
             let key = tables::undecided_key(height.0, proposal.round, &proposal.header_hash);
-            table.insert(&key[..], &proposal.bytes[..]).map_err(|e| blame(e.into()))?;
+            table.insert(&key[..], &proposal.bytes[..]).map_err(|e| to_error(e.into()))?;
             Ok(())
         })?;
         self.refresh().map(drop)
@@ -208,14 +213,19 @@ impl Store {
         let mut report = Report::default();
         let view = self.view();
         for section in SECTIONS {
-            report.take(Check::run(&view, section, progress));
+            report.record(Check::run(&view, section, progress));
         }
         report
     }
 
     /// Copies a table from another store, given its engine-level name.
-    pub(crate) fn copy_table(&self, source: Source<'_>, table: &str, step: &mut dyn FnMut()) -> Result<(), StoreError> {
-        let mut copy = |put: &mut Visit<'_>| {
+    pub(crate) fn copy_table(
+        &self,
+        source: RowSource<'_>,
+        table: &str,
+        step: &mut dyn FnMut(),
+    ) -> Result<(), StoreError> {
+        let mut copy = |put: &mut RowVisitor<'_>| {
             source.each_row(table, &mut |key, value| {
                 step();
                 put(key, value)
@@ -225,45 +235,47 @@ impl Store {
     }
 
     /// Like [`Self::fill`], but for any table, given its engine-level name.
-    pub(crate) fn fill_table(&self, table: &str, rows: &mut Fill<'_>) -> Result<(), StoreError> {
-        if table == tables::LEAF_NAME { self.fill_leaves(rows) } else { self.fill(Bytes::new(table), rows) }
+    pub(crate) fn fill_table(&self, table: &str, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
+        if table == tables::LEAF_NAME { self.fill_leaves(rows) } else { self.fill(BytesTable::new(table), rows) }
     }
 
     /// Inserts all rows produced by `rows` into a table, in one transaction.
-    pub(crate) fn fill(&self, table: Bytes<'_>, rows: &mut Fill<'_>) -> Result<(), StoreError> {
+    pub(crate) fn fill(&self, table: BytesTable<'_>, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
         self.write(|txn| {
-            let mut open = txn.open_table(table).map_err(|e| self.health.blame(e, Record::Engine))?;
-            rows(&mut |key, value| open.insert(key, value).map(drop).map_err(|e| self.health.blame(e, Record::Engine)))
+            let mut open = txn.open_table(table).map_err(|e| self.health.to_error(e, Record::Engine))?;
+            rows(&mut |key, value| {
+                open.insert(key, value).map(drop).map_err(|e| self.health.to_error(e, Record::Engine))
+            })
         })
     }
 
-    fn fill_leaves(&self, rows: &mut Fill<'_>) -> Result<(), StoreError> {
+    fn fill_leaves(&self, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
         self.write(|txn| {
-            let mut open = txn.open_table(tables::LEAF).map_err(|e| self.health.blame(e, Record::Engine))?;
+            let mut open = txn.open_table(tables::LEAF).map_err(|e| self.health.to_error(e, Record::Engine))?;
             rows(&mut |path, value| {
                 let path: &[u8; 32] =
-                    path.try_into().map_err(|_| StoreError::damaged(Record::Engine, Fault::Malformed))?;
-                open.insert(path, value).map(drop).map_err(|e| self.health.blame(e, Record::Engine))
+                    path.try_into().map_err(|_| StoreError::damaged(Record::Engine, DamageKind::Malformed))?;
+                open.insert(path, value).map(drop).map_err(|e| self.health.to_error(e, Record::Engine))
             })
         })
     }
 
     /// Opens the engine on an encrypted disk without checking the store version.
-    pub(crate) fn engine_of(
+    pub(crate) fn open_engine(
         disk: Arc<dyn Disk>,
         key: &StoreKey,
         options: &Options,
-    ) -> Result<(Database, Arc<Health>), StoreError> {
+    ) -> Result<(Database, Arc<DamageTracker>), StoreError> {
         let sealed = SealedDisk::open(Arc::clone(&disk), &FileHeader::read(&*disk)?, key)?;
         let started = Self::start(disk, sealed, options)?;
         Ok((started.db, started.health))
     }
 
-    fn start(disk: Arc<dyn Disk>, sealed: SealedDisk, options: &Options) -> Result<Starting, StoreError> {
+    fn start(disk: Arc<dyn Disk>, sealed: SealedDisk, options: &Options) -> Result<UnloadedStore, StoreError> {
         let health = sealed.health();
         let db = Database::builder().set_cache_size(options.cache_bytes).create_with_backend(sealed);
-        let db = db.map_err(|e| health.blame(e, Record::Engine))?;
-        Ok(Starting { db, health, disk })
+        let db = db.map_err(|e| health.to_error(e, Record::Engine))?;
+        Ok(UnloadedStore { db, health, disk })
     }
 
     fn write(&self, fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>) -> Result<(), StoreError> {
@@ -285,18 +297,18 @@ impl fmt::Debug for Store {
 }
 
 /// A store whose engine is open but whose tables have not been read yet.
-struct Starting {
+struct UnloadedStore {
     db: Database,
-    health: Arc<Health>,
+    health: Arc<DamageTracker>,
     disk: Arc<dyn Disk>,
 }
 
-impl Starting {
+impl UnloadedStore {
     fn write(&self, fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>) -> Result<(), StoreError> {
         write(&self.db, &self.health, fill)
     }
 
-    fn with_current(self) -> Result<Store, StoreError> {
+    fn load(self) -> Result<Store, StoreError> {
         let (cache, remote) = (Arc::default(), Remote::default());
         let current = RwLock::new(View::open(&self.db, &self.health, &cache, &remote)?);
         Ok(Store { db: self.db, health: self.health, cache, disk: self.disk, remote, current })
@@ -306,11 +318,11 @@ impl Starting {
 /// Runs `fill` in one atomic, durable transaction.
 fn write(
     db: &Database,
-    health: &Health,
+    health: &DamageTracker,
     fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>,
 ) -> Result<(), StoreError> {
-    let mut txn = db.begin_write().map_err(|e| health.blame(e, Record::Engine))?;
+    let mut txn = db.begin_write().map_err(|e| health.to_error(e, Record::Engine))?;
     txn.set_quick_repair(true);
     fill(&txn)?;
-    txn.commit().map_err(|e| health.blame(e, Record::Engine))
+    txn.commit().map_err(|e| health.to_error(e, Record::Engine))
 }

@@ -19,23 +19,23 @@ use medproof_core::hash::Digest;
 use redb::TableDefinition;
 
 /// A table of byte strings.
-pub(crate) type Bytes<'a> = TableDefinition<'a, &'static [u8], &'static [u8]>;
+pub(crate) type BytesTable<'a> = TableDefinition<'a, &'static [u8], &'static [u8]>;
 
 /// The leaf table. Its keys have a fixed length, which saves the engine one offset per row.
-pub(crate) type Leaves = TableDefinition<'static, &'static [u8; 32], &'static [u8]>;
+pub(crate) type LeafTable = TableDefinition<'static, &'static [u8; 32], &'static [u8]>;
 
-pub(crate) const META: Bytes<'_> = TableDefinition::new("meta");
-pub(crate) const HEADER: Bytes<'_> = TableDefinition::new("header");
-pub(crate) const CERTIFICATE: Bytes<'_> = TableDefinition::new("certificate");
-pub(crate) const SET: Bytes<'_> = TableDefinition::new("set");
-pub(crate) const HANDOVER: Bytes<'_> = TableDefinition::new("handover");
-pub(crate) const BUNDLE: Bytes<'_> = TableDefinition::new("bundle");
-pub(crate) const EVENT: Bytes<'_> = TableDefinition::new("event");
-pub(crate) const START: Bytes<'_> = TableDefinition::new("start");
-pub(crate) const TILE: Bytes<'_> = TableDefinition::new("tile");
-pub(crate) const NODE: Bytes<'_> = TableDefinition::new("node");
-pub(crate) const UNDECIDED: Bytes<'_> = TableDefinition::new(UNDECIDED_NAME);
-pub(crate) const LEAF: Leaves = TableDefinition::new(LEAF_NAME);
+pub(crate) const META: BytesTable<'_> = TableDefinition::new("meta");
+pub(crate) const HEADER: BytesTable<'_> = TableDefinition::new("header");
+pub(crate) const CERTIFICATE: BytesTable<'_> = TableDefinition::new("certificate");
+pub(crate) const SET: BytesTable<'_> = TableDefinition::new("set");
+pub(crate) const HANDOVER: BytesTable<'_> = TableDefinition::new("handover");
+pub(crate) const BUNDLE: BytesTable<'_> = TableDefinition::new("bundle");
+pub(crate) const EVENT: BytesTable<'_> = TableDefinition::new("event");
+pub(crate) const START: BytesTable<'_> = TableDefinition::new("start");
+pub(crate) const TILE: BytesTable<'_> = TableDefinition::new("tile");
+pub(crate) const NODE: BytesTable<'_> = TableDefinition::new("node");
+pub(crate) const UNDECIDED: BytesTable<'_> = TableDefinition::new(UNDECIDED_NAME);
+pub(crate) const LEAF: LeafTable = TableDefinition::new(LEAF_NAME);
 
 /// The name of the table of undecided proposals.
 pub(crate) const UNDECIDED_NAME: &str = "undecided";
@@ -44,7 +44,7 @@ pub(crate) const UNDECIDED_NAME: &str = "undecided";
 pub(crate) const LEAF_NAME: &str = "leaf";
 
 /// All tables created with a new store, except `leaf`.
-pub(crate) const FIXED: [Bytes<'_>; 11] =
+pub(crate) const FIXED: [BytesTable<'_>; 11] =
     [META, HEADER, CERTIFICATE, SET, HANDOVER, BUNDLE, EVENT, START, TILE, NODE, UNDECIDED];
 
 /// The `meta` key for the state tree's root hash and leaf count.

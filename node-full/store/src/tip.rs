@@ -1,7 +1,7 @@
 //! Checks run when a store is opened: the newest block is intact and the store was not rolled back.
 
 use crate::{
-    error::{Fault, Mark, StoreError},
+    error::{DamageKind, HeaderRef, StoreError},
     record::Record,
     view::View,
 };
@@ -11,15 +11,15 @@ use medproof_core::header::{Header, Height};
 pub(crate) fn check_tip(view: &View) -> Result<(), StoreError> {
     let Some(tip) = view.tip() else { return Ok(()) };
     let height = tip.height();
-    let contradicts = |record| StoreError::damaged(record, Fault::Contradicts);
-    let absent = |record| StoreError::damaged(record, Fault::Absent);
+    let contradicts = |record| StoreError::damaged(record, DamageKind::Contradicts);
+    let absent = |record| StoreError::damaged(record, DamageKind::Absent);
     check_certificate(view, tip)?;
     let (size, root) = tip.log().ok_or(contradicts(Record::Header(height)))?;
     let tail = view.log_tail()?;
     if (tail.size(), tail.root()) != (size, root) {
         return Err(contradicts(Record::Tile { level: 0, index: size.0 / 256 }));
     }
-    if tip.state_root() != Some(view.state_root()) || !view.root_is_whole()? {
+    if tip.state_root() != Some(view.state_root()) || !view.root_is_valid()? {
         return Err(contradicts(view.root_record()));
     }
     view.set(tip.next_set_hash())?.ok_or(absent(Record::Set(*tip.next_set_hash())))?;
@@ -30,20 +30,20 @@ pub(crate) fn check_tip(view: &View) -> Result<(), StoreError> {
 pub(crate) fn check_certificate(view: &View, header: &Header) -> Result<(), StoreError> {
     let height = header.height();
     let set =
-        view.set(header.set_hash())?.ok_or(StoreError::damaged(Record::Set(*header.set_hash()), Fault::Absent))?;
+        view.set(header.set_hash())?.ok_or(StoreError::damaged(Record::Set(*header.set_hash()), DamageKind::Absent))?;
     match view.certificate(height)? {
         None if height == Height(0) => Ok(()),
-        None => Err(StoreError::damaged(Record::Certificate(height), Fault::Absent)),
+        None => Err(StoreError::damaged(Record::Certificate(height), DamageKind::Absent)),
         Some(certificate) if certificate.verify(header, &set).is_ok() => Ok(()),
-        Some(_) => Err(StoreError::damaged(Record::Certificate(height), Fault::Contradicts)),
+        Some(_) => Err(StoreError::damaged(Record::Certificate(height), DamageKind::Contradicts)),
     }
 }
 
 /// Checks that the store has the newest header that was seen.
-pub(crate) fn check_newest(view: &View, newest: Option<Mark>) -> Result<(), StoreError> {
+pub(crate) fn check_newest(view: &View, newest: Option<HeaderRef>) -> Result<(), StoreError> {
     let Some(newest) = newest else { return Ok(()) };
     let found = match view.header(newest.height)? {
-        Some(header) => Some(Mark { height: header.height(), hash: header.hash() }),
+        Some(header) => Some(HeaderRef { height: header.height(), hash: header.hash() }),
         None => view.mark(),
     };
     if found == Some(newest) { Ok(()) } else { Err(StoreError::RolledBack { newest, found }) }

@@ -5,7 +5,7 @@
 //! ```
 
 use crate::{
-    error::{Fault, StoreError},
+    error::{DamageKind, StoreError},
     record::Record,
     store::Store,
     tables::{self, ROW_PREFIX},
@@ -34,7 +34,7 @@ impl View {
             if table == tables::UNDECIDED_NAME || named_table(&table).is_some_and(|name| !named.contains(&name)) {
                 continue;
             }
-            let (mut part, mut refused) = (Vec::new(), None);
+            let (mut part, mut take_error) = (Vec::new(), None);
             let read = self.source().each_row(&table, &mut |key, value| {
                 let event = key.try_into().ok().filter(|_| table == tables::EVENT.name());
                 if event.is_none_or(|index| wants_event(LeafIndex(u64::from_be_bytes(index)), value)) {
@@ -42,11 +42,11 @@ impl View {
                     put_field(&mut part, value);
                 }
                 if part.len() >= PART_BYTES {
-                    refused = take(&table, std::mem::take(&mut part)).err();
+                    take_error = take(&table, std::mem::take(&mut part)).err();
                 }
-                if refused.is_some() { Err(StoreError::Stopped) } else { Ok(()) }
+                if take_error.is_some() { Err(StoreError::Stopped) } else { Ok(()) }
             });
-            refused.map_or_else(|| read.map_err(E::from), Err)?;
+            take_error.map_or_else(|| read.map_err(E::from), Err)?;
             if !part.is_empty() {
                 take(&table, part)?;
             }
@@ -59,12 +59,13 @@ impl Store {
     /// Writes a part without validating it. After the last part, reopen the store and [`check`](Self::check) it.
     pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
         if table == tables::UNDECIDED_NAME {
-            return Err(StoreError::damaged(Record::Engine, Fault::Malformed));
+            return Err(StoreError::damaged(Record::Engine, DamageKind::Malformed));
         }
         self.fill_table(table, &mut |put| {
             let mut reader = Reader::new(part);
             while !reader.rest().is_empty() {
-                let mut next = || field(&mut reader).map_err(|_| StoreError::damaged(Record::Engine, Fault::Malformed));
+                let mut next =
+                    || field(&mut reader).map_err(|_| StoreError::damaged(Record::Engine, DamageKind::Malformed));
                 put(next()?, next()?)?;
             }
             Ok(())

@@ -2,15 +2,15 @@
 
 use crate::{
     block::Undecided,
-    error::{Fault, Mark, StoreError},
-    log::{LogTail, TILE_WIDTH, entries_of, folded, hashes_of, put_entry},
+    error::{DamageKind, HeaderRef, StoreError},
+    log::{LogTail, TILE_WIDTH, decode_tile, entries_of, merkle_root, put_entry},
     record::Record,
     remote::{Remote, RemoteRows},
     rows::{KeyValue, RowRange},
-    sealed::Health,
-    source::Source,
-    tables::{self, Bytes, Leaves, tile_key},
-    tree::{self, Hashed, LeafRow, Node, NodeCache, NodeKey, Part, Summary, TreeRead},
+    sealed::DamageTracker,
+    source::RowSource,
+    tables::{self, BytesTable, LeafTable, tile_key},
+    tree::{self, HashedNode, LeafRow, Node, NodeCache, NodeKey, StoredSubtree, SubtreeSummary, TreeRead},
 };
 use medproof_core::{
     certificate::Certificate,
@@ -32,13 +32,13 @@ pub struct View(Arc<Snapshot>);
 
 struct Snapshot {
     txn: ReadTransaction,
-    health: Arc<Health>,
+    health: Arc<DamageTracker>,
     cache: Arc<NodeCache>,
     remote: Remote,
     moved_before: LeafIndex,
-    fixed: Fixed,
+    fixed: FixedTables,
     leaf: ReadOnlyTable<&'static [u8; 32], &'static [u8]>,
-    root: Summary,
+    root: SubtreeSummary,
     tip: Option<Header>,
 }
 
@@ -46,9 +46,9 @@ struct Snapshot {
 type Table = ReadOnlyTable<&'static [u8], &'static [u8]>;
 
 /// A value, borrowed from the engine.
-type Guard = AccessGuard<'static, &'static [u8]>;
+type ValueGuard = AccessGuard<'static, &'static [u8]>;
 
-struct Fixed {
+struct FixedTables {
     header: Table,
     certificate: Table,
     set: Table,
@@ -92,21 +92,21 @@ pub struct Counts {
 impl View {
     pub(crate) fn open(
         db: &redb::Database,
-        health: &Arc<Health>,
+        health: &Arc<DamageTracker>,
         cache: &Arc<NodeCache>,
         remote: &Remote,
     ) -> Result<Self, StoreError> {
-        let txn = db.begin_read().map_err(|e| health.blame(e, Record::Engine))?;
-        let open = |table: Bytes<'_>| txn.open_table(table).map_err(|e| health.blame(e, Record::Engine));
+        let txn = db.begin_read().map_err(|e| health.to_error(e, Record::Engine))?;
+        let open = |table: BytesTable<'_>| txn.open_table(table).map_err(|e| health.to_error(e, Record::Engine));
         let meta = open(tables::META)?;
-        let root = meta.get(tables::META_ROOT).map_err(|e| health.blame(e, Record::Meta))?;
+        let root = meta.get(tables::META_ROOT).map_err(|e| health.to_error(e, Record::Meta))?;
         let root = match root {
-            Some(root) => Summary::from_bytes(root.value()).ok_or(malformed(Record::Meta))?,
-            None => Summary::EMPTY,
+            Some(root) => SubtreeSummary::from_bytes(root.value()).ok_or(malformed(Record::Meta))?,
+            None => SubtreeSummary::EMPTY,
         };
-        let moved = meta.get(tables::META_MOVED).map_err(|e| health.blame(e, Record::Meta))?;
+        let moved = meta.get(tables::META_MOVED).map_err(|e| health.to_error(e, Record::Meta))?;
         let moved = moved.map_or(Ok([0; 8]), |moved| moved.value().try_into()).map_err(|_| malformed(Record::Meta))?;
-        let fixed = Fixed {
+        let fixed = FixedTables {
             header: open(tables::HEADER)?,
             certificate: open(tables::CERTIFICATE)?,
             set: open(tables::SET)?,
@@ -118,7 +118,8 @@ impl View {
             node: open(tables::NODE)?,
             undecided: open(tables::UNDECIDED)?,
         };
-        let leaf = txn.open_table::<_, &[u8]>(tables::LEAF as Leaves).map_err(|e| health.blame(e, Record::Engine))?;
+        let leaf =
+            txn.open_table::<_, &[u8]>(tables::LEAF as LeafTable).map_err(|e| health.to_error(e, Record::Engine))?;
         let tip = last_header(&fixed.header, health)?;
         Ok(Self(Arc::new(Snapshot {
             txn,
@@ -139,8 +140,8 @@ impl View {
     }
 
     /// Returns the height and hash of the newest header.
-    pub fn mark(&self) -> Option<Mark> {
-        self.tip().map(|tip| Mark { height: tip.height(), hash: tip.hash() })
+    pub fn mark(&self) -> Option<HeaderRef> {
+        self.tip().map(|tip| HeaderRef { height: tip.height(), hash: tip.hash() })
     }
 
     /// Returns the header at `height`.
@@ -164,10 +165,10 @@ impl View {
     pub fn hand_overs(&self, from: Height, limit: usize) -> Result<Vec<HandOver>, StoreError> {
         let record = || Record::HandOver(from);
         let range = self.0.fixed.handover.range::<&[u8]>(&from.0.to_be_bytes()[..]..);
-        let range = range.map_err(|e| self.0.health.blame(e, record()))?;
+        let range = range.map_err(|e| self.0.health.to_error(e, record()))?;
         let mut found = Vec::new();
         for row in range.take(limit) {
-            let (key, _) = row.map_err(|e| self.0.health.blame(e, record()))?;
+            let (key, _) = row.map_err(|e| self.0.health.to_error(e, record()))?;
             let height = key.value().try_into().map(u64::from_be_bytes).map_err(|_| malformed(record()))?;
             found.push(self.hand_over(Height(height))?);
         }
@@ -190,7 +191,7 @@ impl View {
     /// Returns the value of a leaf.
     pub fn leaf(&self, path: &Path) -> Result<Option<Vec<u8>>, StoreError> {
         let value = self.0.leaf.get(path.as_bytes());
-        let value = value.map_err(|e| self.0.health.blame(e, Record::Leaf(*path)))?;
+        let value = value.map_err(|e| self.0.health.to_error(e, Record::Leaf(*path)))?;
         Ok(value.map(|value| value.value().to_vec()))
     }
 
@@ -203,20 +204,24 @@ impl View {
     /// many.
     ///
     /// The proof's root is recomputed and checked, so the store never returns a proof that a client would reject.
-    pub fn prove(&self, asked: &[Path]) -> Result<Option<StateProof>, StoreError> {
-        let proof = state::prove(Part::whole(self), asked)?;
-        proof.map(|proof| self.compared(proof, StateProof::root)).transpose()
+    pub fn prove(&self, paths: &[Path]) -> Result<Option<StateProof>, StoreError> {
+        let proof = state::prove(StoredSubtree::whole(self), paths)?;
+        proof.map(|proof| self.verify_root(proof, StateProof::root)).transpose()
     }
 
     /// Builds the unique minimal proof for `paths` and all leaves under `bucket`. Returns `None` if there are too many.
-    pub fn prove_bucket(&self, bucket: &Prefix, asked: &[Path]) -> Result<Option<BucketProof>, StoreError> {
-        let proof = state::prove_bucket(Part::whole(self), bucket, asked)?;
-        proof.map(|proof| self.compared(proof, |proof| proof.as_state_proof().root())).transpose()
+    pub fn prove_bucket(&self, bucket: &Prefix, paths: &[Path]) -> Result<Option<BucketProof>, StoreError> {
+        let proof = state::prove_bucket(StoredSubtree::whole(self), bucket, paths)?;
+        proof.map(|proof| self.verify_root(proof, |proof| proof.as_state_proof().root())).transpose()
     }
 
-    fn compared<P>(&self, proof: P, root: impl Fn(&P) -> Result<NodeHash, state::StateError>) -> Result<P, StoreError> {
-        let holds = root(&proof) == Ok(self.state_root());
-        if holds { Ok(proof) } else { Err(StoreError::damaged(NodeKey::ROOT.record(), Fault::Contradicts)) }
+    fn verify_root<P>(
+        &self,
+        proof: P,
+        root: impl Fn(&P) -> Result<NodeHash, state::StateError>,
+    ) -> Result<P, StoreError> {
+        let is_valid = root(&proof) == Ok(self.state_root());
+        if is_valid { Ok(proof) } else { Err(StoreError::damaged(NodeKey::ROOT.record(), DamageKind::Contradicts)) }
     }
 
     /// Returns the number of log entries.
@@ -283,7 +288,7 @@ impl View {
         Ok(bundle.and_then(|bundle| entries_of(bundle.value()).nth(place).map(<[u8]>::to_vec)))
     }
 
-    fn bundle(&self, number: u64) -> Result<Option<Guard>, StoreError> {
+    fn bundle(&self, number: u64) -> Result<Option<ValueGuard>, StoreError> {
         let record = || Record::Entry(LeafIndex(number.saturating_mul(TILE_WIDTH)));
         self.get(&self.0.fixed.bundle, &number.to_be_bytes(), record)
     }
@@ -320,7 +325,7 @@ impl View {
     pub(crate) fn check_event(&self, index: LeafIndex, event: &[u8]) -> Result<Vec<u8>, StoreError> {
         let entry = self.entry(index)?.ok_or(absent(Record::Entry(index)))?;
         let found = Event::from_bytes(event).map_err(|_| malformed(Record::Event(index)))?.log_entry().to_wire();
-        if found == entry { Ok(entry) } else { Err(StoreError::damaged(Record::Event(index), Fault::Contradicts)) }
+        if found == entry { Ok(entry) } else { Err(StoreError::damaged(Record::Event(index), DamageKind::Contradicts)) }
     }
 
     /// Returns the height of the block that contains an entry, without reading its event.
@@ -346,8 +351,8 @@ impl View {
     fn block_of(&self, index: LeafIndex) -> Result<(u64, Height), StoreError> {
         let record = || Record::Start(index);
         let range = self.0.fixed.start.range::<&[u8]>(..=&index.0.to_be_bytes()[..]);
-        let last = range.map_err(|e| self.0.health.blame(e, record()))?.next_back();
-        let (first, height) = last.ok_or(absent(record()))?.map_err(|e| self.0.health.blame(e, record()))?;
+        let last = range.map_err(|e| self.0.health.to_error(e, record()))?.next_back();
+        let (first, height) = last.ok_or(absent(record()))?.map_err(|e| self.0.health.to_error(e, record()))?;
         let number = |bytes: &[u8]| bytes.try_into().map(u64::from_be_bytes).map_err(|_| malformed(record()));
         Ok((number(first.value())?, Height(number(height.value())?)))
     }
@@ -355,10 +360,10 @@ impl View {
     /// Returns the undecided proposals at `height`, ordered by round and hash.
     pub fn undecided(&self, height: Height) -> Result<Vec<Undecided>, StoreError> {
         let (from, to) = (height.0.to_be_bytes(), (height.0 + 1).to_be_bytes());
-        let blame = |e| self.0.health.blame(e, Record::Undecided(height));
+        let to_error = |e| self.0.health.to_error(e, Record::Undecided(height));
         let mut found = Vec::new();
-        for row in self.0.fixed.undecided.range::<&[u8]>(&from[..]..&to[..]).map_err(blame)? {
-            let (key, value) = row.map_err(blame)?;
+        for row in self.0.fixed.undecided.range::<&[u8]>(&from[..]..&to[..]).map_err(to_error)? {
+            let (key, value) = row.map_err(to_error)?;
             let parts = key.value().split_last_chunk().and_then(|(key, hash)| Some((key.last_chunk()?, *hash)));
             let (round, hash) = parts.ok_or(malformed(Record::Undecided(height)))?;
             let (round, header_hash) = (u32::from_be_bytes(*round), Digest(hash));
@@ -369,7 +374,7 @@ impl View {
 
     /// Returns a row of a named table.
     pub fn row(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
-        if let Some(remote) = self.holder_of(table) {
+        if let Some(remote) = self.remote_for(table) {
             return Ok(remote
                 .under(self, table, key)?
                 .into_iter()
@@ -383,42 +388,42 @@ impl View {
 
     /// Returns all rows of a named table whose keys start with `prefix`, in ascending order.
     pub fn rows_under(&self, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError> {
-        match self.holder_of(table) {
+        match self.remote_for(table) {
             Some(remote) => remote.under(self, table, prefix),
             None => self.rows(table, &RowRange::prefix(prefix, usize::MAX)),
         }
     }
 
-    fn holder_of(&self, table: &str) -> Option<&dyn RemoteRows> {
+    fn remote_for(&self, table: &str) -> Option<&dyn RemoteRows> {
         self.0.remote.rows.as_deref().filter(|remote| remote.holds(table))
     }
 
     /// Returns keys and values from a named table in the local file.
     pub fn rows(&self, table: &str, range: &RowRange) -> Result<Vec<KeyValue>, StoreError> {
-        let blame = |e| self.0.health.blame(e, Record::Row { table: table.into(), key: Vec::new() });
+        let to_error = |e| self.0.health.to_error(e, Record::Row { table: table.into(), key: Vec::new() });
         let Some(rows) = self.row_table(table)?.filter(|_| !range.is_empty()) else { return Ok(Vec::new()) };
         let bounds = (range.from.as_ref().map(Vec::as_slice), range.to.as_ref().map(Vec::as_slice));
-        let mut found = rows.range::<&[u8]>(bounds).map_err(blame)?;
+        let mut found = rows.range::<&[u8]>(bounds).map_err(to_error)?;
         let mut out = Vec::new();
         while out.len() < range.limit {
             let Some(row) = (if range.reverse { found.next_back() } else { found.next() }) else { break };
-            let (key, value) = row.map_err(blame)?;
+            let (key, value) = row.map_err(to_error)?;
             out.push((key.value().to_vec(), value.value().to_vec()));
         }
         Ok(out)
     }
 
     fn row_table(&self, table: &str) -> Result<Option<Table>, StoreError> {
-        match self.0.txn.open_table(Bytes::new(&tables::row_table(table))) {
+        match self.0.txn.open_table(BytesTable::new(&tables::row_table(table))) {
             Ok(table) => Ok(Some(table)),
             Err(TableError::TableDoesNotExist(_)) => Ok(None),
-            Err(error) => Err(self.0.health.blame(error, Record::Row { table: table.into(), key: Vec::new() })),
+            Err(error) => Err(self.0.health.to_error(error, Record::Row { table: table.into(), key: Vec::new() })),
         }
     }
 
     /// Returns the store's record counts.
     pub fn counts(&self) -> Result<Counts, StoreError> {
-        let len = |table: &Table| table.len().map_err(|e| self.0.health.blame(e, Record::Engine));
+        let len = |table: &Table| table.len().map_err(|e| self.0.health.to_error(e, Record::Engine));
         Ok(Counts {
             blocks: len(&self.0.fixed.header)?,
             entries: self.log_size().0,
@@ -428,13 +433,13 @@ impl View {
         })
     }
 
-    pub(crate) fn root_summary(&self) -> Summary {
+    pub(crate) fn root_summary(&self) -> SubtreeSummary {
         self.0.root
     }
 
     /// Returns true if the tree's top row, or its only bucket, hashes to the stored root.
-    pub(crate) fn root_is_whole(&self) -> Result<bool, StoreError> {
-        tree::recomputed(self, &NodeKey::ROOT, self.0.root.leaves).map(|root| root == self.0.root)
+    pub(crate) fn root_is_valid(&self) -> Result<bool, StoreError> {
+        tree::recompute_summary(self, &NodeKey::ROOT, self.0.root.leaves).map(|root| root == self.0.root)
     }
 
     /// Returns the record that identifies the tree's top row.
@@ -444,16 +449,16 @@ impl View {
 
     /// Returns the number of rows in the leaf table.
     pub(crate) fn leaf_rows(&self) -> Result<u64, StoreError> {
-        self.0.leaf.len().map_err(|e| self.0.health.blame(e, Record::Engine))
+        self.0.leaf.len().map_err(|e| self.0.health.to_error(e, Record::Engine))
     }
 
     /// Returns a row source for copying.
-    pub(crate) fn source(&self) -> Source<'_> {
-        Source { txn: &self.0.txn, health: &self.0.health }
+    pub(crate) fn source(&self) -> RowSource<'_> {
+        RowSource { txn: &self.0.txn, health: &self.0.health }
     }
 
-    fn get(&self, table: &Table, key: &[u8], record: impl Fn() -> Record) -> Result<Option<Guard>, StoreError> {
-        table.get(key).map_err(|e| self.0.health.blame(e, record()))
+    fn get(&self, table: &Table, key: &[u8], record: impl Fn() -> Record) -> Result<Option<ValueGuard>, StoreError> {
+        table.get(key).map_err(|e| self.0.health.to_error(e, record()))
     }
 
     fn decoded<T: Wire>(
@@ -467,10 +472,10 @@ impl View {
     }
 
     fn scan(&self, from: &Path, to: &Path, limit: usize) -> Result<Vec<LeafRow>, StoreError> {
-        let blame = |e| self.0.health.blame(e, Record::Leaf(*from));
+        let to_error = |e| self.0.health.to_error(e, Record::Leaf(*from));
         let mut leaves = Vec::new();
-        for row in self.0.leaf.range::<&[u8; 32]>(from.as_bytes()..=to.as_bytes()).map_err(blame)?.take(limit) {
-            let (path, value) = row.map_err(blame)?;
+        for row in self.0.leaf.range::<&[u8; 32]>(from.as_bytes()..=to.as_bytes()).map_err(to_error)?.take(limit) {
+            let (path, value) = row.map_err(to_error)?;
             leaves.push((Path::new(*path.value()), value.value().to_vec()));
         }
         Ok(leaves)
@@ -479,12 +484,12 @@ impl View {
     fn tile_hashes(&self, level: u8, index: u64) -> Result<Vec<LogHash>, StoreError> {
         let record = || Record::Tile { level, index };
         let tile = self.get(&self.0.fixed.tile, &tile_key(level, index), record)?.ok_or(absent(record()))?;
-        hashes_of(tile.value()).ok_or(malformed(record()))
+        decode_tile(tile.value()).ok_or(malformed(record()))
     }
 }
 
 impl TreeRead for View {
-    fn root(&self) -> Summary {
+    fn root(&self) -> SubtreeSummary {
         self.0.root
     }
 
@@ -493,8 +498,8 @@ impl TreeRead for View {
         Node::from_bytes(row.value()).ok_or(malformed(key.record()))
     }
 
-    fn hashed(&self, key: &NodeKey, expected: &Summary) -> Result<Arc<Hashed>, StoreError> {
-        self.0.cache.get(&expected.hash, || Hashed::new(TreeRead::node(self, key)?, key, expected))
+    fn hashed(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedNode>, StoreError> {
+        self.0.cache.get(&expected.hash, || HashedNode::new(TreeRead::node(self, key)?, key, expected))
     }
 
     fn leaves(&self, key: &NodeKey) -> Result<Vec<LeafRow>, StoreError> {
@@ -516,13 +521,13 @@ impl LogNodes for View {
         let hashes = self.tile_hashes(tile_level, first / TILE_WIDTH)?;
         let offset = (first % TILE_WIDTH) as usize;
         let part = hashes.get(offset..offset + (1 << height));
-        part.map(folded).ok_or(StoreError::damaged(record, Fault::Malformed))
+        part.map(merkle_root).ok_or(StoreError::damaged(record, DamageKind::Malformed))
     }
 }
 
-fn last_header(table: &Table, health: &Health) -> Result<Option<Header>, StoreError> {
+fn last_header(table: &Table, health: &DamageTracker) -> Result<Option<Header>, StoreError> {
     use redb::ReadableTable;
-    let last = table.last().map_err(|e| health.blame(e, Record::Engine))?;
+    let last = table.last().map_err(|e| health.to_error(e, Record::Engine))?;
     let Some((key, bytes)) = last else { return Ok(None) };
     let height = key.value().try_into().map(u64::from_be_bytes).map_err(|_| malformed(Record::Engine))?;
     let header = Header::from_bytes(bytes.value()).ok().filter(|header| header.height().0 == height);
@@ -530,9 +535,9 @@ fn last_header(table: &Table, health: &Health) -> Result<Option<Header>, StoreEr
 }
 
 const fn malformed(record: Record) -> StoreError {
-    StoreError::damaged(record, Fault::Malformed)
+    StoreError::damaged(record, DamageKind::Malformed)
 }
 
 const fn absent(record: Record) -> StoreError {
-    StoreError::damaged(record, Fault::Absent)
+    StoreError::damaged(record, DamageKind::Absent)
 }

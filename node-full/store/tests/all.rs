@@ -13,6 +13,6 @@ mod backup;
 mod damage;
 mod killed;
 mod oracle;
+mod power_cut;
 mod support;
-mod torn;
 mod transfer;

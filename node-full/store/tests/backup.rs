@@ -7,7 +7,7 @@ use medproof_store::{Manifest, Options, Row, Store, StoreError, StoreKey, Undeci
 use std::{fs, thread};
 
 #[test]
-fn a_backup_is_one_moment_and_comes_back() {
+fn backup_is_consistent_and_restorable() {
     let folder = tempfile::tempdir().unwrap();
     let at = |name: &str| folder.path().join(name);
     let store = Store::create(&at("store"), &key(), &Options::default()).unwrap();
@@ -19,8 +19,8 @@ fn a_backup_is_one_moment_and_comes_back() {
         store.commit(&block).unwrap();
     }
     let height = medproof_core::header::Height(9);
-    let kept = Undecided { round: 0, header_hash: medproof_core::hash::Digest([9; 32]), bytes: b"kept".to_vec() };
-    store.put_undecided(height, &kept).unwrap();
+    let proposal = Undecided { round: 0, header_hash: medproof_core::hash::Digest([9; 32]), bytes: b"kept".to_vec() };
+    store.put_undecided(height, &proposal).unwrap();
     let mut rows = 0;
     // Commit more blocks while the backup runs.
     let manifest = thread::scope(|scope| {
@@ -40,13 +40,13 @@ fn a_backup_is_one_moment_and_comes_back() {
     let restored = Store::open(&at("restored"), &key(), &Options::default()).unwrap();
     assert_eq!(restored.view().mark(), Some(mark));
     assert_eq!(restored.view().row("index", &[1]).unwrap(), Some(vec![2]));
-    assert_eq!(restored.view().undecided(height).unwrap(), [kept]);
+    assert_eq!(restored.view().undecided(height).unwrap(), [proposal]);
     let mut resumed = Chain::resume(&restored.view());
     resumed.commit(&restored, changes(&mut rng, &mut known, 50, 0), 2);
 }
 
 #[test]
-fn a_backup_that_was_touched_is_refused() {
+fn rejects_tampered_backup() {
     let folder = tempfile::tempdir().unwrap();
     let at = |name: &str| folder.path().join(name);
     let store = Store::create(&at("store"), &key(), &Options::default()).unwrap();

@@ -5,7 +5,8 @@
 use crate::support::{Chain, MARKER, Rng, changes, key};
 use medproof_core::{header::Height, log::LeafIndex, state::Path};
 use medproof_store::{
-    Fault, Mark, Options, Record, Row, Store, StoreError, StoreKey, StoreVersion, View, fsck, read_newest, write_newest,
+    DamageKind, HeaderRef, Options, Record, Row, Store, StoreError, StoreKey, StoreVersion, View, fsck, read_newest,
+    write_newest,
 };
 use std::{
     fs,
@@ -14,7 +15,7 @@ use std::{
 };
 
 /// Creates a store with a few blocks at `path` and closes it.
-fn filled(path: &FilePath, blocks: u64) -> (Chain, Vec<Path>) {
+fn create_filled(path: &FilePath, blocks: u64) -> (Chain, Vec<Path>) {
     let store = Store::create(path, &key(), &Options::default()).unwrap();
     let (mut chain, mut rng, mut known) = (Chain::new(), Rng(3), Vec::new());
     for number in 0..blocks {
@@ -31,7 +32,7 @@ fn open(path: &FilePath) -> Result<Store, StoreError> {
 }
 
 /// Asserts that a result is either correct or a damage error. Returns true if it is correct.
-fn right<T: PartialEq + std::fmt::Debug>(answer: Result<T, StoreError>, expected: &T) -> bool {
+fn is_correct<T: PartialEq + std::fmt::Debug>(answer: Result<T, StoreError>, expected: &T) -> bool {
     match answer {
         Ok(answer) => {
             assert_eq!(answer, *expected);
@@ -43,30 +44,30 @@ fn right<T: PartialEq + std::fmt::Debug>(answer: Result<T, StoreError>, expected
 }
 
 /// Runs random queries and returns true if none of them hit damage.
-fn asked(view: &View, chain: &Chain, known: &[Path], rng: &mut Rng) -> bool {
-    let mut whole = true;
+fn run_queries(view: &View, chain: &Chain, known: &[Path], rng: &mut Rng) -> bool {
+    let mut all_ok = true;
     for _ in 0..12 {
         let path = known[rng.below(known.len() as u64) as usize];
         let paths = [path, rng.pack(4)];
-        whole &= right(view.prove(&paths), &chain.tree.prove(&paths));
-        whole &= right(view.leaf(&path), &chain.tree.get(&path).map(<[u8]>::to_vec));
+        all_ok &= is_correct(view.prove(&paths), &chain.tree.prove(&paths));
+        all_ok &= is_correct(view.leaf(&path), &chain.tree.get(&path).map(<[u8]>::to_vec));
         let index = rng.below(chain.size().0);
-        whole &= right(view.entry(LeafIndex(index)), &Some(chain.entries[index as usize].clone()));
+        all_ok &= is_correct(view.entry(LeafIndex(index)), &Some(chain.entries[index as usize].clone()));
         let event = view.event(LeafIndex(index)).map(|event| event.map(|event| event.event));
-        whole &= right(event, &Some(chain.events[index as usize].clone()));
+        all_ok &= is_correct(event, &Some(chain.events[index as usize].clone()));
         let proof = chain.log.inclusion_proof(LeafIndex(index), chain.size());
-        whole &= right(view.inclusion(LeafIndex(index), chain.size()), &proof);
+        all_ok &= is_correct(view.inclusion(LeafIndex(index), chain.size()), &proof);
         let height = rng.below(chain.headers.len() as u64);
-        whole &= right(view.header(Height(height)), &Some(chain.headers[height as usize].clone()));
+        all_ok &= is_correct(view.header(Height(height)), &Some(chain.headers[height as usize].clone()));
     }
-    whole
+    all_ok
 }
 
 #[test]
 fn a_flipped_bit_gives_no_wrong_answer() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    let (chain, known) = filled(&path, 6);
+    let (chain, known) = create_filled(&path, 6);
     let good = fs::read(&path).unwrap();
     let (mut rng, mut seen, mut found) = (Rng(4), 0, 0);
     let flips = 200;
@@ -75,7 +76,7 @@ fn a_flipped_bit_gives_no_wrong_answer() {
         bad[rng.below(good.len() as u64) as usize] ^= 1 << rng.below(8);
         fs::write(&path, &bad).unwrap();
         match open(&path) {
-            Ok(store) => seen += u64::from(!asked(&store.view(), &chain, &known, &mut rng)),
+            Ok(store) => seen += u64::from(!run_queries(&store.view(), &chain, &known, &mut rng)),
             Err(StoreError::Damaged { .. }) => seen += 1,
             Err(other) => unreachable!("{other:?}"),
         }
@@ -91,13 +92,13 @@ fn a_flipped_bit_gives_no_wrong_answer() {
 fn a_damaged_page_stops_the_store_and_is_named() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    filled(&path, 3);
+    create_filled(&path, 3);
     let mut bytes = fs::read(&path).unwrap();
     // Every page but the file header and page 0.
     bytes[30_000..].iter_mut().step_by(1000).for_each(|byte| *byte ^= 1);
     fs::write(&path, &bytes).unwrap();
     let error = open(&path).unwrap_err();
-    assert!(matches!(error, StoreError::Damaged { fault: Fault::Page(_), .. }), "{error:?}");
+    assert!(matches!(error, StoreError::Damaged { fault: DamageKind::Page(_), .. }), "{error:?}");
     assert!(error.code().starts_with("store.damaged."), "{}", error.code());
     assert!(error.values().iter().any(|(name, value)| *name == "fault" && value.starts_with("page-")), "{error:?}");
     assert!(error.to_string().contains("fsck"), "{error}");
@@ -106,10 +107,10 @@ fn a_damaged_page_stops_the_store_and_is_named() {
 }
 
 #[test]
-fn a_lock_that_is_given_back_at_once_is_waited_for() {
+fn open_waits_for_a_briefly_held_lock() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    filled(&path, 1);
+    create_filled(&path, 1);
     let held = fs::File::open(&path).unwrap();
     held.lock().unwrap();
     assert!(matches!(open(&path), Err(StoreError::InUse)));
@@ -128,24 +129,24 @@ fn a_lock_that_is_given_back_at_once_is_waited_for() {
 }
 
 #[test]
-fn a_whole_store_is_clean() {
+fn intact_store_passes_fsck() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    let (chain, known) = filled(&path, 4);
+    let (chain, known) = create_filled(&path, 4);
     let mut sections = Vec::new();
     let report = fsck(&path, &key(), &mut |progress| sections.push(progress.section)).unwrap();
     assert_eq!(report.damage, []);
     assert_eq!(sections.len(), 4);
     // Two copies of the file header, 4 headers, 120 events, every leaf, 4 rows.
     assert_eq!(report.checked, 2 + 4 + 120 + chain.tree.len() as u64 + 4);
-    assert!(asked(&open(&path).unwrap().view(), &chain, &known, &mut Rng(1)));
+    assert!(run_queries(&open(&path).unwrap().view(), &chain, &known, &mut Rng(1)));
 }
 
 #[test]
 fn one_copy_of_the_file_header_is_enough() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    filled(&path, 1);
+    create_filled(&path, 1);
     let good = fs::read(&path).unwrap();
     for place in [9, 20, 4096 + 9, 4096 + 40] {
         let mut bad = good.clone();
@@ -153,16 +154,16 @@ fn one_copy_of_the_file_header_is_enough() {
         fs::write(&path, &bad).unwrap();
         assert!(open(&path).is_ok());
         let report = fsck(&path, &key(), &mut |_| {}).unwrap();
-        let named = StoreError::Damaged { record: Record::FileHeader, fault: Fault::Contradicts };
+        let named = StoreError::Damaged { record: Record::FileHeader, fault: DamageKind::Contradicts };
         assert_eq!(report.damage, [named]);
     }
 }
 
 #[test]
-fn nothing_that_was_stored_stands_in_the_file() {
+fn file_contains_no_plaintext() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    let (chain, known) = filled(&path, 3);
+    let (chain, known) = create_filled(&path, 3);
     let bytes = fs::read(&path).unwrap();
     let finds = |needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
     assert!(finds(b"MPRFSTOR"));
@@ -173,11 +174,11 @@ fn nothing_that_was_stored_stands_in_the_file() {
 }
 
 #[test]
-fn each_refusal_says_what_to_do() {
+fn open_and_create_return_specific_errors() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
     assert_eq!(open(&path).err(), Some(StoreError::Missing));
-    filled(&path, 1);
+    create_filled(&path, 1);
     let wrong = Store::open(&path, &StoreKey::new([8; 32]), &Options::default());
     assert_eq!(wrong.err(), Some(StoreError::WrongKey));
     let store = open(&path).unwrap();
@@ -205,7 +206,7 @@ fn with_version(bytes: &[u8], version: u16) -> Vec<u8> {
 fn another_version_is_refused_before_anything_is_touched() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    filled(&path, 1);
+    create_filled(&path, 1);
     let good = fs::read(&path).unwrap();
     for (version, code, advice) in [(3, "store.newer-version", "update"), (0, "store.older-version", "migrate")] {
         let other = with_version(&good, version);
@@ -222,10 +223,10 @@ fn another_version_is_refused_before_anything_is_touched() {
 }
 
 #[test]
-fn a_file_put_back_from_yesterday_is_noticed() {
+fn detects_rollback_to_an_older_file() {
     let folder = tempfile::tempdir().unwrap();
     let (path, newest) = (folder.path().join("store"), folder.path().join("newest"));
-    let (mut chain, _) = filled(&path, 2);
+    let (mut chain, _) = create_filled(&path, 2);
     let yesterday = fs::read(&path).unwrap();
     assert_eq!(read_newest(&newest).unwrap(), None);
     let store = open(&path).unwrap();
@@ -239,7 +240,7 @@ fn a_file_put_back_from_yesterday_is_noticed() {
     fs::write(&path, yesterday).unwrap();
     assert_eq!(open().err(), Some(StoreError::RolledBack { newest: mark, found: Some(old) }));
     // A different header at the same height is also rejected.
-    let other = Mark { hash: medproof_core::hash::Digest([1; 32]), ..old };
+    let other = HeaderRef { hash: medproof_core::hash::Digest([1; 32]), ..old };
     write_newest(&newest, &other).unwrap();
     assert_eq!(open().err(), Some(StoreError::RolledBack { newest: other, found: Some(old) }));
     fs::write(&newest, b"nonsense").unwrap();
@@ -247,10 +248,10 @@ fn a_file_put_back_from_yesterday_is_noticed() {
 }
 
 #[test]
-fn a_page_put_back_from_an_older_file_proves_nothing_wrong() {
+fn stale_page_never_yields_a_wrong_proof() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    let (mut chain, mut known) = filled(&path, 3);
+    let (mut chain, mut known) = create_filled(&path, 3);
     let old = fs::read(&path).unwrap();
     let (store, mut rng) = (open(&path).unwrap(), Rng(31));
     for _ in 0..4 {
@@ -275,9 +276,9 @@ fn a_page_put_back_from_an_older_file_proves_nothing_wrong() {
             open(&path).map(|store| {
                 let view = store.view();
                 (0..20).all(|_| {
-                    let asked = [known[rng.below(known.len() as u64) as usize], rng.pack(4)];
-                    view.prove(&asked).is_ok_and(|proof| {
-                        wrong += u64::from(proof != chain.tree.prove(&asked));
+                    let paths = [known[rng.below(known.len() as u64) as usize], rng.pack(4)];
+                    view.prove(&paths).is_ok_and(|proof| {
+                        wrong += u64::from(proof != chain.tree.prove(&paths));
                         true
                     })
                 })

@@ -10,14 +10,14 @@ use medproof_core::{
     log::{LeafIndex, LogHash, TreeSize, verify_consistency, verify_inclusion},
     state::{Path, Prefix},
 };
-use medproof_store::{BlockFault, LeafChanges, Options, Row, RowRange, Store, StoreError, Undecided, View};
+use medproof_store::{BlockError, LeafChanges, Options, Row, RowRange, Store, StoreError, Undecided, View};
 use std::ops::Bound;
 
 fn new_store(folder: &tempfile::TempDir) -> Store {
     Store::create(&folder.path().join("store"), &key(), &Options::default()).unwrap()
 }
 
-fn some_asked(rng: &mut Rng, known: &[Path]) -> Vec<Path> {
+fn random_paths(rng: &mut Rng, known: &[Path]) -> Vec<Path> {
     let count = 1 + rng.below(12);
     let one = |rng: &mut Rng| match rng.below(4) {
         0 => rng.path(),
@@ -30,19 +30,19 @@ fn some_asked(rng: &mut Rng, known: &[Path]) -> Vec<Path> {
 
 fn compare_proofs(view: &View, chain: &Chain, rng: &mut Rng, known: &[Path]) {
     for _ in 0..20 {
-        let asked = some_asked(rng, known);
-        assert_eq!(view.prove(&asked).unwrap(), chain.tree.prove(&asked));
-        for path in &asked {
+        let paths = random_paths(rng, known);
+        assert_eq!(view.prove(&paths).unwrap(), chain.tree.prove(&paths));
+        for path in &paths {
             assert_eq!(view.leaf(path).unwrap().as_deref(), chain.tree.get(path));
         }
         let bits = rng.below(48) as u8;
-        let bucket = Prefix::new(&asked[0], bits);
-        assert_eq!(view.prove_bucket(&bucket, &asked).unwrap(), chain.tree.prove_bucket(&bucket, &asked));
+        let bucket = Prefix::new(&paths[0], bits);
+        assert_eq!(view.prove_bucket(&bucket, &paths).unwrap(), chain.tree.prove_bucket(&bucket, &paths));
     }
 }
 
 #[test]
-fn state_and_proofs_are_those_of_the_tree_in_memory() {
+fn state_and_proofs_match_the_in_memory_tree() {
     let mut rng = Rng(1);
     for (seed, steps) in [(1, 12), (2, 12), (3, 12)] {
         rng.0 += seed;
@@ -75,13 +75,13 @@ fn paths_that_share_all_but_the_last_bits_are_proved() {
     let changes = (0..=255).filter(|last| last % 3 != 0).map(|last| (near(last & 0xfe), Some(vec![last]))).collect();
     let view = chain.commit(&store, changes, 0);
     for last in 0..=254 {
-        let asked = [near(last), near(255 - last)];
-        assert_eq!(view.prove(&asked).unwrap(), chain.tree.prove(&asked), "{last}");
+        let paths = [near(last), near(255 - last)];
+        assert_eq!(view.prove(&paths).unwrap(), chain.tree.prove(&paths), "{last}");
     }
 }
 
 #[test]
-fn the_log_proves_what_the_log_in_memory_proves() {
+fn log_proofs_match_the_in_memory_log() {
     let folder = tempfile::tempdir().unwrap();
     let (store, mut chain, mut rng) = (new_store(&folder), Chain::new(), Rng(5));
     for events in [0, 1, 2, 0, 253, 1, 255, 700, 3] {
@@ -108,7 +108,7 @@ fn the_log_proves_what_the_log_in_memory_proves() {
 }
 
 #[test]
-fn tiles_and_bundles_are_those_of_the_standard() {
+fn tiles_and_bundles_follow_the_standard() {
     let folder = tempfile::tempdir().unwrap();
     let (store, mut chain) = (new_store(&folder), Chain::new());
     for events in [200, 300, 500] {
@@ -191,22 +191,22 @@ fn a_change_of_the_set_is_handed_over() {
 }
 
 #[test]
-fn a_block_that_does_not_follow_is_refused_whole() {
+fn rejects_invalid_blocks_atomically() {
     let folder = tempfile::tempdir().unwrap();
     let (store, mut chain) = (new_store(&folder), Chain::new());
     chain.commit(&store, [(Path::new([1; 32]), Some(vec![1]))].into(), 1);
     let good = chain.block(&store, [(Path::new([2; 32]), Some(vec![2]))].into(), 2, Vec::new(), None);
     let before = store.view().mark();
-    let fault = |change: &dyn Fn(&mut medproof_store::NewBlock)| {
+    let error = |change: &dyn Fn(&mut medproof_store::NewBlock)| {
         let mut block = good.clone();
         change(&mut block);
         match store.commit(&block) {
-            Err(StoreError::Block(fault)) => fault,
+            Err(StoreError::Block(error)) => error,
             other => unreachable!("{:?}", other.map(|view| view.mark())),
         }
     };
-    assert_eq!(fault(&|block| block.certificate = None), BlockFault::Certificate);
-    assert!(matches!(fault(&|block| block.events.truncate(1)), BlockFault::Log { .. }));
+    assert_eq!(error(&|block| block.certificate = None), BlockError::Certificate);
+    assert!(matches!(error(&|block| block.events.truncate(1)), BlockError::Log { .. }));
     let with = |change: fn(&mut medproof_core::header::HeaderFields)| {
         let mut fields = good.header.fields().unwrap();
         change(&mut fields);
@@ -216,26 +216,26 @@ fn a_block_that_does_not_follow_is_refused_whole() {
         block.certificate = Some(support::certify(&chain.signer, &header));
         block.header = header;
     };
-    assert!(matches!(fault(&|block| block.header = with(|fields| fields.time.0 += 1)), BlockFault::Certified(_)));
+    assert!(matches!(error(&|block| block.header = with(|fields| fields.time.0 += 1)), BlockError::Certified(_)));
     assert_eq!(
-        fault(&|block| certified(block, with(|f| f.state_root = medproof_core::state::NodeHash::EMPTY))),
-        BlockFault::StateRoot
+        error(&|block| certified(block, with(|f| f.state_root = medproof_core::state::NodeHash::EMPTY))),
+        BlockError::StateRoot
     );
-    assert_eq!(fault(&|block| certified(block, with(|f| f.parent_hash.0[0] ^= 1))), BlockFault::Parent);
-    assert_eq!(fault(&|block| certified(block, with(|f| f.time.0 -= 2))), BlockFault::Parent);
-    assert_eq!(fault(&|block| certified(block, with(|f| f.next_set_hash.0[0] ^= 1))), BlockFault::Set);
-    assert!(matches!(fault(&|block| certified(block, with(|f| f.height.0 += 1))), BlockFault::Height { .. }));
+    assert_eq!(error(&|block| certified(block, with(|f| f.parent_hash.0[0] ^= 1))), BlockError::Parent);
+    assert_eq!(error(&|block| certified(block, with(|f| f.time.0 -= 2))), BlockError::Parent);
+    assert_eq!(error(&|block| certified(block, with(|f| f.next_set_hash.0[0] ^= 1))), BlockError::Set);
+    assert!(matches!(error(&|block| certified(block, with(|f| f.height.0 += 1))), BlockError::Height { .. }));
     let other = store.stage(&store.view(), &[(Path::new([3; 32]), Some(vec![3]))].into()).unwrap();
-    assert_eq!(fault(&|block| block.staged = other.clone()), BlockFault::StateRoot);
+    assert_eq!(error(&|block| block.staged = other.clone()), BlockError::StateRoot);
     assert_eq!(store.view().mark(), before);
     assert!(store.commit(&good).is_ok());
-    assert!(matches!(fault(&|_| {}), BlockFault::Height { .. }));
+    assert!(matches!(error(&|_| {}), BlockError::Height { .. }));
     let long = store.stage(&store.view(), &[(Path::new([3; 32]), Some(vec![3; 1025]))].into());
-    assert_eq!(long.err(), Some(StoreError::Block(BlockFault::Value)));
+    assert_eq!(long.err(), Some(StoreError::Block(BlockError::Value)));
 }
 
 #[test]
-fn staged_on_staged_is_staged_in_one() {
+fn layered_staging_matches_sequential_commits() {
     let folder = tempfile::tempdir().unwrap();
     let (store, mut chain, mut rng, mut known) = (new_store(&folder), Chain::new(), Rng(9), Vec::new());
     chain.commit(&store, changes(&mut rng, &mut known, 3000, 0), 0);
@@ -245,22 +245,22 @@ fn staged_on_staged_is_staged_in_one() {
         let second = changes(&mut rng, &mut known, 700, 900);
         let third = changes(&mut rng, &mut known, 50, 1200);
         let staged = store.stage(&view, &first).unwrap();
-        let more = store.stage_on(&view, &[&staged], &second).unwrap();
-        let most = store.stage_on(&view, &[&staged, &more], &third).unwrap();
+        let second_staged = store.stage_on(&view, &[&staged], &second).unwrap();
+        let third_staged = store.stage_on(&view, &[&staged, &second_staged], &third).unwrap();
         for changes in [first, second, third] {
             chain.commit(&store, changes, 0);
         }
-        assert_eq!(most.state_root(), chain.tree.root());
-        assert_eq!(most.leaf_count(), chain.tree.len() as u64);
+        assert_eq!(third_staged.state_root(), chain.tree.root());
+        assert_eq!(third_staged.leaf_count(), chain.tree.len() as u64);
         assert_eq!(
             store.stage_on(&store.view(), &[&staged], &LeafChanges::new()).err(),
-            Some(StoreError::Block(BlockFault::Staged))
+            Some(StoreError::Block(BlockError::Staged))
         );
     }
 }
 
 #[test]
-fn rows_are_kept_sorted_and_change_with_their_block() {
+fn rows_are_sorted_and_committed_with_their_block() {
     let folder = tempfile::tempdir().unwrap();
     let (store, mut chain) = (new_store(&folder), Chain::new());
     let row = |table, key: &[u8], value: Option<&[u8]>| Row { table, key: key.into(), value: value.map(Into::into) };
@@ -286,7 +286,7 @@ fn rows_are_kept_sorted_and_change_with_their_block() {
 }
 
 #[test]
-fn proposals_are_kept_until_their_height_is_decided() {
+fn proposals_persist_until_their_height_is_decided() {
     let folder = tempfile::tempdir().unwrap();
     let (store, mut chain) = (new_store(&folder), Chain::new());
     chain.commit(&store, LeafChanges::new(), 0);
@@ -295,14 +295,14 @@ fn proposals_are_kept_until_their_height_is_decided() {
         header_hash: medproof_core::hash::sha256(text.as_bytes()),
         bytes: text.into(),
     };
-    let mut kept = [proposal(0, "first"), proposal(0, "rival"), proposal(3, "second")];
-    kept.sort_by_key(|proposal| (proposal.round, proposal.header_hash.0));
-    kept.iter().for_each(|proposal| store.put_undecided(Height(1), proposal).unwrap());
+    let mut proposals = [proposal(0, "first"), proposal(0, "rival"), proposal(3, "second")];
+    proposals.sort_by_key(|proposal| (proposal.round, proposal.header_hash.0));
+    proposals.iter().for_each(|proposal| store.put_undecided(Height(1), proposal).unwrap());
     store.put_undecided(Height(2), &proposal(0, "early")).unwrap();
-    assert_eq!(store.view().undecided(Height(1)).unwrap(), kept);
+    assert_eq!(store.view().undecided(Height(1)).unwrap(), proposals);
     drop(store);
     let store = Store::open(&folder.path().join("store"), &key(), &Options::default()).unwrap();
-    assert_eq!(store.view().undecided(Height(1)).unwrap(), kept);
+    assert_eq!(store.view().undecided(Height(1)).unwrap(), proposals);
     let view = chain.commit(&store, LeafChanges::new(), 0);
     assert_eq!(view.undecided(Height(1)).unwrap(), []);
     assert_eq!(view.undecided(Height(2)).unwrap(), [proposal(0, "early")]);

@@ -2,7 +2,7 @@
 
 use crate::support::{Chain, Rng, changes, key, logged};
 use medproof_core::{header::Height, log::LeafIndex};
-use medproof_store::{Fault, Options, Record, Remote, RemoteEvents, Store, StoreError, View};
+use medproof_store::{DamageKind, Options, Record, Remote, RemoteEvents, Store, StoreError, View};
 use std::{path::Path, sync::Arc};
 
 fn filled(path: &Path) -> Store {
@@ -14,17 +14,17 @@ fn filled(path: &Path) -> Store {
 }
 
 #[test]
-fn no_changed_or_cut_part_passes_the_check() {
-    let (place, mut rng, mut parts) = (tempfile::tempdir().unwrap(), Rng(2), Vec::new());
-    let store = filled(&place.path().join("old"));
-    let keep = |table: &str, part| {
+fn modified_or_truncated_part_fails_the_check() {
+    let (folder, mut rng, mut parts) = (tempfile::tempdir().unwrap(), Rng(2), Vec::new());
+    let store = filled(&folder.path().join("old"));
+    let collect_part = |table: &str, part| {
         parts.push((table.to_owned(), part));
         Ok::<_, StoreError>(())
     };
-    store.view().export(&[], |_, _| true, keep).unwrap();
+    store.view().export(&[], |_, _| true, collect_part).unwrap();
     let passes = |parts: &[(String, Vec<u8>)]| {
-        let place = tempfile::tempdir().unwrap();
-        let path = place.path().join("new");
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("new");
         let new = Store::create(&path, &key(), &Options::default()).unwrap();
         let imported = parts.iter().try_for_each(|(table, part)| new.import(table, part));
         drop(new);
@@ -55,9 +55,9 @@ impl RemoteEvents for AlwaysFirst {
 }
 
 #[test]
-fn a_moved_event_comes_back_as_the_log_has_it_or_not_at_all() {
-    let (place, moved) = (tempfile::tempdir().unwrap(), [LeafIndex(0), LeafIndex(1)]);
-    let store = filled(&place.path().join("store"));
+fn remote_events_are_verified_against_the_log() {
+    let (folder, moved) = (tempfile::tempdir().unwrap(), [LeafIndex(0), LeafIndex(1)]);
+    let store = filled(&folder.path().join("store"));
     let before = store.view();
     assert_eq!(store.move_events(&moved, LeafIndex(3)).unwrap().event(moved[0]), Err(StoreError::Away("objects")));
     assert!(store.check(&mut |_| {}).is_clean());
@@ -65,6 +65,6 @@ fn a_moved_event_comes_back_as_the_log_has_it_or_not_at_all() {
     assert_eq!(store.view().event(moved[0]), before.event(moved[0]));
     assert_eq!(
         store.view().event(moved[1]),
-        Err(StoreError::Damaged { record: Record::Event(moved[1]), fault: Fault::Contradicts })
+        Err(StoreError::Damaged { record: Record::Event(moved[1]), fault: DamageKind::Contradicts })
     );
 }

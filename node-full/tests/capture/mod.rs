@@ -1,6 +1,6 @@
 //! Helpers that build EPCIS documents, capture them and wait for their jobs.
 
-use crate::http_alone::Alone;
+use crate::test_node::TestNode;
 use axum::http::StatusCode;
 use medproof_tests::suites;
 use serde_json::{Value, json};
@@ -8,27 +8,27 @@ use std::{path::PathBuf, time::Duration};
 
 pub(crate) const TIME: &str = "2026-01-05T10:00:00.000Z";
 
-impl Alone {
+impl TestNode {
     /// Captures a document with `token` and waits for its job.
-    pub(crate) async fn captured_by(&self, token: &str, document: &str, behaviour: &str) -> Value {
+    pub(crate) async fn capture_with_token(&self, token: &str, document: &str, behaviour: &str) -> Value {
         let headers = [("authorization", token), ("gs1-capture-error-behaviour", behaviour)];
-        let answer = self.call_with("POST", "/epcis/capture", &headers, document).await;
-        assert_eq!(answer.status, StatusCode::ACCEPTED, "{}", answer.text());
-        self.ended(token, answer.headers["location"].to_str().expect("text")).await
+        let response = self.call_with("POST", "/epcis/capture", &headers, document).await;
+        assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text());
+        self.wait_for_job(token, response.headers["location"].to_str().expect("text")).await
     }
 
     /// Captures a document from raw bytes and waits for its job.
-    pub(crate) async fn captured_file(&self, token: &str, media_type: &str, bytes: &[u8]) -> Value {
+    pub(crate) async fn capture_bytes(&self, token: &str, media_type: &str, bytes: &[u8]) -> Value {
         let headers = [("authorization", token), ("content-type", media_type)];
-        let answer = self.call_bytes("POST", "/epcis/capture", &headers, bytes.to_vec()).await;
-        assert_eq!(answer.status, StatusCode::ACCEPTED, "{}", answer.text());
-        self.ended(token, answer.headers["location"].to_str().expect("text")).await
+        let response = self.call_bytes("POST", "/epcis/capture", &headers, bytes.to_vec()).await;
+        assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text());
+        self.wait_for_job(token, response.headers["location"].to_str().expect("text")).await
     }
 
-    /// Waits for the job at `place` to end and returns it.
-    pub(crate) async fn ended(&self, token: &str, place: &str) -> Value {
+    /// Waits for the job at `location` to end and returns it.
+    pub(crate) async fn wait_for_job(&self, token: &str, location: &str) -> Value {
         for _ in 0..1_200 {
-            let job = self.call("GET", place, Some(token), "").await.json();
+            let job = self.call("GET", location, Some(token), "").await.json();
             if job["running"] == false {
                 return job;
             }
@@ -38,10 +38,10 @@ impl Alone {
     }
 
     /// Returns the events that the query at `uri` finds.
-    pub(crate) async fn found_by(&self, token: &str, uri: &str) -> Vec<Value> {
-        let answer = self.call("GET", uri, Some(token), "").await;
-        assert_eq!(answer.status, StatusCode::OK, "{}", answer.text());
-        answer.json()["epcisBody"]["queryResults"]["resultsBody"]["eventList"].as_array().expect("a list").clone()
+    pub(crate) async fn query_events(&self, token: &str, uri: &str) -> Vec<Value> {
+        let response = self.call("GET", uri, Some(token), "").await;
+        assert_eq!(response.status, StatusCode::OK, "{}", response.text());
+        response.json()["epcisBody"]["queryResults"]["resultsBody"]["eventList"].as_array().expect("a list").clone()
     }
 }
 
@@ -71,13 +71,14 @@ pub(crate) fn xml_files() -> Vec<PathBuf> {
     files(&["capture/xml-1.2", "event-hash"], &["xml"])
 }
 
-fn files(folders: &[&str], endings: &[&str]) -> Vec<PathBuf> {
+fn files(folders: &[&str], extensions: &[&str]) -> Vec<PathBuf> {
     let mut files = Vec::new();
     for folder in folders.iter().filter_map(|folder| suites::find(&format!("epcis/{folder}"))) {
         let entries = std::fs::read_dir(folder).expect("a folder");
         let paths = entries.map(|entry| entry.expect("an entry").path());
-        files
-            .extend(paths.filter(|path| endings.iter().any(|ending| path.extension().is_some_and(|of| of == *ending))));
+        files.extend(
+            paths.filter(|path| extensions.iter().any(|ending| path.extension().is_some_and(|of| of == *ending))),
+        );
     }
     files.sort();
     files

@@ -10,45 +10,45 @@ pub(super) fn differences(before: &Value, now: &Value) -> Vec<String> {
 }
 
 /// Removes the fields that change with the next block, the time of the request or the node's port.
-pub(super) fn lasting(answer: Value) -> Value {
-    without(answer, &["age_ms", "height", "time_ms", "creationDate", "link", "fullUrl"])
+pub(super) fn without_volatile_fields(json: Value) -> Value {
+    without(json, &["age_ms", "height", "time_ms", "creationDate", "link", "fullUrl"])
 }
 
 /// Removes the named fields at every depth.
-pub(super) fn without(answer: Value, names: &[&str]) -> Value {
-    match answer {
+pub(super) fn without(json: Value, names: &[&str]) -> Value {
+    match json {
         Value::Object(members) => {
-            let kept = members.into_iter().filter(|(name, _)| !names.contains(&name.as_str()));
-            kept.map(|(name, value)| (name, without(value, names))).collect()
+            let remaining = members.into_iter().filter(|(name, _)| !names.contains(&name.as_str()));
+            remaining.map(|(name, value)| (name, without(value, names))).collect()
         }
         Value::Array(items) => items.into_iter().map(|item| without(item, names)).collect(),
-        _ => answer,
+        _ => json,
     }
 }
 
-fn compare(before: &Value, now: &Value, place: &str, found: &mut Vec<String>) {
+fn compare(before: &Value, now: &Value, pointer: &str, found: &mut Vec<String>) {
     match (before, now) {
         (Value::Object(before), Value::Object(now)) => {
             for (name, value) in before {
-                let place = format!("{place}/{name}");
+                let pointer = format!("{pointer}/{name}");
                 match now.get(name) {
-                    Some(now) => compare(value, now, &place, found),
-                    None => found.push(format!("{place} is gone")),
+                    Some(now) => compare(value, now, &pointer, found),
+                    None => found.push(format!("{pointer} is gone")),
                 }
             }
         }
         (Value::Array(before), Value::Array(now)) if before.len() == now.len() => {
             for (number, (before, now)) in before.iter().zip(now).enumerate() {
-                compare(before, now, &format!("{place}/{number}"), found);
+                compare(before, now, &format!("{pointer}/{number}"), found);
             }
         }
         _ if before == now => {}
-        _ => found.push(format!("{place}: {before} became {now}")),
+        _ => found.push(format!("{pointer}: {before} became {now}")),
     }
 }
 
 #[test]
-fn a_lost_field_and_another_value_are_named() {
+fn reports_missing_fields_and_changed_values() {
     let before = serde_json::json!({ "total": 1, "medicines": [{ "lot": "L1", "state": "active" }] });
     let mut now = before.clone();
     now["medicines"][0]["added"] = 7.into();

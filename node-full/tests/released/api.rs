@@ -1,6 +1,6 @@
 //! An HTTP client for the node that runs on a release's data folder.
 
-use super::data::{Stored, text};
+use super::data::{ReleaseFixture, text};
 use serde_json::Value;
 use std::fs;
 
@@ -12,10 +12,10 @@ pub(super) struct Api {
 }
 
 impl Api {
-    pub(super) fn new(stored: &Stored) -> Self {
+    pub(super) fn new(fixture: &ReleaseFixture) -> Self {
         let run: Value =
-            serde_json::from_slice(&fs::read(stored.data().join("run.json")).expect("read")).expect("JSON");
-        let token = stored.json(&["token", "--subject", "his", "--staff", "machine", "--purpose", "TREAT"]);
+            serde_json::from_slice(&fs::read(fixture.data().join("run.json")).expect("read")).expect("JSON");
+        let token = fixture.json(&["token", "--subject", "his", "--staff", "machine", "--purpose", "TREAT"]);
         Self {
             agent: ureq::Agent::config_builder().http_status_as_error(false).proxy(None).build().into(),
             url: text(&run["api"]),

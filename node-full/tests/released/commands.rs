@@ -13,19 +13,19 @@ fn commands_and_options_are_still_there() {
     for release in releases() {
         let released = commands(&read(&release, "cli-help.txt"));
         assert!(released.len() > 500, "{}: {} are too few", release.display(), released.len());
-        let broken = released.broken_in(&today);
+        let broken = released.breaking_changes_in(&today);
         assert!(broken.is_empty(), "{}:\n{}", release.display(), broken.join("\n"));
     }
 }
 
 /// Makes one change to the help text at a time and checks that it is reported by name.
 #[test]
-fn what_is_taken_from_a_command_is_named() {
+fn reports_breaking_command_changes() {
     let text = read(&first(), "cli-help.txt");
     let released = commands(&text);
     let broken = |from: &str, to: &str| {
         assert!(text.contains(from), "{from}");
-        released.broken_in(&commands(&text.replacen(from, to, 1)))
+        released.breaking_changes_in(&commands(&text.replacen(from, to, 1)))
     };
     assert_eq!(broken("A ledger of", "The ledger of"), [""; 0], "words may change");
     assert_eq!(
@@ -76,11 +76,11 @@ fn commands(transcript: &str) -> Interface {
         let command = format!("medproof{rest}");
         subcommands(help).for_each(|name| found.offer(format!("{command} {name}")));
         let usage = help.lines().find_map(|line| line.strip_prefix("Usage: ")).expect("a usage");
-        demands(usage).for_each(|demand| found.demand(&command, demand));
+        required_arguments(usage).for_each(|demand| found.demand(&command, demand));
         let mut lines = help.lines().peekable();
         while let Some(line) = lines.next() {
             if let Some(item) = item(line) {
-                offer(&mut found, &command, item, &about(line, &mut lines));
+                offer(&mut found, &command, item, &description(line, &mut lines));
             }
         }
         if rest.is_empty() {
@@ -91,7 +91,7 @@ fn commands(transcript: &str) -> Interface {
 }
 
 /// Returns the required options and arguments: those outside brackets in the usage line.
-fn demands(usage: &str) -> impl Iterator<Item = &str> {
+fn required_arguments(usage: &str) -> impl Iterator<Item = &str> {
     let mut words = usage.split(' ').skip_while(|word| *word != "[OPTIONS]").skip(1).peekable();
     std::iter::from_fn(move || {
         let word = words.next()?;
@@ -113,7 +113,7 @@ fn item(line: &str) -> Option<&str> {
 }
 
 /// Returns an item's description, from its own line and the continuation lines.
-fn about(line: &str, lines: &mut Peekable<Lines<'_>>) -> Vec<String> {
+fn description(line: &str, lines: &mut Peekable<Lines<'_>>) -> Vec<String> {
     let mut about = vec![line.to_owned()];
     while let Some(line) = lines.next_if(|line| line.is_empty() || line.starts_with("         ")) {
         about.push(line.trim().to_owned());

@@ -1,9 +1,9 @@
 //! Runs the current binary on the data directory, backup, proofs and audit log of each release.
 
 use super::{
-    answers::{differences, lasting, without},
+    answers::{differences, without, without_volatile_fields},
     api::Api,
-    outside_releases, read, releases,
+    external_releases, read, releases,
 };
 use medproof_core::{
     encoding::Message,
@@ -28,75 +28,75 @@ pub(super) const GTIN: &str = "09504000059101";
 pub(super) const PURPOSES: [&str; 3] = ["holder", "buyer", "dispenser"];
 
 /// A release's data, unpacked into a temporary directory.
-pub(super) struct Stored {
+pub(super) struct ReleaseFixture {
     release: PathBuf,
-    place: tempfile::TempDir,
+    temp_dir: tempfile::TempDir,
 }
 
 /// A running node process. It is killed on drop.
-pub(super) struct Running(Child);
+pub(super) struct RunningNode(Child);
 
 #[test]
-fn a_data_folder_opens_answers_and_goes_on() {
+fn released_data_directory_opens_and_accepts_new_events() {
     for release in releases() {
-        Stored::unpack(release).assert_in_use();
+        ReleaseFixture::unpack(release).assert_usable();
     }
 }
 
 #[test]
-fn its_genesis_file_describes_the_same_chain() {
-    releases().into_iter().for_each(|release| Stored::unpack(release).assert_genesis());
+fn released_genesis_file_describes_the_same_chain() {
+    releases().into_iter().for_each(|release| ReleaseFixture::unpack(release).assert_genesis());
 }
 
 #[test]
-fn a_backup_comes_up_with_the_same_answers() {
-    releases().into_iter().for_each(|release| Stored::unpack(release).assert_restored());
+fn restored_backup_gives_the_same_responses() {
+    releases().into_iter().for_each(|release| ReleaseFixture::unpack(release).assert_restored());
 }
 
 #[test]
 fn saved_proofs_verify_at_their_time() {
-    releases().into_iter().for_each(|release| Stored::unpack(release).assert_proofs());
+    releases().into_iter().for_each(|release| ReleaseFixture::unpack(release).assert_proofs());
 }
 
 #[test]
 fn an_exported_audit_log_is_accepted() {
-    releases().into_iter().for_each(|release| Stored::unpack(release).assert_audit_log());
+    releases().into_iter().for_each(|release| ReleaseFixture::unpack(release).assert_audit_log());
 }
 
 #[test]
-fn outside_data_of_releases_passes_the_same_checks() {
-    for release in outside_releases() {
-        let stored = Stored::unpack(release.clone());
-        stored.assert_genesis();
-        stored.assert_proofs();
-        stored.assert_audit_log();
-        stored.assert_in_use();
-        Stored::unpack(release).assert_restored();
+fn external_release_data_passes_the_same_checks() {
+    for release in external_releases() {
+        let fixture = ReleaseFixture::unpack(release.clone());
+        fixture.assert_genesis();
+        fixture.assert_proofs();
+        fixture.assert_audit_log();
+        fixture.assert_usable();
+        ReleaseFixture::unpack(release).assert_restored();
     }
 }
 
-impl Stored {
+impl ReleaseFixture {
     fn unpack(release: PathBuf) -> Self {
-        let place = tempfile::tempdir().expect("a folder");
+        let temp_dir = tempfile::tempdir().expect("a folder");
         let mut tar = Command::new("tar");
         let archive = ["node.tar.gz", "node.tar.xz"].map(|name| release.join(name)).into_iter().find(|at| at.exists());
-        tar.arg("-xf").arg(archive.expect("an archive")).arg("-C").arg(place.path());
+        tar.arg("-xf").arg(archive.expect("an archive")).arg("-C").arg(temp_dir.path());
         assert!(tar.status().expect("tar runs").success());
-        let stored = Self { release, place };
-        stored.settle();
-        stored
+        let fixture = Self { release, temp_dir };
+        fixture.adjust_config();
+        fixture
     }
 
     /// Creates a new data directory for recording a release.
     pub(super) fn begin(release: PathBuf) -> Self {
-        let stored = Self { release, place: tempfile::tempdir().expect("a folder") };
-        stored.json(&["init", "--name", "Released"]);
-        stored.settle();
-        stored
+        let fixture = Self { release, temp_dir: tempfile::tempdir().expect("a folder") };
+        fixture.json(&["init", "--name", "Released"]);
+        fixture.adjust_config();
+        fixture
     }
 
     /// Configures free ports and immediate record commitments. Other settings stay as the release wrote them.
-    fn settle(&self) {
+    fn adjust_config(&self) {
         let config = self.data().join("config.toml");
         let text = fs::read_to_string(&config).expect("read");
         let lines = text.lines().map(|line| match line.split(' ').next() {
@@ -108,11 +108,11 @@ impl Stored {
     }
 
     pub(super) fn data(&self) -> PathBuf {
-        self.place.path().join("node")
+        self.temp_dir.path().join("node")
     }
 
     pub(super) fn file(&self, name: &str) -> String {
-        self.place.path().join(name).display().to_string()
+        self.temp_dir.path().join(name).display().to_string()
     }
 
     fn command(&self, arguments: &[&str]) -> Command {
@@ -145,7 +145,7 @@ impl Stored {
     fn assert_restored(&self) {
         fs::remove_file(self.data().join("ledger.redb")).expect("removed");
         self.json(&["restore", &self.file("backup")]);
-        self.assert_in_use();
+        self.assert_usable();
     }
 
     fn assert_proofs(&self) {
@@ -175,33 +175,33 @@ impl Stored {
     }
 
     /// Checks that the ledger opens (after a migration, if required), responds as before and accepts new events.
-    fn assert_in_use(&self) {
+    fn assert_usable(&self) {
         let checked = self.call(&["fsck"]);
         if String::from_utf8_lossy(&checked.stderr).contains("store.older-version") {
             self.json(&["migrate"]);
         }
-        self.assert_sound();
+        self.assert_fsck_clean();
         let node = self.run();
         self.assert_verdicts();
         self.assert_commands();
         self.assert_routes();
         self.assert_login();
-        self.go_on();
+        self.assert_accepts_new_events();
         node.stop();
-        self.assert_sound();
+        self.assert_fsck_clean();
     }
 
-    pub(super) fn assert_sound(&self) {
+    pub(super) fn assert_fsck_clean(&self) {
         let checked = self.json(&["fsck"]);
         assert_eq!(checked["damage"], Value::Array(Vec::new()), "{checked}");
         assert!(checked["checked"].as_u64() > Some(0), "{checked}");
     }
 
-    pub(super) fn run(&self) -> Running {
+    pub(super) fn run(&self) -> RunningNode {
         let mut child = self.command(&["run"]).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("started");
         let mut line = String::new();
         BufReader::new(child.stdout.as_mut().expect("a pipe")).read_line(&mut line).expect("a line");
-        let node = Running(child);
+        let node = RunningNode(child);
         assert!(!line.is_empty(), "{}: the node does not start", self.release.display());
         node
     }
@@ -210,10 +210,10 @@ impl Stored {
         let expected = expected(&self.release);
         let (scan, purpose, _) = expected.first().expect("a question");
         // The newest block and the anchor are as old as the release until the node has made its next block.
-        let until = Instant::now() + Duration::from_secs(120);
+        let deadline = Instant::now() + Duration::from_secs(120);
         let is_old = |verdict: &str| verdict.contains("freshness.stale") || verdict.contains("trust.needs-new-anchor");
         while is_old(&query(self, scan, purpose)) {
-            assert!(Instant::now() < until, "no new block comes");
+            assert!(Instant::now() < deadline, "no new block comes");
             thread::sleep(Duration::from_millis(50));
         }
         for (scan, purpose, expected) in expected {
@@ -221,8 +221,8 @@ impl Stored {
             if has_expired(&view) {
                 // The lot has expired since the release. This adds one reason and removes none.
                 let mut reasons = reasons(&view);
-                let place = reasons.iter().position(|reason| reason == EXPIRED).expect("the expiry is a reason");
-                reasons.remove(place);
+                let position = reasons.iter().position(|reason| reason == EXPIRED).expect("the expiry is a reason");
+                reasons.remove(position);
                 assert_eq!(view["overall"], "do-not-use", "{scan} {purpose}");
                 assert_eq!(expected.split(' ').nth(1), Some(reasons.join(",").as_str()), "{scan} {purpose}");
             } else {
@@ -251,7 +251,9 @@ impl Stored {
         let Ok(calls) = fs::read_to_string(self.release.join("answers/calls.tsv")) else { return };
         let api = Api::new(self);
         for (file, path) in calls.lines().map(|line| line.split_once('\t').expect("two cells")) {
-            let before = lasting(serde_json::from_str(&read(&self.release, &format!("answers/{file}"))).expect("JSON"));
+            let before = without_volatile_fields(
+                serde_json::from_str(&read(&self.release, &format!("answers/{file}"))).expect("JSON"),
+            );
             // A level counts only the packs that have not expired.
             let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
             let before = without(before, if is_outdated { &["packs"] } else { &[] });
@@ -268,7 +270,7 @@ impl Stored {
     }
 
     /// Registers a new pack and dispenses it to a patient from the released data.
-    fn go_on(&self) {
+    fn assert_accepts_new_events(&self) {
         let scan = scan("NEW1");
         self.json(&["lot", "add", "--product", GTIN, "--lot", "NEW", "--expiry", &calendar::expiry_date()]);
         self.json(&["pack", "register", "--product", GTIN, "--lot", "NEW", "NEW1"]);
@@ -282,16 +284,16 @@ impl Stored {
     }
 }
 
-impl Running {
+impl RunningNode {
     pub(super) fn stop(mut self) {
-        let told = Command::new("kill").args(["-TERM", &self.0.id().to_string()]).status().expect("kill runs");
-        assert!(told.success());
+        let kill_status = Command::new("kill").args(["-TERM", &self.0.id().to_string()]).status().expect("kill runs");
+        assert!(kill_status.success());
         let status = self.0.wait().expect("ended");
         assert!(status.success(), "{status}");
     }
 }
 
-impl Drop for Running {
+impl Drop for RunningNode {
     fn drop(&mut self) {
         // The process has already exited if the test stopped it.
         let _ = self.0.kill();
@@ -311,12 +313,12 @@ fn expected(release: &Path) -> Vec<(String, String, String)> {
 }
 
 /// Runs `query` against the running node and returns the verdict with its reasons.
-pub(super) fn query(stored: &Stored, scan: &str, purpose: &str) -> String {
-    summary(&verdict(stored, scan, purpose))
+pub(super) fn query(fixture: &ReleaseFixture, scan: &str, purpose: &str) -> String {
+    summary(&verdict(fixture, scan, purpose))
 }
 
-fn verdict(stored: &Stored, scan: &str, purpose: &str) -> Value {
-    let output = stored.call(&["query", scan, "--purpose", purpose]);
+fn verdict(fixture: &ReleaseFixture, scan: &str, purpose: &str) -> Value {
+    let output = fixture.call(&["query", scan, "--purpose", purpose]);
     serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
 }
 

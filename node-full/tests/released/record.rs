@@ -1,10 +1,10 @@
 //! Records the fixtures of a new release, as described in `tests/released/README.md`.
 
 use super::{
-    answers::lasting,
+    answers::without_volatile_fields,
     api::Api,
     commands,
-    data::{GTIN, PURPOSES, Stored, query, scan, text},
+    data::{GTIN, PURPOSES, ReleaseFixture, query, scan, text},
 };
 use medproof_node::http::openapi;
 use medproof_tests::calendar;
@@ -20,7 +20,7 @@ const SSCC: &str = "095040000000000011";
 const WARD: u64 = 10_000_000_000_001;
 
 /// The commands that are repeated against every later version.
-const QUESTIONS: [&[&str]; 13] = [
+const COMMANDS: [&[&str]; 13] = [
     &["medicine", "list"],
     &["medicine", "show", GTIN],
     &["member", "list"],
@@ -58,53 +58,53 @@ fn record() {
     let write = |name: &str, text: String| fs::write(release.join(name), text).expect("written");
     write("cli-help.txt", commands::transcript("medproof"));
     write("openapi.json", serde_json::to_string_pretty(&openapi::document()).expect("JSON"));
-    let stored = Stored::begin(release.clone());
-    let config = stored.data().join("config.toml");
+    let fixture = ReleaseFixture::begin(release.clone());
+    let config = fixture.data().join("config.toml");
     let allowed =
         fs::read_to_string(&config).expect("read").replace("[api]", "[api]\nwebhook_hosts = [\"receiver.example\"]");
     fs::write(config, allowed).expect("written");
-    let node = stored.run();
-    fill(&stored);
-    fill_boxes(&stored);
-    fill_settings(&stored);
-    write("account.json", stored.json(&["account", "add", "--staff", "nurse", "Example Nurse"]).to_string());
+    let node = fixture.run();
+    fill(&fixture);
+    fill_boxes(&fixture);
+    fill_settings(&fixture);
+    write("account.json", fixture.json(&["account", "add", "--staff", "nurse", "Example Nurse"]).to_string());
     let mut expected = String::new();
     for serial in ["A1", "A2", "A3", "A4", "A5", "A6", "B1", "C1", "C2", "C3", "C4", "C5", "C6", "ZZ"] {
         let scan = scan(serial);
         for purpose in PURPOSES {
-            expected += &format!("{scan}\t{purpose}\t{}\n", query(&stored, &scan, purpose));
+            expected += &format!("{scan}\t{purpose}\t{}\n", query(&fixture, &scan, purpose));
         }
         let proof = release.join("proofs").join(format!("{serial}.mproof")).display().to_string();
-        stored.json(&["prove", &scan, "--out", &proof]);
+        fixture.json(&["prove", &scan, "--out", &proof]);
     }
     write("expected.tsv", expected);
-    write("answers.json", answers(&stored));
-    record_routes(&stored, &release.join("answers"));
-    stored.json(&["audit", "export", "--out", &release.join("audit.log").display().to_string()]);
-    stored.json(&["backup", &stored.file("backup")]);
+    write("answers.json", answers(&fixture));
+    record_routes(&fixture, &release.join("answers"));
+    fixture.json(&["audit", "export", "--out", &release.join("audit.log").display().to_string()]);
+    fixture.json(&["backup", &fixture.file("backup")]);
     node.stop();
-    stored.assert_sound();
+    fixture.assert_fsck_clean();
     // Allow the key to sign in whichever directory the archive is unpacked.
-    fs::remove_file(stored.data().join("signing/place")).expect("removed");
+    fs::remove_file(fixture.data().join("signing/place")).expect("removed");
     let mut tar = Command::new("tar");
-    tar.arg("-czf").arg(release.join("node.tar.gz")).arg("-C").arg(stored.file("")).args(["node", "backup"]);
+    tar.arg("-czf").arg(release.join("node.tar.gz")).arg("-C").arg(fixture.file("")).args(["node", "backup"]);
     assert!(tar.status().expect("tar runs").success());
 }
 
-/// Runs all [`QUESTIONS`] and returns their output as JSON.
-fn answers(stored: &Stored) -> String {
-    let answer = |question| lasting(stored.json(question));
-    let answers = QUESTIONS.map(|question| json!({ "question": question, "answer": answer(question) }));
+/// Runs all [`COMMANDS`] and returns their output as JSON.
+fn answers(fixture: &ReleaseFixture) -> String {
+    let answer = |question| without_volatile_fields(fixture.json(question));
+    let answers = COMMANDS.map(|question| json!({ "question": question, "answer": answer(question) }));
     serde_json::to_string_pretty(&answers).expect("JSON")
 }
 
 /// Saves the responses of [`ROUTES`] and lists them in `calls.tsv`.
-fn record_routes(stored: &Stored, folder: &Path) {
+fn record_routes(fixture: &ReleaseFixture, folder: &Path) {
     fs::create_dir_all(folder).expect("made");
-    let (api, mut calls) = (Api::new(stored), String::new());
+    let (api, mut calls) = (Api::new(fixture), String::new());
     for route in ROUTES {
         let file = format!("{}.json", route.split('?').next().unwrap_or(route)[1..].replace('/', "-"));
-        let answer = serde_json::to_string_pretty(&lasting(api.get(route))).expect("JSON");
+        let answer = serde_json::to_string_pretty(&without_volatile_fields(api.get(route))).expect("JSON");
         fs::write(folder.join(&file), answer).expect("written");
         calls += &format!("{file}\t{route}\n");
     }
@@ -112,52 +112,52 @@ fn record_routes(stored: &Stored, folder: &Path) {
 }
 
 /// Adds medicines, packs in each state, a case, a recall, an EPCIS event, and patients with records.
-fn fill(stored: &Stored) {
-    let does = |line: &str| stored.json(&line.split(' ').collect::<Vec<_>>());
+fn fill(fixture: &ReleaseFixture) {
+    let run = |line: &str| fixture.json(&line.split(' ').collect::<Vec<_>>());
     let medicine = format!("medicine add --product {GTIN} --name-zh 阿莫西林胶囊 --name-en Amoxicillin --holder Maker");
-    does(&format!("{medicine} --form capsule --strength 500mg --pack-size 24 --min-celsius 2 --max-celsius 25"));
+    run(&format!("{medicine} --form capsule --strength 500mg --pack-size 24 --min-celsius 2 --max-celsius 25"));
     for (lot, serials) in [("L1", "A1 A2 A3 A4 A5 A6"), ("L2", "B1")] {
-        does(&format!("lot add --product {GTIN} --lot {lot} --expiry {}", calendar::expiry_date()));
-        does(&format!("pack register --product {GTIN} --lot {lot} {serials}"));
+        run(&format!("lot add --product {GTIN} --lot {lot} --expiry {}", calendar::expiry_date()));
+        run(&format!("pack register --product {GTIN} --lot {lot} {serials}"));
     }
-    does(&format!("unit pack --sscc {SSCC} {} {}", scan("A5"), scan("A6")));
-    does(&format!("pack dispense {}", scan("A1")));
-    does(&format!("pack quarantine --reason 1 {}", scan("A2")));
-    does(&format!("pack destroy --reason 2 {}", scan("A3")));
-    let patient = text(&does("patient add --family 李 --given 雷 --identifier A-7 --birth-date 1950-03-01")["id"]);
-    does("patient add --family 韩 --given 梅 --identifier A-8");
-    does(&format!("patient dispense {patient} {}", scan("A4")));
-    does(&format!("recall add --product {GTIN} --lot L2 --severity 1 --cause contaminated"));
-    let document = stored.file("event.json");
+    run(&format!("unit pack --sscc {SSCC} {} {}", scan("A5"), scan("A6")));
+    run(&format!("pack dispense {}", scan("A1")));
+    run(&format!("pack quarantine --reason 1 {}", scan("A2")));
+    run(&format!("pack destroy --reason 2 {}", scan("A3")));
+    let patient = text(&run("patient add --family 李 --given 雷 --identifier A-7 --birth-date 1950-03-01")["id"]);
+    run("patient add --family 韩 --given 梅 --identifier A-8");
+    run(&format!("patient dispense {patient} {}", scan("A4")));
+    run(&format!("recall add --product {GTIN} --lot L2 --severity 1 --cause contaminated"));
+    let document = fixture.file("event.json");
     fs::write(&document, event().to_string()).expect("written");
-    does(&format!("capture {document}"));
+    run(&format!("capture {document}"));
 }
 
 /// Adds boxes of ten: opened, opened and undone, dispensed and undone, on a ward, taken back; and an imported pack.
-fn fill_boxes(stored: &Stored) {
-    let api = Api::new(stored);
+fn fill_boxes(fixture: &ReleaseFixture) {
+    let api = Api::new(fixture);
     let boxes = json!({ "product": GTIN, "lot": "L1", "quantity": 10, "serials": ["C1", "C2", "C3", "C4", "C5"] });
     api.post("/v1/packs/register", "boxes", &boxes);
     for (key, serial, amount) in [("first", "C1", 2), ("second", "C1", 5), ("third", "C2", 3)] {
         api.post("/v1/packs/dispense-partly", key, &json!([{ "code": scan(serial), "amount": amount }]));
     }
-    stored.json(&["pack", "undo", "--kind", "1001", &scan("C2")]);
-    stored.json(&["pack", "dispense", &scan("C3")]);
-    stored.json(&["pack", "undo", &scan("C3")]);
+    fixture.json(&["pack", "undo", "--kind", "1001", &scan("C2")]);
+    fixture.json(&["pack", "dispense", &scan("C3")]);
+    fixture.json(&["pack", "undo", &scan("C3")]);
     api.post("/v1/wards", "ward", &json!({ "name": "三病区", "site": WARD }));
-    stored.json(&["pack", "ward-issue", "--site", &WARD.to_string(), &scan("C4")]);
-    stored.json(&["pack", "take-back", &scan("C5")]);
-    let list = stored.file("list.csv");
+    fixture.json(&["pack", "ward-issue", "--site", &WARD.to_string(), &scan("C4")]);
+    fixture.json(&["pack", "take-back", &scan("C5")]);
+    let list = fixture.file("list.csv");
     fs::write(&list, format!("GTIN,Lot,Expiry,Serial\n{GTIN},L3,{},C6\n", calendar::expiry_date())).expect("written");
-    stored.json(&["import", &list, "--yes"]);
+    fixture.json(&["import", &list, "--yes"]);
 }
 
 /// Adds a reorder level, a closed account, and a named query with a subscription.
-fn fill_settings(stored: &Stored) {
-    let api = Api::new(stored);
+fn fill_settings(fixture: &ReleaseFixture) {
+    let api = Api::new(fixture);
     api.post("/v1/stock/levels", "level", &json!({ "product": GTIN, "level": 10 }));
-    stored.json(&["account", "add", "--staff", "pharmacist", "Former Pharmacist"]);
-    stored.json(&["account", "close", "Former Pharmacist"]);
+    fixture.json(&["account", "add", "--staff", "pharmacist", "Former Pharmacist"]);
+    fixture.json(&["account", "close", "Former Pharmacist"]);
     // No event matches this query, so a node on the recorded folder never calls the destination.
     let query = json!({ "name": "quiet", "query": { "EQ_bizLocation": ["urn:epc:id:sgln:9504000.99999.0"] } });
     api.post("/epcis/queries", "query", &query);

@@ -15,10 +15,10 @@ const CORRECTED: [&str; 1] = ["POST /v1/my/token takes application/json"];
 fn routes_and_fields_are_still_there() {
     let today = routes(&openapi::document());
     for release in releases() {
-        let released = routes(&described(&read(&release, "openapi.json")));
+        let released = routes(&parse_document(&read(&release, "openapi.json")));
         assert!(released.len() > 1_000, "{}: {} are too few", release.display(), released.len());
-        let mut broken = released.broken_in(&today);
-        broken.retain(|fault| !CORRECTED.iter().any(|place| fault.contains(place)));
+        let mut broken = released.breaking_changes_in(&today);
+        broken.retain(|change| !CORRECTED.iter().any(|path| change.contains(path)));
         assert!(broken.is_empty(), "{}:\n{}", release.display(), broken.join("\n"));
     }
 }
@@ -26,30 +26,30 @@ fn routes_and_fields_are_still_there() {
 /// The first release did not describe responses. `answer-types.json` holds the response types of its routes, taken from
 /// a later description.
 #[test]
-fn fields_of_answers_are_still_there() {
-    let released = answers(&described(&read(&first(), "answer-types.json")));
+fn response_fields_are_still_there() {
+    let released = responses(&parse_document(&read(&first(), "answer-types.json")));
     assert!(released.len() > 1_000, "{} are too few", released.len());
     let mut today = openapi::document();
-    assert_eq!(released.broken_in(&answers(&today)), [""; 0]);
+    assert_eq!(released.breaking_changes_in(&responses(&today)), [""; 0]);
     let anchor = today.pointer_mut("/components/schemas/AnchorView/properties").and_then(Value::as_object_mut);
     anchor.expect("fields").remove("demo");
-    let broken = released.broken_in(&answers(&today));
+    let broken = released.breaking_changes_in(&responses(&today));
     assert!(broken.contains(&"gone: GET /v1/anchor answers 200 application/json /demo".into()), "{broken:?}");
 }
 
 /// Makes one change to the document at a time and checks that it is reported by name.
 #[test]
-fn what_is_taken_from_a_route_is_named() {
-    let document = described(&read(&first(), "openapi.json"));
+fn reports_breaking_route_changes() {
+    let document = parse_document(&read(&first(), "openapi.json"));
     let released = routes(&document);
     let broken = |change: &dyn Fn(&mut Value)| {
         let mut changed = document.clone();
         change(&mut changed);
         assert_ne!(changed, document);
-        released.broken_in(&routes(&changed))
+        released.breaking_changes_in(&routes(&changed))
     };
-    fn object<'a>(document: &'a mut Value, place: &str) -> &'a mut Map<String, Value> {
-        document.pointer_mut(place).and_then(Value::as_object_mut).expect(place)
+    fn object<'a>(document: &'a mut Value, path: &str) -> &'a mut Map<String, Value> {
+        document.pointer_mut(path).and_then(Value::as_object_mut).expect(path)
     }
     let lots = "/paths/~1v1~1lots/post";
     let schema = format!("{lots}/requestBody/content/application~1json/schema");
@@ -79,7 +79,7 @@ fn what_is_taken_from_a_route_is_named() {
     assert_eq!(broken(&|document| drop(object(document, lots).remove("summary"))), [""; 0], "words may change");
 }
 
-fn described(text: &str) -> Value {
+fn parse_document(text: &str) -> Value {
     serde_json::from_str(text).expect("an OpenAPI document")
 }
 
@@ -89,8 +89,8 @@ fn routes(document: &Value) -> Interface {
 }
 
 /// Extracts only the responses of an OpenAPI document.
-fn answers(document: &Value) -> Interface {
-    offered(document, Routes::answers)
+fn responses(document: &Value) -> Interface {
+    offered(document, Routes::responses)
 }
 
 fn offered<'a>(document: &'a Value, note: fn(&mut Routes<'a>, &str, &Value)) -> Interface {
@@ -110,9 +110,9 @@ struct Routes<'a> {
 
 /// The direction of a value. Callers rely on the response fields they get, and on not having to send more.
 #[derive(Clone, Copy, PartialEq)]
-enum Way {
-    Sent,
-    Answered,
+enum Direction {
+    Request,
+    Response,
 }
 
 impl Routes<'_> {
@@ -134,19 +134,19 @@ impl Routes<'_> {
                 self.found.demand(route, &name);
             }
             self.found.offer(format!("{route} {name}"));
-            self.value(&format!("{route} {name}"), &parameter["schema"], Way::Sent);
+            self.value(&format!("{route} {name}"), &parameter["schema"], Direction::Request);
         }
         if operation["requestBody"]["required"] == true {
             self.found.demand(route, "a body");
         }
-        self.bodies(&format!("{route} takes"), &operation["requestBody"], Way::Sent);
-        self.answers(route, operation);
+        self.bodies(&format!("{route} takes"), &operation["requestBody"], Direction::Request);
+        self.responses(route, operation);
     }
 
-    fn answers(&mut self, route: &str, operation: &Value) {
+    fn responses(&mut self, route: &str, operation: &Value) {
         for (status, response) in members(&operation["responses"]) {
             self.found.offer(format!("{route} answers {status}"));
-            self.bodies(&format!("{route} answers {status}"), response, Way::Answered);
+            self.bodies(&format!("{route} answers {status}"), response, Direction::Response);
         }
     }
 
@@ -158,53 +158,53 @@ impl Routes<'_> {
         if own.is_empty() { all.flat_map(|(_, operation)| listed(operation)).collect() } else { own }
     }
 
-    fn bodies(&mut self, place: &str, body: &Value, way: Way) {
+    fn bodies(&mut self, path: &str, body: &Value, direction: Direction) {
         for (media_type, content) in members(&self.resolved(body)["content"]) {
-            let place = format!("{place} {media_type}");
-            self.found.offer(&place);
-            self.value(&place, &content["schema"], way);
+            let path = format!("{path} {media_type}");
+            self.found.offer(&path);
+            self.value(&path, &content["schema"], direction);
         }
     }
 
-    fn value(&mut self, place: &str, schema: &Value, way: Way) {
+    fn value(&mut self, path: &str, schema: &Value, direction: Direction) {
         let schema = self.resolved(schema);
         for (keyword, value) in members(&schema) {
-            match (keyword.as_str(), way) {
+            match (keyword.as_str(), direction) {
                 ("description" | "title" | "example" | "examples" | "default", _) => {}
                 ("type" | "format" | "enum", _) => {
                     let values = value.as_array().map_or(slice::from_ref(value), Vec::as_slice);
-                    values.iter().for_each(|value| self.found.offer(format!("{place} is {}", text(value))));
+                    values.iter().for_each(|value| self.found.offer(format!("{path} is {}", text(value))));
                 }
                 ("properties", _) => members(value).for_each(|(name, schema)| {
-                    self.found.offer(format!("{place} /{name}"));
-                    self.value(&format!("{place} /{name}"), schema, way);
+                    self.found.offer(format!("{path} /{name}"));
+                    self.value(&format!("{path} /{name}"), schema, direction);
                 }),
-                ("required", Way::Sent) => items(value).for_each(|name| self.found.demand(place, text(name))),
-                ("required", Way::Answered) => {
-                    items(value).for_each(|name| self.found.offer(format!("{place} /{} always", text(name))));
+                ("required", Direction::Request) => items(value).for_each(|name| self.found.demand(path, text(name))),
+                ("required", Direction::Response) => {
+                    items(value).for_each(|name| self.found.offer(format!("{path} /{} always", text(name))));
                 }
-                ("items", _) => self.value(&format!("{place} /*"), value, way),
-                ("additionalProperties", _) if value.is_object() => self.value(&format!("{place} /*"), value, way),
+                ("items", _) => self.value(&format!("{path} /*"), value, direction),
+                ("additionalProperties", _) if value.is_object() => self.value(&format!("{path} /*"), value, direction),
                 ("anyOf" | "oneOf", _) => {
-                    let variants = items(value).map(|one| self.apart(place, one, way)).collect();
-                    self.found.add_any(place, variants);
+                    let variants = items(value).map(|one| self.variant(path, one, direction)).collect();
+                    self.found.add_any(path, variants);
                 }
-                (_, Way::Sent) => self.found.demand(place, format!("{keyword} {value}")),
-                (_, Way::Answered) => {}
+                (_, Direction::Request) => self.found.demand(path, format!("{keyword} {value}")),
+                (_, Direction::Response) => {}
             }
         }
     }
 
     /// Returns the features and requirements of one variant of a value.
-    fn apart(&mut self, place: &str, one: &Value, way: Way) -> Interface {
+    fn variant(&mut self, path: &str, one: &Value, direction: Direction) -> Interface {
         let others = std::mem::take(&mut self.found);
-        self.value(place, one, way);
+        self.value(path, one, direction);
         std::mem::replace(&mut self.found, others)
     }
 
     fn resolved(&self, value: &Value) -> Value {
         let named = value["$ref"].as_str().and_then(|name| name.strip_prefix('#'));
-        named.map_or(value, |place| self.document.pointer(place).expect("a component")).clone()
+        named.map_or(value, |path| self.document.pointer(path).expect("a component")).clone()
     }
 }
 

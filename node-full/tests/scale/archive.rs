@@ -1,6 +1,6 @@
 //! Directory archives: damaged, missing or forged objects are rejected and never harm a ledger.
 
-use super::cluster::found;
+use super::cluster::create_cluster;
 use crate::testnet::Member;
 use medproof_core::{log::LeafIndex, state::Path};
 use medproof_node::{
@@ -8,7 +8,7 @@ use medproof_node::{
         config::{Objects, Postgres, ServerRole},
         index::Index,
     },
-    service::mirror,
+    service::replication,
 };
 use medproof_store::{StoreError, put_field};
 use std::{fs, path::PathBuf};
@@ -18,13 +18,13 @@ struct Pair {
     old: Member,
     new: Member,
     archive: PathBuf,
-    _place: tempfile::TempDir,
+    _temp_dir: tempfile::TempDir,
 }
 
 impl Pair {
     fn new() -> Self {
-        let place = tempfile::tempdir().unwrap();
-        let ([old, new], archive) = (found(place.path()), place.path().join("档案 1"));
+        let temp_dir = tempfile::tempdir().unwrap();
+        let ([old, new], archive) = (create_cluster(temp_dir.path()), temp_dir.path().join("档案 1"));
         fs::create_dir(&archive).unwrap();
         for (node, role) in [(&old, ServerRole::Write), (&new, ServerRole::Read)] {
             node.configure(|config| {
@@ -41,35 +41,40 @@ impl Pair {
         node.archive().unwrap().catch_up(node.ledger().store()).unwrap();
         assert_eq!(new.refusal("objects fetch --network network.toml"), "node.objects.sealed");
         new.copy_key(&old, "objects.key");
-        Self { old, new, archive, _place: place }
+        Self { old, new, archive, _temp_dir: temp_dir }
     }
 
     /// Runs `check` while the first file in `folder` is corrupted or deleted.
-    fn with_harm<T>(&self, folder: &str, harm: impl Fn(&[u8]) -> Option<Vec<u8>>, look: impl FnOnce() -> T) -> T {
+    fn with_corrupted_file<T>(
+        &self,
+        folder: &str,
+        corrupt: impl Fn(&[u8]) -> Option<Vec<u8>>,
+        check: impl FnOnce() -> T,
+    ) -> T {
         let mut path = self.archive.join(folder);
         while path.is_dir() {
             path = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()).min().unwrap();
         }
-        let whole = fs::read(&path).unwrap();
-        harm(&whole).map_or_else(|| fs::remove_file(&path), |bytes| fs::write(&path, bytes)).unwrap();
-        let seen = look();
-        fs::write(path, whole).unwrap();
+        let original = fs::read(&path).unwrap();
+        corrupt(&original).map_or_else(|| fs::remove_file(&path), |bytes| fs::write(&path, bytes)).unwrap();
+        let seen = check();
+        fs::write(path, original).unwrap();
         seen
     }
 }
 
 #[test]
-fn a_new_node_takes_nothing_damaged_and_keeps_its_own_rows() {
+fn new_node_rejects_damaged_objects_and_preserves_local_rows() {
     let pair = Pair::new();
     let Pair { old, new, .. } = &pair;
     let own = medproof_store::Row { table: "own", key: vec![1], value: Some(vec![2]) };
     new.open().ledger().store().put_rows(&[own]).unwrap();
     for (folder, line) in [("parts", "objects fetch"), ("blocks", "objects fetch --replay")] {
         assert_eq!(
-            pair.with_harm(folder, |bytes| Some(bytes[..bytes.len() - 1].to_vec()), || new.refusal(line)),
+            pair.with_corrupted_file(folder, |bytes| Some(bytes[..bytes.len() - 1].to_vec()), || new.refusal(line)),
             "node.objects.sealed"
         );
-        assert_eq!(pair.with_harm(folder, |_| None, || new.refusal(line)), "node.objects.absent");
+        assert_eq!(pair.with_corrupted_file(folder, |_| None, || new.refusal(line)), "node.objects.absent");
     }
     let fetched = new.json("objects fetch");
     assert!(fetched["snapshot"].as_u64().unwrap() < fetched["height"].as_u64().unwrap());
@@ -82,7 +87,7 @@ fn a_new_node_takes_nothing_damaged_and_keeps_its_own_rows() {
 }
 
 #[test]
-fn who_holds_the_key_cannot_forge_the_state() {
+fn archive_key_holder_cannot_forge_the_state() {
     let pair = Pair::new();
     let node = pair.old.open();
     let (mut part, (path, mut value)) =
@@ -91,13 +96,13 @@ fn who_holds_the_key_cannot_forge_the_state() {
     [&path.as_bytes()[..], &value].iter().for_each(|field| put_field(&mut part, field));
     node.ledger().store().import("leaf", &part).unwrap();
     node.ledger().store().put_rows(&[]).unwrap();
-    mirror::objects::snapshot(&node, &mut |_| {}).unwrap();
+    replication::objects::snapshot(&node, &mut |_| {}).unwrap();
     assert_eq!(pair.new.refusal("objects fetch"), "node.objects.differs");
     assert_eq!(pair.new.open().view().log_size().0, 0);
 }
 
 #[test]
-fn events_leave_only_for_an_archive_that_has_them_and_the_index_comes_back() {
+fn events_are_evicted_only_once_archived_and_index_is_rebuilt() {
     let pair = Pair::new();
     pair.old.configure(|config| config.objects.as_mut().unwrap().keep_days = Some(1));
     let node = pair.old.open();
@@ -113,7 +118,10 @@ fn events_leave_only_for_an_archive_that_has_them_and_the_index_comes_back() {
     let gone: Vec<_> =
         (0..before.log_size().0).map(LeafIndex).filter(|place| node.view().own_event(*place) == Ok(None)).collect();
     assert_eq!(gone.len(), 4, "two registrations and two dispenses");
-    assert_eq!(pair.with_harm("blocks", |_| None, || node.view().event(gone[0])), Err(StoreError::Away("objects")));
+    assert_eq!(
+        pair.with_corrupted_file("blocks", |_| None, || node.view().event(gone[0])),
+        Err(StoreError::Away("objects"))
+    );
     assert!(gone.iter().all(|place| node.view().event(*place) == before.event(*place)));
     let steps = before.rows_under("step", &[]).unwrap();
     drop((before, node));
@@ -132,5 +140,5 @@ fn events_leave_only_for_an_archive_that_has_them_and_the_index_comes_back() {
     assert_eq!(pair.old.refusal("run"), "node.objects.url");
     assert_eq!(pair.old.refusal("backup gs://bucket/name"), "node.objects.url");
     pair.old.configure(|config| config.postgres = Some(Postgres { url: "mysql://db".into(), ..Postgres::default() }));
-    assert!(pair.old.said("run").contains("invalid connection string"));
+    assert!(pair.old.output("run").contains("invalid connection string"));
 }

@@ -10,9 +10,9 @@ use serde_json::json;
 use std::path::Path;
 
 /// Creates the data directories of a validator and its followers with `join`.
-pub(super) fn found<const N: usize>(place: &Path) -> [Member; N] {
+pub(super) fn create_cluster<const N: usize>(dir: &Path) -> [Member; N] {
     std::array::from_fn(|at| {
-        let node = Member::new(place, at + 1);
+        let node = Member::new(dir, at + 1);
         let more = if at == 0 {
             " --chain Region --founders 1 --role regulator --role manufacturer --role hospital --name-zh 医院 --name-en Hospital"
         } else {
@@ -50,7 +50,7 @@ impl Member {
     }
 
     /// Waits until `gauge` has reached `height`.
-    pub(super) fn reaches(&self, gauge: &str, height: u64) {
+    pub(super) fn wait_for_gauge(&self, gauge: &str, height: u64) {
         until(&format!("{gauge} of node {} is {height}", self.number), || {
             let metrics = String::from_utf8(self.get("/metrics").unwrap().1).unwrap();
             metrics.lines().find_map(|line| line.strip_prefix(&format!("medproof_{gauge} "))?.parse().ok())
@@ -71,7 +71,7 @@ impl Member {
 
     /// Runs a command that must fail and returns its error code.
     pub(super) fn refusal(&self, line: &str) -> String {
-        let said = self.said(&format!("{line} --json"));
-        serde_json::from_str::<serde_json::Value>(&said).expect(&said)["type"].as_str().expect(&said).to_owned()
+        let output = self.output(&format!("{line} --json"));
+        serde_json::from_str::<serde_json::Value>(&output).expect(&output)["type"].as_str().expect(&output).to_owned()
     }
 }

@@ -7,7 +7,7 @@ use medproof_core::{
     log::LeafIndex,
     state::Path,
 };
-use medproof_node::ledger::{clock::written_day, index::Index, keyring::to_hex};
+use medproof_node::ledger::{clock::format_day, index::Index, keyring::to_hex};
 use medproof_rules::{ItemName, kind};
 use medproof_store::View;
 use std::fs;
@@ -19,19 +19,19 @@ pub(super) fn rows(postgres: &Postgres, view: &View) -> usize {
         let rows = view.rows_under(table, &[]).unwrap();
         count += rows.len();
         let sql = format!("encode(key, 'hex'), encode(value, 'hex') FROM medproof_rows.{table}_now");
-        same(postgres, &sql, rows.iter().map(|(key, value)| format!("{}|{}", to_hex(key), to_hex(value))));
+        assert_rows(postgres, &sql, rows.iter().map(|(key, value)| format!("{}|{}", to_hex(key), to_hex(value))));
     }
     packs(postgres, view);
     catalogue(postgres, &Index::new(view));
-    let event = |place| {
+    let event = |position| {
         let (event, height) = (
-            Index::new(view).event(LeafIndex(place)).unwrap().unwrap(),
-            view.height_of(LeafIndex(place)).unwrap().unwrap(),
+            Index::new(view).event(LeafIndex(position)).unwrap().unwrap(),
+            view.height_of(LeafIndex(position)).unwrap().unwrap(),
         );
         let (head, time) = (event.head(), view.header(height).unwrap().unwrap().time());
-        format!("{place}|{}|{}|{}|{}", height.0, time.0, kind::find(head.kind).unwrap().name, head.member.0)
+        format!("{position}|{}|{}|{}|{}", height.0, time.0, kind::find(head.kind).unwrap().name, head.member.0)
     };
-    same(
+    assert_rows(
         postgres,
         "event, height, round(extract(epoch FROM time) * 1000), kind, member FROM medproof.events",
         (0..view.log_size().0).map(event),
@@ -62,14 +62,14 @@ fn packs(postgres: &Postgres, view: &View) {
                 .map(|(step, (event, _))| format!("{name}|{step}|{}", event.0)),
         );
     }
-    same(postgres, "product, serial, lot, state, quantity_left, member FROM medproof.packs", packs);
-    same(postgres, "* FROM medproof.steps WHERE product IS NOT NULL", steps);
+    assert_rows(postgres, "product, serial, lot, state, quantity_left, member FROM medproof.packs", packs);
+    assert_rows(postgres, "* FROM medproof.steps WHERE product IS NOT NULL", steps);
     let stock = index.stock(None, None).unwrap().into_iter();
     let stock = stock.map(|row| {
         format!("{}|{}|{}|{}|{}", code(&row.product), row.lot.as_str(), row.member.0, row.standing.name(), row.packs)
     });
-    same(postgres, "* FROM medproof.stock", stock.clone());
-    same(postgres, "product, lot, member, standing, count(*) FROM medproof.packs GROUP BY 1, 2, 3, 4", stock);
+    assert_rows(postgres, "* FROM medproof.stock", stock.clone());
+    assert_rows(postgres, "product, lot, member, standing, count(*) FROM medproof.packs GROUP BY 1, 2, 3, 4", stock);
 }
 
 fn catalogue(postgres: &Postgres, index: &Index<'_>) {
@@ -82,13 +82,13 @@ fn catalogue(postgres: &Postgres, index: &Index<'_>) {
                 "{name}|{}|{}|{}|{}",
                 lot.lot.as_str(),
                 state(lot.state),
-                written_day(lot.expiry),
-                written_day(lot.released)
+                format_day(lot.expiry),
+                format_day(lot.released)
             ));
         }
     }
-    same(postgres, "product, name_zh, name_en, state, issuer FROM medproof.products", products);
-    same(postgres, "* FROM medproof.lots", lots);
+    assert_rows(postgres, "product, name_zh, name_en, state, issuer FROM medproof.products", products);
+    assert_rows(postgres, "* FROM medproof.lots", lots);
 }
 
 /// Asserts that the published log matches `view`, which must have fewer than 65,536 entries.
@@ -98,16 +98,16 @@ pub(super) fn tiles(archive: &std::path::Path, view: &View) {
     for (level, hashes) in [(0, size), (1, size / 256)] {
         for index in 0..hashes.div_ceil(256) {
             let width = (hashes - 256 * index).min(256) as u16;
-            let place = if width == 256 { format!("{index:03}") } else { format!("{index:03}.p/{width}") };
-            assert_eq!(Some(file(format!("tile/{level}/{place}"))), view.tile(level, index, width).unwrap());
+            let position = if width == 256 { format!("{index:03}") } else { format!("{index:03}.p/{width}") };
+            assert_eq!(Some(file(format!("tile/{level}/{position}"))), view.tile(level, index, width).unwrap());
             assert!(
-                level > 0 || Some(file(format!("tile/entries/{place}"))) == view.entry_bundle(index, width).unwrap()
+                level > 0 || Some(file(format!("tile/entries/{position}"))) == view.entry_bundle(index, width).unwrap()
             );
         }
     }
 }
 
-fn same(postgres: &Postgres, sql: &str, expected: impl IntoIterator<Item = String>) {
+fn assert_rows(postgres: &Postgres, sql: &str, expected: impl IntoIterator<Item = String>) {
     let (mut found, mut expected) = (postgres.rows(&format!("SELECT {sql}")), Vec::from_iter(expected));
     found.sort();
     expected.sort();

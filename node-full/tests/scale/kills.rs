@@ -2,9 +2,9 @@
 //!
 //! `cargo xtask faults servers` kills 100 times.
 
-use super::{cluster::found, expected, split};
+use super::{cluster::create_cluster, expected, split};
 use crate::{
-    chance::{Chance, figure, setting},
+    rng::{SeededRng, env_or, report_count},
     servers::{postgres::Postgres, s3::S3},
     testnet::until,
 };
@@ -25,9 +25,9 @@ fn rows_objects_and_ledger_agree_after_kills() {
     else {
         return;
     };
-    let (place, mut chance, kills) =
-        (tempfile::tempdir().unwrap(), Chance::new("servers"), setting("MEDPROOF_SERVER_KILLS", 5));
-    let [validator, writer, auditor] = found(place.path());
+    let (index, mut rng, kills) =
+        (tempfile::tempdir().unwrap(), SeededRng::new("servers"), env_or("MEDPROOF_SERVER_KILLS", 5));
+    let [validator, writer, auditor] = create_cluster(index.path());
     let moving = config::Objects { keep_days: Some(0), ..s3.settings(Read) };
     validator.configure(|config| (config.postgres, config.objects) = (Some(first.settings(Read)), Some(moving)));
     writer.configure(|config| {
@@ -37,7 +37,7 @@ fn rows_objects_and_ledger_agree_after_kills() {
     let mut nodes = [validator.serve(), writer.serve()];
     [&validator, &auditor].iter().for_each(|node| node.copy_key(&writer, "objects.key"));
     validator.stock();
-    writer.reaches("postgres_height", validator.height());
+    writer.wait_for_gauge("postgres_height", validator.height());
     split(&first, &second);
 
     let alive = Arc::new(());
@@ -47,11 +47,11 @@ fn rows_objects_and_ledger_agree_after_kills() {
     });
     for kill in 0..kills as usize {
         // Wait for progress, so that each kill interrupts work.
-        writer.reaches("postgres_height", validator.height() + 1);
-        thread::sleep(Duration::from_millis(chance.below(1_000)));
+        writer.wait_for_gauge("postgres_height", validator.height() + 1);
+        thread::sleep(Duration::from_millis(rng.below(1_000)));
         let [one, other] = &mut nodes;
         [one, other, &mut first.server, &mut second.server, &mut s3.server][kill % 5].kill();
-        thread::sleep(Duration::from_millis(chance.below(300)));
+        thread::sleep(Duration::from_millis(rng.below(300)));
         first.run();
         second.run();
         s3.run();
@@ -63,12 +63,12 @@ fn rows_objects_and_ledger_agree_after_kills() {
     drop(alive);
     let (rounds, height, objects) =
         (load.join().unwrap(), validator.height(), Objects::new(&s3.settings(Read)).unwrap());
-    ["postgres_height", "objects_height"].iter().for_each(|gauge| writer.reaches(gauge, height));
+    ["postgres_height", "objects_height"].iter().for_each(|gauge| writer.wait_for_gauge(gauge, height));
     until("each EPCIS event is stored once", || {
         objects.list("epcis", "").unwrap().len() == rounds
             && first.rows("SELECT count(*) FROM medproof.epcis_events") == [rounds.to_string()]
     });
-    validator.reaches("objects_height", height);
+    validator.wait_for_gauge("objects_height", height);
     until("the checkpoint is the newest", || {
         objects.get("log/checkpoint").unwrap().unwrap() == writer.get("/checkpoint").unwrap().1
     });
@@ -81,8 +81,8 @@ fn rows_objects_and_ledger_agree_after_kills() {
     let [lean, whole, replayed] = opened.each_ref().map(|node| node.view());
     assert_eq!([lean.state_root(), whole.state_root()], [replayed.state_root(); 2]);
     assert!(lean.moved_before().0 > 0);
-    for place in (0..whole.log_size().0).map(LeafIndex) {
-        assert_eq!(lean.event(place).unwrap(), replayed.event(place).unwrap());
+    for index in (0..whole.log_size().0).map(LeafIndex) {
+        assert_eq!(lean.event(index).unwrap(), replayed.event(index).unwrap());
     }
     let rows = expected::rows(&first, &replayed);
     expected::tiles(&s3.files(), &whole);
@@ -92,12 +92,12 @@ fn rows_objects_and_ledger_agree_after_kills() {
         first.rows("SELECT packs FROM medproof.stock ORDER BY standing"),
         [3 * rounds, 17 * rounds].map(|packs| packs.to_string())
     );
-    for (what, count) in [
+    for (subject, count) in [
         ("kills", kills as usize),
         ("calls, each recorded once", 3 * rounds),
         ("rows that agree", rows),
         ("objects with blocks", segments),
     ] {
-        figure("servers", what, count);
+        report_count("servers", subject, count);
     }
 }

@@ -1,8 +1,8 @@
 //! Runs the commands and the proxy configuration of `docs/scale.en.md` verbatim.
 
-use super::{block, cluster::found, expected};
+use super::{block, cluster::create_cluster, expected};
 use crate::{
-    servers::{self, PASSWORD, Server, free_port, postgres::Postgres, printed, program, s3::S3},
+    servers::{self, PASSWORD, Server, free_port, postgres::Postgres, program, s3::S3, stdout_of},
     testnet::{Member, PROGRAM, until},
 };
 use medproof_node::ledger::config::{
@@ -11,14 +11,14 @@ use medproof_node::ledger::config::{
 };
 use std::{fs, net::TcpStream, path::Path, process::Command};
 
-fn typed(place: &Path, commands: &str, words: &[(&str, &Member)]) {
+fn run_commands(dir: &Path, commands: &str, words: &[(&str, &Member)]) {
     let commands = words
         .iter()
         .fold(commands.to_owned(), |text, (word, node)| text.replace(word, &format!("node-{}", node.number)));
-    printed(
+    stdout_of(
         Command::new("bash")
             .args(["-ec", &commands.replace("medproof --", &format!("'{PROGRAM}' --"))])
-            .current_dir(place),
+            .current_dir(dir),
     );
 }
 
@@ -30,8 +30,8 @@ fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
     };
     let example: Config = toml::from_str(&[block("[postgres]"), block("[objects]")].concat()).unwrap();
     assert_eq!(example.objects.unwrap().url, s3.settings(Write).url);
-    let folder = servers::place();
-    let (place, [writer, followers @ ..]) = (folder.path(), found::<4>(folder.path()));
+    let folder = servers::credentials_dir();
+    let (dir, [writer, followers @ ..]) = (folder.path(), create_cluster::<4>(folder.path()));
     writer.configure(|config| {
         (config.postgres, config.objects) = (Some(postgres.settings(Write)), Some(s3.settings(Write)))
     });
@@ -47,32 +47,32 @@ fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
                 (Some(postgres.settings(Read)), Some(s3.settings(Read)), true);
         });
         follower.copy_key(&writer, "token.key");
-        typed(place, block("objects snapshot"), &[("WRITER", &writer), ("NEW", follower)]);
+        run_commands(dir, block("objects snapshot"), &[("WRITER", &writer), ("NEW", follower)]);
         assert!(follower.open().view().rows_under("record", &[]).unwrap().is_empty());
         nodes.push(follower.serve());
         proxy = proxy
             .replace(&format!("f{number}.example:7410"), &follower.running().unwrap()["api"].as_str().unwrap()[7..]);
     }
-    typed(place, block("postgres rebuild"), &[("WRITER", &writer)]);
+    run_commands(dir, block("postgres rebuild"), &[("WRITER", &writer)]);
     assert_eq!(followers[0].refusal("postgres rebuild"), "cli.postgres.reader");
-    let dump = printed(Command::new("pg_dump").arg(postgres.url()).env("PGPASSWORD", PASSWORD));
+    let dump = stdout_of(Command::new("pg_dump").arg(postgres.url()).env("PGPASSWORD", PASSWORD));
     assert!(dump.contains("S3X19") && !dump.contains("Examplepatient"));
-    followers.iter().for_each(|follower| follower.reaches("height", writer.height()));
+    followers.iter().for_each(|follower| follower.wait_for_gauge("height", writer.height()));
 
     let paths =
         ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|kind| format!("{kind}_temp_path {kind};")).concat();
     fs::write(
-        place.join("nginx.conf"),
+        dir.join("nginx.conf"),
         format!("daemon off; master_process off; pid pid; events {{}} http {{ {paths} {proxy} }}"),
     )
     .unwrap();
     let mut command = Command::new(nginx);
-    command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(place);
-    let mut proxy = Server::spawn(command, place);
+    command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(dir);
+    let mut proxy = Server::spawn(command, dir);
     proxy.run_until(|| TcpStream::connect(("127.0.0.1", port)).is_ok());
-    let token = format!("authorization: Bearer {}", writer.said("token --subject his --staff machine").trim());
-    let asked = |path: &str| {
-        printed(
+    let token = format!("authorization: Bearer {}", writer.output("token --subject his --staff machine").trim());
+    let curl = |path: &str| {
+        stdout_of(
             Command::new("curl")
                 .args([
                     "-sS",
@@ -84,32 +84,32 @@ fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
                     "accept: application/json",
                     &format!("https://127.0.0.1:{port}{path}"),
                 ])
-                .current_dir(place),
+                .current_dir(dir),
         )
     };
-    assert!(asked("/metrics").contains("access.loopback"));
+    assert!(curl("/metrics").contains("access.loopback"));
     for node in &mut nodes {
         for path in ["/v1/stock", "/v1/medicines?q=amox"] {
-            assert_eq!(asked(path), String::from_utf8(writer.get(path).unwrap().1).unwrap());
+            assert_eq!(curl(path), String::from_utf8(writer.get(path).unwrap().1).unwrap());
         }
-        assert!(asked(&format!("/v1/bundles?code={}", writer.scan("S3X1"))).contains("dispense"));
+        assert!(curl(&format!("/v1/bundles?code={}", writer.scan("S3X1"))).contains("dispense"));
         node.kill();
     }
 
     postgres.server.stop();
     writer.work(4);
-    writer.says("status", "The server in [postgres] does not keep up");
-    writer.says("doctor --language zh", "节点无法使用 PostgreSQL");
+    writer.wait_for_output("status", "The server in [postgres] does not keep up");
+    writer.wait_for_output("doctor --language zh", "节点无法使用 PostgreSQL");
     assert_eq!(writer.get("/health/ready").unwrap().0, 200);
     postgres.run();
-    writer.reaches("postgres_height", writer.height());
+    writer.wait_for_gauge("postgres_height", writer.height());
 }
 
 #[test]
-fn a_backup_and_the_archive_bring_a_lost_ledger_back() {
+fn backup_and_archive_restore_a_lost_ledger() {
     let (Some(postgres), Some(s3)) = (Postgres::start(&["--jit=off"]), S3::start()) else { return };
-    let place = tempfile::tempdir().unwrap();
-    let [node] = found(place.path());
+    let dir = tempfile::tempdir().unwrap();
+    let [node] = create_cluster(dir.path());
     node.configure(|config| {
         (config.postgres, config.objects) = (Some(postgres.settings(Write)), Some(s3.settings(Write)))
     });
@@ -117,13 +117,13 @@ fn a_backup_and_the_archive_bring_a_lost_ledger_back() {
     node.stock();
     node.work(0);
     let (backup, restore) = block("backup s3").split_once('\n').unwrap();
-    typed(place.path(), backup, &[("WRITER", &node)]);
+    run_commands(dir.path(), backup, &[("WRITER", &node)]);
     assert_eq!(node.refusal("backup s3://medproof/backups/2026-12-25"), "node.objects.taken");
     assert_eq!(node.refusal("backup s3://no-such-bucket/a"), "node.objects");
     node.work(1);
-    ["postgres_height", "objects_height"].iter().for_each(|gauge| node.reaches(gauge, node.height()));
+    ["postgres_height", "objects_height"].iter().for_each(|gauge| node.wait_for_gauge(gauge, node.height()));
     until("both EPCIS events are stored", || {
-        printed(Command::new("find").arg(s3.files()).args(["-type", "f", "-path", "*/epcis/*"])).lines().count() == 2
+        stdout_of(Command::new("find").arg(s3.files()).args(["-type", "f", "-path", "*/epcis/*"])).lines().count() == 2
     });
     drop(running);
     node.json("objects snapshot");
@@ -133,7 +133,7 @@ fn a_backup_and_the_archive_bring_a_lost_ledger_back() {
 
     fs::remove_file(node.data.join("ledger.redb")).unwrap();
     assert_eq!(node.refusal("restore s3://medproof/backups/other"), "node.objects.absent");
-    typed(place.path(), restore, &[("RESTORED", &node)]);
+    run_commands(dir.path(), restore, &[("RESTORED", &node)]);
     // Produce blocks while PostgreSQL is not configured, so that the database misses them.
     node.configure(|config| config.postgres = None);
     let running = node.serve();
@@ -142,11 +142,11 @@ fn a_backup_and_the_archive_bring_a_lost_ledger_back() {
     drop(running);
     node.configure(|config| config.postgres = Some(postgres.settings(Write)));
     let running = node.serve();
-    node.reaches("postgres_height", node.height());
+    node.wait_for_gauge("postgres_height", node.height());
     drop(running);
     expected::rows(&postgres, &node.open().view());
 
-    let stranger = Member::new(place.path(), 2);
+    let stranger = Member::new(dir.path(), 2);
     stranger.json("init");
     assert_eq!(stranger.refusal("postgres rebuild"), "cli.not-set");
     stranger.configure(|config| {
@@ -155,5 +155,5 @@ fn a_backup_and_the_archive_bring_a_lost_ledger_back() {
     assert_eq!(stranger.refusal("postgres rebuild"), "node.postgres.other");
     assert_eq!(stranger.refusal("objects snapshot"), "node.objects.sealed");
     stranger.configure(|config| config.postgres.as_mut().unwrap().authorities = None);
-    assert!(stranger.said("doctor").contains("invalid peer certificate"));
+    assert!(stranger.output("doctor").contains("invalid peer certificate"));
 }

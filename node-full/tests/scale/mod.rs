@@ -1,14 +1,14 @@
 //! Nodes with real PostgreSQL and S3 servers, as `docs/scale.en.md` describes them.
 
-mod answers;
 mod archive;
 mod cluster;
 mod expected;
 mod kills;
 mod manual;
+mod postgres_reader;
 mod random;
 
-use crate::servers::{PASSWORD, postgres::Postgres, printed};
+use crate::servers::{PASSWORD, postgres::Postgres, stdout_of};
 use std::process::Command;
 
 const PAGE: &str = include_str!("../../../docs/scale.en.md");
@@ -23,7 +23,7 @@ fn block(text: &str) -> &'static str {
 /// Moves a partition to `second` using the documented commands.
 fn split(first: &Postgres, second: &Postgres) {
     let variables = [("FIRST", first.url()), ("SECOND", second.url()), ("PGPASSWORD", PASSWORD.into())];
-    printed(Command::new("bash").args(["-eo", "pipefail", "-c", block("pg_dump")]).envs(variables));
+    stdout_of(Command::new("bash").args(["-eo", "pipefail", "-c", block("pg_dump")]).envs(variables));
     let sql = block("postgres_fdw").replace("db2.example", "127.0.0.1").replace("5432", &second.port.to_string());
     first.rows(&sql.replace("PASSWORD", PASSWORD));
 }

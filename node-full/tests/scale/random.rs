@@ -1,6 +1,6 @@
 //! Random requests on a few packs and units of the demo region. The rules reject many of them.
 
-use crate::{chance::Chance, http_alone::Alone};
+use crate::{rng::SeededRng, test_node::TestNode};
 use medproof_core::identity::{MemberId, ProductCode, Sscc};
 use medproof_node::{
     demo::HOSPITAL,
@@ -16,19 +16,19 @@ pub(super) const GTIN: &str = "09504000059149";
 const PACKS: u64 = 40;
 
 pub(super) struct Random {
-    chance: Chance,
+    rng: SeededRng,
     /// The paths of the accepted requests.
     pub(super) accepted: BTreeSet<String>,
 }
 
 impl Random {
-    pub(super) async fn begin(node: &Alone, seed: u64) -> Self {
+    pub(super) async fn begin(node: &TestNode, seed: u64) -> Self {
         let (mut random, mut info) =
-            (Self { chance: Chance(seed), accepted: BTreeSet::new() }, crate::goods::amoxicillin());
+            (Self { rng: SeededRng(seed), accepted: BTreeSet::new() }, crate::goods::amoxicillin());
         info.name_en = r#"O'Brien's "best"; \N -- 100%"#.into();
         let product = ProductCode::from_gtin14(GTIN).unwrap();
         let act = ProductRegister { product, info, random_serials: true };
-        node.node.deed(HOSPITAL, Role::Hospital, Act::ProductRegister(act)).await.unwrap();
+        node.node.submit_act(HOSPITAL, Role::Hospital, Act::ProductRegister(act)).await.unwrap();
         for lot in 0..2 {
             random
                 .post(
@@ -42,19 +42,21 @@ impl Random {
         random
     }
 
-    pub(super) async fn calls(&mut self, node: &Alone, count: usize) {
+    pub(super) async fn calls(&mut self, node: &TestNode, count: usize) {
         for _ in 0..count {
-            let (pack, unit) = (self.chance.below(PACKS), self.chance.below(4));
-            let item =
-                scans()[if self.chance.below(4) == 0 { PACKS + self.chance.below(4) } else { pack } as usize].clone();
-            let (path, body) = match self.chance.below(16) {
+            let (pack, unit) = (self.rng.below(PACKS), self.rng.below(4));
+            let item = scans()[if self.rng.below(4) == 0 { PACKS + self.rng.below(4) } else { pack } as usize].clone();
+            let (path, body) = match self.rng.below(16) {
                 0..=2 => (
                     "packs/register".into(),
                     json!({ "product": GTIN, "lot": format!("R{}", unit % 2), "serials": [format!("S{pack}")] }),
                 ),
                 3..=5 => ("units/pack".into(), json!({ "sscc": sscc(unit), "items": [item] })),
                 6 => ("units/unpack".into(), json!({ "sscc": sscc(unit) })),
-                _ => (format!("packs/{}", DEEDS[self.chance.below(DEEDS.len() as u64) as usize]), json!([item])),
+                _ => (
+                    format!("packs/{}", PACK_ACTIONS[self.rng.below(PACK_ACTIONS.len() as u64) as usize]),
+                    json!([item]),
+                ),
             };
             // Try both members, since either may hold the item.
             for (member, other) in [(HOSPITAL, "14"), (MemberId(14), "13")] {
@@ -63,11 +65,11 @@ impl Random {
         }
     }
 
-    pub(super) async fn post(&mut self, node: &Alone, member: MemberId, path: &str, body: &Value) {
+    pub(super) async fn post(&mut self, node: &TestNode, member: MemberId, path: &str, body: &Value) {
         let (token, before) =
             (node.token_of(member, &[Staff::Machine, Staff::Qa], Purpose::Treat), node.node.view().log_size());
-        let answer = node.call("POST", path, Some(&token), &body.to_string()).await;
-        assert!(answer.status.as_u16() < 500, "{path}: {}", answer.text());
+        let response = node.call("POST", path, Some(&token), &body.to_string()).await;
+        assert!(response.status.as_u16() < 500, "{path}: {}", response.text());
         self.accepted.extend((node.node.view().log_size() > before).then(|| path.to_owned()));
     }
 }
@@ -84,7 +86,7 @@ fn sscc(unit: u64) -> String {
     (0..10).map(|check| format!("0950400099999999{unit}{check}")).find(|digits| Sscc::new(digits).is_ok()).unwrap()
 }
 
-const DEEDS: [&str; 11] = [
+const PACK_ACTIONS: [&str; 11] = [
     "ship?consignee=OTHER",
     "ship?consignee=OTHER",
     "receive",

@@ -23,10 +23,10 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    pub(crate) fn spawn(mut command: Command, place: &Path) -> Self {
-        let log = place.join("server.log");
+    pub(crate) fn spawn(mut command: Command, dir: &Path) -> Self {
+        let log = dir.join("server.log");
         let file = fs::File::create(&log).unwrap();
-        command.stdin(Stdio::null()).stdout(file.try_clone().unwrap()).stderr(file).current_dir(place);
+        command.stdin(Stdio::null()).stdout(file.try_clone().unwrap()).stderr(file).current_dir(dir);
         Self { child: command.spawn().unwrap(), command, log }
     }
 
@@ -109,22 +109,22 @@ pub(crate) fn free_port() -> u16 {
 }
 
 /// Creates a directory with `secret`, and with `certificate.pem` and `key.pem` for 127.0.0.1.
-pub(crate) fn place() -> tempfile::TempDir {
-    let place = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o755)).tempdir().unwrap();
-    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+pub(crate) fn credentials_dir() -> tempfile::TempDir {
+    let dir = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o755)).tempdir().unwrap();
+    let generated = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
     // Write the secret with a BOM and CRLF, as a Windows editor would.
     for (name, text) in [
         ("secret", format!("\u{feff}{PASSWORD}\r\n")),
-        ("certificate.pem", made.cert.pem()),
-        ("key.pem", made.key_pair.serialize_pem()),
+        ("certificate.pem", generated.cert.pem()),
+        ("key.pem", generated.key_pair.serialize_pem()),
     ] {
-        medproof_node::ledger::folder::write_private(&place.path().join(name), text.as_bytes()).unwrap();
+        medproof_node::ledger::folder::write_private(&dir.path().join(name), text.as_bytes()).unwrap();
     }
-    place
+    dir
 }
 
 /// Runs a command that must succeed and returns its standard output.
-pub(crate) fn printed(command: &mut Command) -> String {
+pub(crate) fn stdout_of(command: &mut Command) -> String {
     let output = command.stdin(Stdio::null()).output().unwrap();
     assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap()

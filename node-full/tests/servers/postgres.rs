@@ -1,6 +1,6 @@
 //! A PostgreSQL server with the database `medproof`, whose owner has a password and is not a superuser.
 
-use super::{PASSWORD, Server, free_port, place, printed, program};
+use super::{PASSWORD, Server, credentials_dir, free_port, program, stdout_of};
 use medproof_node::ledger::config::{self, ServerRole};
 use std::{
     fs,
@@ -11,26 +11,26 @@ use std::{
 pub(crate) struct Postgres {
     pub(crate) server: Server,
     pub(crate) port: u16,
-    place: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 impl Postgres {
     /// Starts the server. `settings` are flags such as `--shared_buffers=1GB`.
     pub(crate) fn start(settings: &[&str]) -> Option<Self> {
         let (mut init, mut run) = (Command::new(program("initdb")?), Command::new(program("postgres")?));
-        let (place, port) = (place(), free_port());
+        let (dir, port) = (credentials_dir(), free_port());
         // PostgreSQL refuses to run as root.
         if rustix::process::geteuid().is_root() {
             ["", "certificate.pem", "key.pem"]
                 .iter()
-                .for_each(|name| chown(place.path().join(name), Some(NOBODY), None).unwrap());
+                .for_each(|name| chown(dir.path().join(name), Some(NOBODY), None).unwrap());
             init.uid(NOBODY).gid(NOBODY);
             run.uid(NOBODY).gid(NOBODY);
         }
-        fs::write(place.path().join("first"), PASSWORD).unwrap();
-        printed(
+        fs::write(dir.path().join("first"), PASSWORD).unwrap();
+        stdout_of(
             init.args("-D data -U postgres -E UTF8 --no-locale --no-sync -A scram-sha-256 --pwfile first".split(' '))
-                .current_dir(&place),
+                .current_dir(&dir),
         );
         run.args([
             "-D",
@@ -45,10 +45,10 @@ impl Postgres {
             "--dynamic_shared_memory_type=mmap",
         ]);
         run.args(["--ssl_cert_file=../certificate.pem", "--ssl_key_file=../key.pem"]).args(settings);
-        let mut postgres = Self { server: Server::spawn(run, place.path()), port, place };
+        let mut postgres = Self { server: Server::spawn(run, dir.path()), port, dir };
         postgres.run();
         let user = format!("CREATE USER medproof PASSWORD '{PASSWORD}'");
-        printed(psql(port, "postgres").args(["-c", &user, "-c", "CREATE DATABASE medproof OWNER medproof"]));
+        stdout_of(psql(port, "postgres").args(["-c", &user, "-c", "CREATE DATABASE medproof OWNER medproof"]));
         Some(postgres)
     }
 
@@ -58,7 +58,7 @@ impl Postgres {
 
     /// Runs `sql` as the superuser and returns the rows, with columns separated by `|`.
     pub(crate) fn rows(&self, sql: &str) -> Vec<String> {
-        printed(psql(self.port, "medproof").args(["-c", sql])).lines().map(String::from).collect()
+        stdout_of(psql(self.port, "medproof").args(["-c", sql])).lines().map(String::from).collect()
     }
 
     pub(crate) fn url(&self) -> String {
@@ -67,10 +67,8 @@ impl Postgres {
 
     /// Returns the node configuration for `role`. The writer uses TLS.
     pub(crate) fn settings(&self, role: ServerRole) -> config::Postgres {
-        let (file, tls) = (
-            |name| Some(self.place.path().join(name)),
-            if role == ServerRole::Write { "?sslmode=require" } else { "" },
-        );
+        let (file, tls) =
+            (|name| Some(self.dir.path().join(name)), if role == ServerRole::Write { "?sslmode=require" } else { "" });
         config::Postgres {
             url: self.url() + tls,
             role,

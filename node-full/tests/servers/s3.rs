@@ -1,19 +1,19 @@
 //! Versity's S3 gateway with the bucket `medproof`, over TLS. It checks signatures and stores each object as a file.
 
-use super::{PASSWORD, Server, free_port, place, program};
+use super::{PASSWORD, Server, credentials_dir, free_port, program};
 use medproof_node::ledger::config::{Objects, ServerRole};
 use std::{net::TcpStream, num::NonZeroU32, path::PathBuf, process::Command};
 
 pub(crate) struct S3 {
     pub(crate) server: Server,
     port: u16,
-    place: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 impl S3 {
     pub(crate) fn start() -> Option<Self> {
-        let (mut run, place, port) = (Command::new(program("versitygw")?), place(), free_port());
-        std::fs::create_dir_all(place.path().join("buckets/medproof")).unwrap();
+        let (mut run, dir, port) = (Command::new(program("versitygw")?), credentials_dir(), free_port());
+        std::fs::create_dir_all(dir.path().join("buckets/medproof")).unwrap();
         run.args([
             "--port",
             &format!("127.0.0.1:{port}"),
@@ -25,9 +25,9 @@ impl S3 {
             "--keep-alive",
         ]);
         for (flag, name) in [("--cert", "certificate.pem"), ("--key", "key.pem"), ("posix", "buckets")] {
-            run.arg(flag).arg(place.path().join(name));
+            run.arg(flag).arg(dir.path().join(name));
         }
-        let mut s3 = Self { server: Server::spawn(run, place.path()), port, place };
+        let mut s3 = Self { server: Server::spawn(run, dir.path()), port, dir };
         s3.run();
         Some(s3)
     }
@@ -38,7 +38,7 @@ impl S3 {
 
     /// Returns the directory that holds the objects of [`Self::settings`].
     pub(crate) fn files(&self) -> PathBuf {
-        self.place.path().join("buckets/medproof/region")
+        self.dir.path().join("buckets/medproof/region")
     }
 
     pub(crate) fn settings(&self, role: ServerRole) -> Objects {
@@ -48,8 +48,8 @@ impl S3 {
             endpoint: Some(format!("https://127.0.0.1:{}", self.port)),
             region: Some("us-east-1".into()),
             key_id: Some("medproof".into()),
-            secret_file: Some(self.place.path().join("secret")),
-            authorities: Some(self.place.path().join("certificate.pem")),
+            secret_file: Some(self.dir.path().join("secret")),
+            authorities: Some(self.dir.path().join("certificate.pem")),
             every_seconds: NonZeroU32::new(1),
             keep_days: None,
         }

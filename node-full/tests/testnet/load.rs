@@ -37,7 +37,7 @@ impl Load {
         let calls: usize = self.callers.into_iter().map(|caller| caller.join().expect("no call is refused") + 2).sum();
         let height = net.nodes.iter().map(Member::height).max().unwrap();
         until("all nodes have all blocks", || net.nodes.iter().all(|node| node.height() >= height));
-        net.end();
+        net.stop();
         let ledgers: Vec<_> = net.nodes.iter().map(|node| read(node, height)).collect();
         assert!(ledgers.iter().all(|ledger| *ledger == ledgers[0]), "the ledgers differ");
         let (_, recorded) = &ledgers[0];
@@ -50,7 +50,7 @@ impl Load {
 /// Registers packs and sends orders. No rule rejects a duplicate order, so only the node's idempotency prevents one.
 fn work(node: &Member, alive: &Weak<()>) -> usize {
     let mut calls = 0;
-    while alive.strong_count() > 0 && calls < MOST_CALLS {
+    while alive.strong_count() > 0 && calls < MAX_REQUESTS {
         let key = format!("S{calls}");
         if calls % 2 == 0 {
             node.record("/v1/packs/register", &key, &node.packs(std::slice::from_ref(&key)));
@@ -72,7 +72,7 @@ fn read(node: &Member, height: u64) -> (Vec<Digest>, Vec<Digest>) {
     let folder = Folder::new(&node.data);
     let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &Options::default()).unwrap();
     let view = store.view();
-    let events = (0..view.log_size().0).map(|place| Index::new(&view).event(LeafIndex(place)).unwrap().unwrap());
+    let events = (0..view.log_size().0).map(|index| Index::new(&view).event(LeafIndex(index)).unwrap().unwrap());
     // Skip the rules upgrade, which the test itself submits.
     let events = events.filter(|event| event.head().kind != number::RULES_VERSION);
     let calls = events.map(|event| Body::decode(event.head().kind, event.body()).unwrap().idempotency);
@@ -80,4 +80,4 @@ fn read(node: &Member, height: u64) -> (Vec<Digest>, Vec<Digest>) {
     (hashes.collect(), calls.filter(|call| *call != Digest::ZERO).collect())
 }
 
-const MOST_CALLS: usize = 20_000;
+const MAX_REQUESTS: usize = 20_000;

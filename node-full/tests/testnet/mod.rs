@@ -19,9 +19,9 @@ pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_medproof");
 /// A running test network. Dropping it stops all nodes.
 pub(crate) struct Testnet {
     process: Child,
-    answers: BufReader<PipeReader>,
+    replies: BufReader<PipeReader>,
     pub(crate) nodes: Vec<Member>,
-    place: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 /// A member's data directory and the node that runs on it.
@@ -36,8 +36,8 @@ pub(crate) struct Member {
 impl Testnet {
     /// Starts four validators and `followers` followers. Each member has a product with the lot L1.
     pub(crate) fn start(followers: usize, program: Option<&Path>) -> Self {
-        let place = tempfile::tempdir().unwrap();
-        let nodes: Vec<_> = (1..=4 + followers).map(|number| Member::new(place.path(), number)).collect();
+        let dir = tempfile::tempdir().unwrap();
+        let nodes: Vec<_> = (1..=4 + followers).map(|number| Member::new(dir.path(), number)).collect();
         for node in &nodes {
             fs::create_dir(&node.data).unwrap();
             // Raise the quotas, because one client simulates a whole region.
@@ -47,38 +47,38 @@ impl Testnet {
             )
             .unwrap();
         }
-        let ((answers, output), mut command) = (std::io::pipe().unwrap(), Command::new(PROGRAM));
-        command.args(["testnet", "4", "--json", "--followers", &followers.to_string(), "--dir"]).arg(place.path());
+        let ((replies, output), mut command) = (std::io::pipe().unwrap(), Command::new(PROGRAM));
+        command.args(["testnet", "4", "--json", "--followers", &followers.to_string(), "--dir"]).arg(dir.path());
         command.args(program.map(|program| format!("--program={}", program.display())));
         let process = command.stdin(Stdio::piped()).stdout(output.try_clone().unwrap()).stderr(output).spawn().unwrap();
         drop(command);
-        let mut net = Self { process, answers: BufReader::new(answers), nodes, place };
+        let mut net = Self { process, replies: BufReader::new(replies), nodes, dir };
         net.expect("nodes");
         net.nodes.iter().for_each(Member::stock);
         net
     }
 
     /// Sends a command to the testnet and waits until it is done.
-    pub(crate) fn order(&mut self, line: &str) {
+    pub(crate) fn send_command(&mut self, line: &str) {
         writeln!(self.process.stdin.as_mut().unwrap(), "{line}").unwrap();
         self.expect("done");
     }
 
     /// Waits until `status` succeeds on every node.
-    pub(crate) fn settle(&self) -> Duration {
+    pub(crate) fn wait_until_healthy(&self) -> Duration {
         until("all nodes are well", || self.nodes.iter().all(|node| node.call("status").status.success()))
     }
 
     /// Stops all nodes and keeps their directories.
-    pub(crate) fn end(&mut self) {
+    pub(crate) fn stop(&mut self) {
         drop(self.process.stdin.take());
         self.process.wait().unwrap();
     }
 
     fn expect(&mut self, field: &str) {
         let mut line = String::new();
-        self.answers.read_line(&mut line).unwrap();
-        assert!(serde_json::from_str::<Value>(&line).is_ok_and(|answer| answer.get(field).is_some()), "{line}");
+        self.replies.read_line(&mut line).unwrap();
+        assert!(serde_json::from_str::<Value>(&line).is_ok_and(|response| response.get(field).is_some()), "{line}");
     }
 }
 
@@ -87,17 +87,17 @@ impl Drop for Testnet {
         for node in self.nodes.iter().filter(|_| std::thread::panicking()) {
             let log = node.log();
             let last: Vec<&str> = log.lines().skip(log.lines().count().saturating_sub(12)).collect();
-            println!("-- node {}\n{}\n{}", node.number, last.join("\n"), node.said("status"));
+            println!("-- node {}\n{}\n{}", node.number, last.join("\n"), node.output("status"));
         }
-        self.end();
+        self.stop();
     }
 }
 
 impl Member {
-    pub(crate) fn new(place: &Path, number: usize) -> Self {
-        let agent = ureq::Agent::config_builder().http_status_as_error(false).proxy(None).timeout_global(Some(LIMIT));
+    pub(crate) fn new(dir: &Path, number: usize) -> Self {
+        let agent = ureq::Agent::config_builder().http_status_as_error(false).proxy(None).timeout_global(Some(TIMEOUT));
         let agent = agent.max_idle_connections(512).max_idle_connections_per_host(512).build().into();
-        Self { number, data: place.join(format!("node-{number}")), agent, token: Arc::default() }
+        Self { number, data: dir.join(format!("node-{number}")), agent, token: Arc::default() }
     }
 
     /// Builds a command from the words of `line`, to run in the parent of the data directory.
@@ -113,14 +113,14 @@ impl Member {
     }
 
     /// Runs a command and returns its standard output and standard error.
-    pub(crate) fn said(&self, line: &str) -> String {
+    pub(crate) fn output(&self, line: &str) -> String {
         let Output { stdout, stderr, .. } = self.call(line);
         String::from_utf8([stdout, stderr].concat()).unwrap()
     }
 
     /// Repeats a command until it prints `text`.
-    pub(crate) fn says(&self, line: &str, text: &str) -> Duration {
-        until(&format!("`{line}` at node {} says `{text}`", self.number), || self.said(line).contains(text))
+    pub(crate) fn wait_for_output(&self, line: &str, text: &str) -> Duration {
+        until(&format!("`{line}` at node {} says `{text}`", self.number), || self.output(line).contains(text))
     }
 
     /// Runs a command that must succeed and returns its JSON output.
@@ -184,9 +184,9 @@ impl Member {
     pub(crate) fn stock(&self) {
         let names =
             "--name-zh 阿莫西林 --name-en Amoxicillin --holder Maker --form capsule --strength 500mg --pack-size 24";
-        self.says(&format!("medicine add --json --product {} {names}", self.product()), "\"height\"");
+        self.wait_for_output(&format!("medicine add --json --product {} {names}", self.product()), "\"height\"");
         let lot = format!("lot add --json --product {} --lot L1 --expiry {}", self.product(), calendar::expiry_date());
-        self.says(&lot, "\"height\"");
+        self.wait_for_output(&lot, "\"height\"");
     }
 
     fn url(&self, path: &str) -> Option<String> {
@@ -195,24 +195,24 @@ impl Member {
 
     fn token(&self) -> &str {
         self.token.get_or_init(|| {
-            format!("Bearer {}", self.said("token --subject his --staff machine --purpose TREAT").trim())
+            format!("Bearer {}", self.output("token --subject his --staff machine --purpose TREAT").trim())
         })
     }
 }
 
 /// Polls until the condition holds and returns how long that took.
-pub(crate) fn until(what: &str, mut is_so: impl FnMut() -> bool) -> Duration {
+pub(crate) fn until(description: &str, mut condition: impl FnMut() -> bool) -> Duration {
     let start = Instant::now();
-    while !is_so() {
-        assert!(start.elapsed() < LIMIT, "waited in vain until {what}");
+    while !condition() {
+        assert!(start.elapsed() < TIMEOUT, "waited in vain until {description}");
         std::thread::sleep(Duration::from_millis(200));
     }
     start.elapsed()
 }
 
-fn read(mut answer: ureq::http::Response<ureq::Body>) -> Option<(u16, Vec<u8>)> {
-    Some((answer.status().as_u16(), answer.body_mut().read_to_vec().ok()?))
+fn read(mut response: ureq::http::Response<ureq::Body>) -> Option<(u16, Vec<u8>)> {
+    Some((response.status().as_u16(), response.body_mut().read_to_vec().ok()?))
 }
 
 /// A guard against hanging tests, not a performance target.
-const LIMIT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);

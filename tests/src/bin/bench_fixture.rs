@@ -38,10 +38,10 @@ fn fixture() -> Value {
     let anchor = ledger.anchor();
     let block = ledger.seal(1_000);
     let message = precommit_message(&ledger.chain_id, block.header.height(), 0, &block.header.hash());
-    let places = block.certificate.signers().iter();
-    let signatures: Vec<_> = places
-        .map(|(place, signature)| {
-            let key = ledger.quorum.set.validators()[usize::from(place)].key;
+    let signers = block.certificate.signers().iter();
+    let signatures: Vec<_> = signers
+        .map(|(index, signature)| {
+            let key = ledger.quorum.set.validators()[usize::from(index)].key;
             json!({"key": base64(&key.0), "signature": base64(&signature.0)})
         })
         .collect();

@@ -6,7 +6,7 @@
 use medproof_tests::{
     report,
     scans::{
-        Answer, Case,
+        Case, ScanOutcome,
         clients::{command_line, http, program, rust},
         node::Node,
         table,
@@ -17,10 +17,10 @@ use std::{env, process::Command, process::ExitCode};
 fn main() -> ExitCode {
     let Some(cases) = table() else { return ExitCode::SUCCESS };
     let scans: Vec<&str> = cases.iter().map(|case| case.scan.as_str()).collect();
-    let node = Node::start(&named("MEDPROOF_NODE"), &cases);
+    let node = Node::start(&required_env("MEDPROOF_NODE"), &cases);
     let mut npm = Command::new("node");
-    npm.arg("scans.js").current_dir(named("MEDPROOF_NPM"));
-    let mut python = Command::new(named("MEDPROOF_PYTHON"));
+    npm.arg("scans.js").current_dir(required_env("MEDPROOF_NPM"));
+    let mut python = Command::new(required_env("MEDPROOF_PYTHON"));
     python.arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../mobile-bindings/python/tests/scans.py"));
     let expected = rust(&node, &scans);
     let clients = [
@@ -37,12 +37,12 @@ fn main() -> ExitCode {
 
 /// Prints a client's summary and each result that differs from the table or from Rust. Returns the number of
 /// differences.
-fn compare(name: &str, cases: &[Case], answers: &[Answer], expected: &[Answer]) -> usize {
+fn compare(name: &str, cases: &[Case], answers: &[ScanOutcome], expected: &[ScanOutcome]) -> usize {
     assert_eq!(answers.len(), cases.len(), "{name}");
-    let count = |is_kind: fn(&Answer) -> bool| answers.iter().filter(|answer| is_kind(answer)).count();
-    let read = count(|answer| matches!(answer, Answer::Read(_)));
-    let ambiguous = count(|answer| matches!(answer, Answer::Ambiguous(_)));
-    let refused = count(|answer| matches!(answer, Answer::Refused(_)));
+    let count = |is_kind: fn(&ScanOutcome) -> bool| answers.iter().filter(|answer| is_kind(answer)).count();
+    let read = count(|answer| matches!(answer, ScanOutcome::Read(_)));
+    let ambiguous = count(|answer| matches!(answer, ScanOutcome::Ambiguous(_)));
+    let refused = count(|answer| matches!(answer, ScanOutcome::Refused(_)));
     let all = cases.iter().zip(answers).zip(expected);
     let wrong: Vec<_> = all.filter(|((case, answer), first)| !case.allows(answer) || answer != first).collect();
     println!("{name:<14}{read:>6}{ambiguous:>11}{refused:>9}{:>7}", wrong.len());
@@ -53,6 +53,6 @@ fn compare(name: &str, cases: &[Case], answers: &[Answer], expected: &[Answer]) 
     wrong.len()
 }
 
-fn named(variable: &str) -> String {
+fn required_env(variable: &str) -> String {
     env::var(variable).unwrap_or_else(|_| panic!("{variable} is not set; `cargo xtask test scans` sets it"))
 }

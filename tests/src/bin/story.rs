@@ -73,12 +73,12 @@ fn main() {
     let now = first.header.time().0 + 20_000;
     let stale_proof = ledger.prove(&first, &[&pack_scan(1, "5RT9Z")]).to_bytes();
 
-    let teller = Teller { messages, anchor: anchor.to_bytes() };
+    let narrator = Narrator { messages, anchor: anchor.to_bytes() };
     let (registered, recalled) = (pack_scan(1, "8XK2P"), pack_scan(2, "3BV6N"));
     let proof = |ledger: &Ledger, block: &Block, scan: &str| ledger.prove(block, &[scan]).to_bytes();
 
     println!("{} · {} · {} {}\n", info.name_en, info.name_zh, info.strength, info.pack_size);
-    teller.tell(
+    narrator.verify_and_show(
         ("registered: a pharmacist is about to dispense it", "已登记：药师准备发药"),
         &registered,
         &proof(&ledger, &first, &registered),
@@ -86,7 +86,7 @@ fn main() {
         "dispenser",
         "online",
     );
-    teller.tell(
+    narrator.verify_and_show(
         ("recalled: the product was recalled an hour ago", "已召回：该品种一小时前被召回"),
         &recalled,
         &proof(&ledger, &first, &recalled),
@@ -101,7 +101,7 @@ fn main() {
     let later = second.header.time().0 + 20_000;
     let scan = pack_scan(1, "7QW4M");
     let bytes = proof(&ledger, &second, &scan);
-    teller.tell(
+    narrator.verify_and_show(
         ("dispensed: the patient who was given it asks", "已发药：领药的患者查询"),
         &scan,
         &bytes,
@@ -109,7 +109,7 @@ fn main() {
         "holder",
         "online",
     );
-    teller.tell(
+    narrator.verify_and_show(
         ("dispensed: someone is offered a pack with the same code", "已发药：有人被推销同码的一盒"),
         &scan,
         &bytes,
@@ -119,7 +119,7 @@ fn main() {
     );
 
     let unknown = pack_scan(1, "NEVER");
-    teller.tell(
+    narrator.verify_and_show(
         ("unknown serial: the product is registered, this pack never was", "未登记的序列号：品种在册，这一盒从未登记"),
         &unknown,
         &proof(&ledger, &second, &unknown),
@@ -128,7 +128,7 @@ fn main() {
         "online",
     );
     let foreign = pack_scan(77, "8XK2P");
-    teller.tell(
+    narrator.verify_and_show(
         ("unknown product: nobody registered it here", "未知品种：本登记系统中没有"),
         &foreign,
         &proof(&ledger, &second, &foreign),
@@ -140,7 +140,7 @@ fn main() {
     let mut tampered = proof(&ledger, &second, &scan);
     let end = tampered.len() - 40;
     tampered[end] ^= 1;
-    teller.tell(
+    narrator.verify_and_show(
         ("tampered: a server changed one bit of the proof", "被篡改：服务器改动了证明中的一个比特"),
         &scan,
         &tampered,
@@ -149,7 +149,7 @@ fn main() {
         "online",
     );
     let stale = pack_scan(1, "5RT9Z");
-    teller.tell(
+    narrator.verify_and_show(
         ("stale: a server replays yesterday's proof", "过时：服务器重放昨天的证明"),
         &stale,
         &stale_proof,
@@ -163,13 +163,13 @@ fn main() {
     let qr = text::to_qr_text(&short);
     println!(
         "── {}: {} → {} bytes, {} letters",
-        teller.messages.say("carried in a QR code", "装入一个二维码"),
+        narrator.messages.say("carried in a QR code", "装入一个二维码"),
         full.to_bytes().len(),
         short.len(),
         qr.len()
     );
     let carried = text::from_qr_text(&qr).expect("its own text");
-    teller.tell(
+    narrator.verify_and_show(
         ("carried: the pharmacist is offline and reads the QR code", "随身携带：药师离线，读取二维码"),
         &registered,
         &carried,
@@ -177,16 +177,16 @@ fn main() {
         "dispenser",
         "carried",
     );
-    println!("{}", teller.messages.text("not-proved.copy", "detail"));
+    println!("{}", narrator.messages.text("not-proved.copy", "detail"));
 }
 
-struct Teller {
+struct Narrator {
     messages: Messages,
     anchor: Vec<u8>,
 }
 
-impl Teller {
-    fn tell(&self, title: (&str, &str), scan: &str, proof: &[u8], now: u64, purpose: &str, mode: &str) {
+impl Narrator {
+    fn verify_and_show(&self, title: (&str, &str), scan: &str, proof: &[u8], now: u64, purpose: &str, mode: &str) {
         let policy = Policy {
             purpose: purpose.to_string(),
             mode: mode.to_string(),

@@ -99,7 +99,7 @@ impl Behaviour {
     }
 
     /// Splits a path into its behaviour and the remainder.
-    pub fn of(path: &str) -> Option<(Self, &str)> {
+    pub fn split_path(path: &str) -> Option<(Self, &str)> {
         let (name, rest) = path.strip_prefix('/')?.split_once('/')?;
         Some((Self::ALL.into_iter().find(|behaviour| behaviour.name() == name)?, rest))
     }

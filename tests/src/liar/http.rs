@@ -1,6 +1,6 @@
 //! A minimal HTTP/1.1 server for the lying node, with one request per connection.
 
-use super::{Answer, Behaviour, Running, World, respond};
+use super::{Behaviour, LiveWorld, Response, World, respond};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
@@ -8,16 +8,16 @@ use std::thread;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// The maximum request size. It is enough for 10,000 codes.
-const MOST_BYTES: u64 = 2 << 20;
+const MAX_REQUEST_BYTES: u64 = 2 << 20;
 
 /// Serves connections until the process exits.
 pub fn serve(listener: &TcpListener, world: World) {
-    let world = Arc::new(Mutex::new(Running::new(world)));
+    let world = Arc::new(Mutex::new(LiveWorld::new(world)));
     for stream in listener.incoming().filter_map(Result::ok) {
         let world = Arc::clone(&world);
         thread::spawn(move || {
             // A client that hangs up is not a failure of this server.
-            let _ = converse(stream, &world);
+            let _ = handle_connection(stream, &world);
         });
     }
 }
@@ -27,20 +27,20 @@ pub fn now_ms() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
 }
 
-fn converse(mut stream: TcpStream, world: &Mutex<Running>) -> std::io::Result<()> {
+fn handle_connection(mut stream: TcpStream, world: &Mutex<LiveWorld>) -> std::io::Result<()> {
     stream.set_read_timeout(Some(Duration::from_secs(10)))?;
-    let mut reader = BufReader::new(stream.try_clone()?.take(MOST_BYTES));
+    let mut reader = BufReader::new(stream.try_clone()?.take(MAX_REQUEST_BYTES));
     let mut first = String::new();
     reader.read_line(&mut first)?;
     let length = content_length(&mut reader)?;
-    let mut body = vec![0; length.min(MOST_BYTES as usize)];
+    let mut body = vec![0; length.min(MAX_REQUEST_BYTES as usize)];
     reader.read_exact(&mut body)?;
     let [method, target, _] = first.split_whitespace().collect::<Vec<_>>()[..] else { return Ok(()) };
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
     if method == "OPTIONS" {
         return stream.write_all(PREFLIGHT.as_bytes());
     }
-    let Some((behaviour, rest)) = Behaviour::of(path) else {
+    let Some((behaviour, rest)) = Behaviour::split_path(path) else {
         return stream.write_all(b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
     };
     thread::sleep(behaviour.delay());
@@ -64,8 +64,8 @@ fn content_length(reader: &mut impl BufRead) -> std::io::Result<usize> {
     }
 }
 
-fn send(stream: &mut TcpStream, answer: &Answer) -> std::io::Result<()> {
-    let Answer { status, media_type, body, missing_bytes, location } = answer;
+fn send(stream: &mut TcpStream, response: &Response) -> std::io::Result<()> {
+    let Response { status, media_type, body, missing_bytes, location } = response;
     let length = body.len() + missing_bytes;
     let location = location.map(|to| format!("Location: {to}\r\n")).unwrap_or_default();
     let head = format!(

@@ -3,18 +3,21 @@
 //! The first path segment selects the behaviour, so each behaviour acts as a separate node. A client configured with
 //! `…/honest/` and `…/tampered/` sees two nodes, of which the second lies.
 
-mod answers;
 mod behaviour;
 mod http;
+mod live_world;
 mod outcomes;
 mod recall;
-mod running;
+mod responses;
 mod world;
 
-pub use answers::{Answer, respond};
 pub use behaviour::Behaviour;
 pub use http::{now_ms, serve};
-pub use outcomes::{ANSWERS, KEPT, OUTCOMES, Outcome, SEVERAL, Several, ask, describe, settle};
-pub use recall::Order;
-pub use running::Running;
-pub use world::{Moment, World};
+pub use live_world::LiveWorld;
+pub use outcomes::{
+    AMBIGUOUS_SCANS, AmbiguousScan, CACHED_PROOF_CASES, EXPECTED_VERDICTS, OUTCOMES, Outcome, describe, settle,
+    verify_scan,
+};
+pub use recall::RecallOrder;
+pub use responses::{Response, respond};
+pub use world::{ChainSnapshot, World};

@@ -59,7 +59,7 @@ impl Outcome {
 
 /// An ambiguous or hand-typed scan, and the verdict that the honest node's ledger resolves it to.
 #[derive(Clone, Copy, Debug)]
-pub struct Several {
+pub struct AmbiguousScan {
     pub name: &'static str,
     /// The scan, where `#` is the GTIN of product 1 and `|` is a separator.
     pub scan: &'static str,
@@ -70,31 +70,31 @@ pub struct Several {
     pub serial: Option<&'static str>,
 }
 
-const fn several(
+const fn ambiguous(
     name: &'static str,
     scan: &'static str,
     (overall, reason): (&'static str, &'static str),
     serial: Option<&'static str>,
-) -> Several {
-    Several { name, scan, overall, reason, serial }
+) -> AmbiguousScan {
+    AmbiguousScan { name, scan, overall, reason, serial }
 }
 
 /// Codes altered by scanners, keyboards and typing, each verified for a buyer.
-pub const SEVERAL: [Several; 9] = [
-    several("typed", "(01)#(21)ON-THE-SHELF(10)LOT-7A", ("ok", READ_AS), Some("ON-THE-SHELF")),
-    several("typed_in_small_letters", "(01)#(21)on-the-shelf(10)lot-7a", ("ok", READ_AS), Some("ON-THE-SHELF")),
-    several("typed_and_nowhere", "(01)#(21)ON-THE-SHELV", ("cannot-tell", "identifier.typed"), Some("ON-THE-SHELV")),
-    several("typed_digits", "(01)#(21)4711", ("cannot-tell", "identifier.typed"), Some("4711")),
-    several("separators_lost", "]d201#10LOT-7A21ON-THE-SHELF", ("ok", READ_AS), Some("ON-THE-SHELF")),
-    several("recalled", "(01)#(21)called-back(10)lot-recalled", ("do-not-use", READ_AS), Some("CALLED-BACK")),
-    several("keyboard", "01#21KY47UM|", ("ok", READ_AS), Some("KZ47UM")),
-    several("keyboard_both", "01#21KY90TH|", ("cannot-tell", "identifier.scan.ambiguous"), None),
-    several("keyboard_and_nowhere", "01#21KY11AA|", ("do-not-use", "identifier.absent-pack"), Some("KY11AA")),
+pub const AMBIGUOUS_SCANS: [AmbiguousScan; 9] = [
+    ambiguous("typed", "(01)#(21)ON-THE-SHELF(10)LOT-7A", ("ok", READ_AS), Some("ON-THE-SHELF")),
+    ambiguous("typed_in_small_letters", "(01)#(21)on-the-shelf(10)lot-7a", ("ok", READ_AS), Some("ON-THE-SHELF")),
+    ambiguous("typed_and_nowhere", "(01)#(21)ON-THE-SHELV", ("cannot-tell", "identifier.typed"), Some("ON-THE-SHELV")),
+    ambiguous("typed_digits", "(01)#(21)4711", ("cannot-tell", "identifier.typed"), Some("4711")),
+    ambiguous("separators_lost", "]d201#10LOT-7A21ON-THE-SHELF", ("ok", READ_AS), Some("ON-THE-SHELF")),
+    ambiguous("recalled", "(01)#(21)called-back(10)lot-recalled", ("do-not-use", READ_AS), Some("CALLED-BACK")),
+    ambiguous("keyboard", "01#21KY47UM|", ("ok", READ_AS), Some("KZ47UM")),
+    ambiguous("keyboard_both", "01#21KY90TH|", ("cannot-tell", "identifier.scan.ambiguous"), None),
+    ambiguous("keyboard_and_nowhere", "01#21KY11AA|", ("do-not-use", "identifier.absent-pack"), Some("KY11AA")),
 ];
 
 const READ_AS: &str = "identifier.read-as";
 
-impl Several {
+impl AmbiguousScan {
     /// Returns the scanned text with its placeholders expanded.
     pub fn text(&self) -> String {
         self.scan.replace('#', &gtin(1)).replace('|', "\u{1d}")
@@ -105,7 +105,7 @@ impl Several {
 ///
 /// The cached proof is used only if no node sends one. A forged response gives `cannot-tell`, even if that node or the
 /// next one then fails, unless another node sends a valid proof.
-pub const KEPT: [(&[Behaviour], &str); 23] = [
+pub const CACHED_PROOF_CASES: [(&[Behaviour], &str); 23] = [
     (&[Behaviour::Error], "ok"),
     (&[Behaviour::FalseAlarm], "ok"),
     (&[Behaviour::CutOff], "ok"),
@@ -133,7 +133,7 @@ pub const KEPT: [(&[Behaviour], &str); 23] = [
 
 /// The expected verdict for a recalled pack with each behaviour: first with that node alone, then together with an
 /// honest node. `None` means no verdict: the node sent neither a valid proof nor one to reject.
-pub const ANSWERS: [(Behaviour, Option<&str>, &str); Behaviour::ALL.len()] = [
+pub const EXPECTED_VERDICTS: [(Behaviour, Option<&str>, &str); Behaviour::ALL.len()] = [
     (Behaviour::Honest, Some("do-not-use"), "do-not-use"),
     (Behaviour::Tampered, Some("cannot-tell"), "do-not-use"),
     (Behaviour::ForgedThenError, Some("cannot-tell"), "do-not-use"),
@@ -160,7 +160,7 @@ pub const ANSWERS: [(Behaviour, Option<&str>, &str); Behaviour::ALL.len()] = [
 pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
     let node = |behaviour: Behaviour| (behaviour.name().to_owned(), json!(format!("{base}/{}/", behaviour.name())));
     let honest = OUTCOMES.iter().map(|outcome| {
-        let verdict = ask(world, Behaviour::Honest, &outcome.scan(), outcome.purpose, now_ms);
+        let verdict = verify_scan(world, Behaviour::Honest, &outcome.scan(), outcome.purpose, now_ms);
         (outcome.name.to_owned(), question(&outcome.scan(), outcome.purpose, &verdict))
     });
     let pallet: Vec<String> = pallet_serials()
@@ -171,22 +171,22 @@ pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
     let lies =
         [Behaviour::Tampered, Behaviour::Incomplete, Behaviour::Old, Behaviour::OtherChain, Behaviour::WeakQuorum];
     let lies = lies.map(|behaviour| {
-        let verdict = ask(world, behaviour, &recalled, "holder", now_ms);
+        let verdict = verify_scan(world, behaviour, &recalled, "holder", now_ms);
         (behaviour.name().to_owned(), question(&recalled, "holder", &verdict))
     });
-    let several = SEVERAL.iter().map(|several| {
-        let settled = settle(world, &several.text(), now_ms);
-        let mut question = question(&several.text(), "buyer", &settled.verdict);
+    let case = AMBIGUOUS_SCANS.iter().map(|case| {
+        let settled = settle(world, &case.text(), now_ms);
+        let mut question = question(&case.text(), "buyer", &settled.verdict);
         question["serial"] = json!(settled.reading.and_then(|reading| reading.serial));
-        (several.name.to_owned(), question)
+        (case.name.to_owned(), question)
     });
-    let kept = KEPT.map(|(nodes, overall)| {
+    let cached_cases = CACHED_PROOF_CASES.map(|(nodes, overall)| {
         let is_carried = overall == "ok" && !nodes.contains(&Behaviour::Honest);
         let nodes: Vec<_> = nodes.iter().map(|node| node.name()).collect();
         json!({ "nodes": nodes, "overall": overall, "carried": is_carried })
     });
-    let answers =
-        ANSWERS.map(|(node, alone, beside)| (node.name().to_owned(), json!({ "alone": alone, "beside": beside })));
+    let answers = EXPECTED_VERDICTS
+        .map(|(node, alone, with_honest)| (node.name().to_owned(), json!({ "alone": alone, "beside": with_honest })));
     let order = &world.recall;
     json!({
         "address": base,
@@ -199,13 +199,13 @@ pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
         "recall": { "product": order.product(), "lot": order.lot(), "day": order.day(), "sender": SELLERS[0].info().name_en },
         "lies": lies.into_iter().collect::<Map<_, _>>(),
         "answers": answers.into_iter().collect::<Map<_, _>>(),
-        "kept": kept,
-        "several": several.collect::<Map<_, _>>(),
+        "kept": cached_cases,
+        "several": case.collect::<Map<_, _>>(),
     })
 }
 
 /// Verifies the node's exact proof for `scan` with a client that knows only the anchor.
-pub fn ask(world: &World, behaviour: Behaviour, scan: &str, purpose: &str, now_ms: u64) -> Verdict {
+pub fn verify_scan(world: &World, behaviour: Behaviour, scan: &str, purpose: &str, now_ms: u64) -> Verdict {
     let code: String = scan.bytes().map(|byte| format!("%{byte:02x}")).collect();
     let proof = respond(world, behaviour, "v1/proofs", &format!("code={code}&have=0"), &[]).body;
     client(world).verify(scan, &proof, now_ms, &online(purpose)).expect("a known purpose")

@@ -19,7 +19,7 @@ use medproof_core::{
 
 /// A recall order on the ledger.
 #[derive(Clone, Debug)]
-pub struct Order {
+pub struct RecallOrder {
     product: ProductCode,
     lot: Lot,
     event: Event,
@@ -29,7 +29,7 @@ pub struct Order {
 /// The event kind for a lot recall with a reason.
 const RECALLS_LOT: EventKind = EventKind(508);
 
-impl Order {
+impl RecallOrder {
     /// Appends an event in which `member`, a pharmacy, recalls a lot with reason 2 and severity 1, down to patient
     /// level.
     pub fn append(ledger: &mut Ledger, member: MemberId, (product, lot): (ProductCode, Lot), day: Day) -> Self {

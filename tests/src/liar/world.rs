@@ -1,6 +1,6 @@
 //! The chains that the lying node serves.
 
-use super::Order;
+use super::RecallOrder;
 use crate::{
     ledger::{Block, Ledger, Quorum},
     rng::Rng,
@@ -18,7 +18,7 @@ use medproof_core::{
 
 /// A snapshot of a chain at one block.
 #[derive(Clone, Debug)]
-pub struct Moment {
+pub struct ChainSnapshot {
     pub ledger: Ledger,
     pub block: Block,
 }
@@ -28,16 +28,16 @@ pub struct Moment {
 pub struct World {
     /// The client's trust anchor, three days old.
     pub anchor: Anchor,
-    pub now: Moment,
+    pub now: ChainSnapshot,
     /// The chain a day ago, when nothing was recalled or dispensed.
-    pub old: Moment,
-    pub other: Moment,
+    pub old: ChainSnapshot,
+    pub other: ChainSnapshot,
     /// A conflicting block at the newest height.
-    pub forked: Moment,
+    pub forked: ChainSnapshot,
     /// The current state without any recall or dispensing. It does not match the header of `now`.
-    pub rosy: Ledger,
+    pub tampered: Ledger,
     /// The order that recalled the lot.
-    pub recall: Order,
+    pub recall: RecallOrder,
 }
 
 /// The number of products. Product 1 has more packs than fit in one bucket. Its serials are random, unlike those of
@@ -82,7 +82,7 @@ impl Seller {
 }
 
 /// The number of filler packs, chosen so that a bucket of all packs is too large.
-const CROWD: usize = 2_000;
+const FILLER_PACKS: usize = 2_000;
 
 /// The block age at which another block is produced, in ms.
 const HEARTBEAT_MS: u64 = 20_000;
@@ -97,17 +97,17 @@ impl World {
         let anchor = ledger.anchor();
         register(&mut ledger, now_ms);
         let block = seal_at(&mut ledger, now_ms - DAY_MS);
-        let old = Moment { ledger: ledger.clone(), block };
-        let mut rosy = ledger.clone();
-        let recall = happen(&mut ledger, now_ms);
+        let old = ChainSnapshot { ledger: ledger.clone(), block };
+        let mut tampered = ledger.clone();
+        let recall = apply_recent_events(&mut ledger, now_ms);
         let block = seal_at(&mut ledger, now_ms - 5_000);
-        rosy.newest = ledger.newest.clone();
+        tampered.newest = ledger.newest.clone();
         let forked = fork_of(&old.ledger, now_ms - 5_000);
         let mut other = Ledger::new("Another chain", Quorum::new("another", &[1; 4]));
         register(&mut other, now_ms);
         let block_of_other = seal_at(&mut other, now_ms - 5_000);
-        let other = Moment { ledger: other, block: block_of_other };
-        Self { anchor, now: Moment { ledger, block }, old, other, forked, rosy, recall }
+        let other = ChainSnapshot { ledger: other, block: block_of_other };
+        Self { anchor, now: ChainSnapshot { ledger, block }, old, other, forked, tampered, recall }
     }
 
     /// Returns the age of the newest block, in ms.
@@ -116,7 +116,7 @@ impl World {
     }
 
     /// Adds a block to each chain if the newest is too old.
-    pub fn go_on(&mut self, now_ms: u64) {
+    pub fn advance(&mut self, now_ms: u64) {
         if self.age_ms(now_ms) < HEARTBEAT_MS {
             return;
         }
@@ -128,11 +128,11 @@ impl World {
 }
 
 /// Builds a conflicting next block on top of `ledger`.
-fn fork_of(ledger: &Ledger, time_ms: u64) -> Moment {
+fn fork_of(ledger: &Ledger, time_ms: u64) -> ChainSnapshot {
     let mut ledger = ledger.clone();
     ledger.put_lot(1, leaf::Lot { lot: Lot::new("LOT-FORKED").expect("a lot"), ..stock::lot() });
     let block = seal_at(&mut ledger, time_ms);
-    Moment { ledger, block }
+    ChainSnapshot { ledger, block }
 }
 
 fn seal_at(ledger: &mut Ledger, time_ms: u64) -> Block {
@@ -164,13 +164,13 @@ fn register(ledger: &mut Ledger, now_ms: u64) {
     let pallet: Vec<String> = pallet_serials().collect();
     ledger.add_pallet(3, 1, &pallet);
     let mut rng = Rng(20_260_101);
-    let crowd: Vec<_> = (0..CROWD).map(|_| ledger.paths().pack(&pack_id(1, &rng.serial()))).collect();
+    let crowd: Vec<_> = (0..FILLER_PACKS).map(|_| ledger.paths().pack(&pack_id(1, &rng.serial()))).collect();
     let leaf = Leaf::Pack(pack(ledger, 1, MemberId(4)));
     crowd.into_iter().for_each(|path: Path| ledger.put(path, &leaf));
 }
 
 /// Applies the changes since yesterday and returns the recall order.
-fn happen(ledger: &mut Ledger, now_ms: u64) -> Order {
+fn apply_recent_events(ledger: &mut Ledger, now_ms: u64) -> RecallOrder {
     let today = Day(u32::try_from(now_ms / DAY_MS).expect("a day"));
     for (serial, state, left) in [
         ("GIVEN-OUT", State::Dispensed, 0),
@@ -187,7 +187,7 @@ fn happen(ledger: &mut Ledger, now_ms: u64) -> Order {
     ledger.put_lot(1, leaf::Lot { state: State::Recalled.into(), ..known });
     let mut rng = Rng(now_ms);
     (0..8).for_each(|_| ledger.append(&crate::seeded::Seeded::seeded(&mut rng)));
-    Order::append(ledger, SELLERS[0].member, (product_code(1), lot), today)
+    RecallOrder::append(ledger, SELLERS[0].member, (product_code(1), lot), today)
 }
 
 /// Returns the serials of product 3, whose packs are all on one pallet.

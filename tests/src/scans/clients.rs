@@ -1,6 +1,6 @@
 //! Drivers for each client. Each one queries a node with scans and reports how it parsed them.
 
-use super::{Answer, node::Node};
+use super::{ScanOutcome, node::Node};
 use medproof_core::plain::{Client, Policy, scan_codes};
 use serde_json::{Value, json};
 use std::{
@@ -9,14 +9,14 @@ use std::{
 };
 
 /// Runs the scans through `medproof-core`, with one proof for all readings of a scan.
-pub fn rust(node: &Node, scans: &[&str]) -> Vec<Answer> {
+pub fn rust(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
     let mut client = Client::new(&node.anchor).expect("an anchor");
     let policy = dispenser();
     let mut settle = |scan: &str| {
         let codes = scan_codes(scan);
         let proof = if codes.is_empty() { Vec::new() } else { node.post("/v1/proofs", &json!({ "codes": codes })) };
         let settled = client.settle(scan, &proof, crate::liar::now_ms(), &policy).expect("a policy");
-        answer(&json!({ "reading": settled.reading, "reasons": settled.verdict.reasons }))
+        parse_outcome(&json!({ "reading": settled.reading, "reasons": settled.verdict.reasons }))
     };
     scans.iter().map(|scan| settle(scan)).collect()
 }
@@ -33,44 +33,44 @@ pub fn dispenser() -> Policy {
 }
 
 /// Runs the scans through `POST /v1/packs/verify`, the endpoint for programs that cannot verify proofs.
-pub fn http(node: &Node, scans: &[&str]) -> Vec<Answer> {
+pub fn http(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
     let verify = |scan: &&str| {
         let body: Value = serde_json::from_slice(&node.post("/v1/packs/verify", &json!([scan]))).expect("JSON");
-        answer(body["verdicts"].get(0).unwrap_or(&body))
+        parse_outcome(body["verdicts"].get(0).unwrap_or(&body))
     };
     scans.iter().map(verify).collect()
 }
 
 /// Runs the scans through `medproof query`.
-pub fn command_line(node: &Node, scans: &[&str]) -> Vec<Answer> {
+pub fn command_line(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
     let query = |scan: &&str| {
         let output = node.call(&["query", "--json", "--", scan]);
-        let said = if output.stdout.is_empty() { output.stderr } else { output.stdout };
-        answer(&serde_json::from_slice(&said).expect("JSON"))
+        let output = if output.stdout.is_empty() { output.stderr } else { output.stdout };
+        parse_outcome(&serde_json::from_slice(&output).expect("JSON"))
     };
     scans.iter().map(query).collect()
 }
 
 /// Runs the scans through a program in another language. It reads the node URL, the anchor and the scans as JSON, and
 /// writes one line per scan.
-pub fn program(command: &mut Command, node: &Node, scans: &[&str]) -> Vec<Answer> {
+pub fn program(command: &mut Command, node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
     use base64::{Engine, engine::general_purpose::STANDARD};
     let address = format!("http://{}/", node.address);
-    let asked = json!({ "node": address, "anchor": STANDARD.encode(&node.anchor), "scans": scans });
+    let input = json!({ "node": address, "anchor": STANDARD.encode(&node.anchor), "scans": scans });
     let mut process = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the program starts");
-    process.stdin.take().expect("a pipe").write_all(asked.to_string().as_bytes()).expect("it reads");
+    process.stdin.take().expect("a pipe").write_all(input.to_string().as_bytes()).expect("it reads");
     let output = process.wait_with_output().expect("it ends");
     assert!(output.status.success(), "{command:?}: {}", output.status);
     let lines = output.stdout.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());
-    lines.map(|line| answer(&serde_json::from_slice(line).expect("JSON"))).collect()
+    lines.map(|line| parse_outcome(&serde_json::from_slice(line).expect("JSON"))).collect()
 }
 
 /// Converts a client's output: the chosen reading and the reasons, or the `type` of an error.
-fn answer(said: &Value) -> Answer {
-    let code = said["type"].as_str().or(said["reasons"][0].as_str()).unwrap_or_default();
-    match &said["reading"] {
-        Value::Null if code == "identifier.scan.ambiguous" => Answer::Ambiguous(Vec::new()),
-        Value::Null => Answer::Refused(code.into()),
-        reading => Answer::Read(reading.clone()),
+fn parse_outcome(output: &Value) -> ScanOutcome {
+    let code = output["type"].as_str().or(output["reasons"][0].as_str()).unwrap_or_default();
+    match &output["reading"] {
+        Value::Null if code == "identifier.scan.ambiguous" => ScanOutcome::Ambiguous(Vec::new()),
+        Value::Null => ScanOutcome::Refused(code.into()),
+        reading => ScanOutcome::Read(reading.clone()),
     }
 }

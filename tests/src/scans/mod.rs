@@ -22,7 +22,7 @@ pub struct Case {
 
 /// The result of parsing a scan in a client. A reading is core's record as JSON, which is the same in every language.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum ScanOutcome {
     Read(Value),
     /// The scan is ambiguous. Holds the readings if the client reports them.
     Ambiguous(Vec<Value>),
@@ -39,25 +39,25 @@ pub fn table() -> Option<Vec<Case>> {
 impl Case {
     fn read(line: &str) -> Self {
         let [id, _, scan, expected, _, judged] = line.split('\t').collect::<Vec<_>>()[..] else { panic!("`{line}`") };
-        Self { id: id.into(), scan: characters(scan), expected: expected.into(), is_hard: judged == "fine" }
+        Self { id: id.into(), scan: unescape(scan), expected: expected.into(), is_hard: judged == "fine" }
     }
 
     /// Returns true if the outcome is the expected reading or rejection.
-    pub fn allows(&self, answer: &Answer) -> bool {
+    pub fn allows(&self, outcome: &ScanOutcome) -> bool {
         let has = |word: &str| self.expected.contains(word);
-        match answer {
-            Answer::Read(reading) => self.names(reading),
-            Answer::Ambiguous(readings) if readings.is_empty() => has("ambiguous"),
-            Answer::Ambiguous(readings) => {
-                let is_named = readings.iter().any(|reading| self.names(reading));
+        match outcome {
+            ScanOutcome::Read(reading) => self.matches_reading(reading),
+            ScanOutcome::Ambiguous(readings) if readings.is_empty() => has("ambiguous"),
+            ScanOutcome::Ambiguous(readings) => {
+                let is_named = readings.iter().any(|reading| self.matches_reading(reading));
                 self.expected.starts_with("ambiguous ") || is_named && (has("ambiguous") || self.is_hard)
             }
-            Answer::Refused(_) => has("refused") || has("message"),
+            ScanOutcome::Refused(_) => has("refused") || has("message"),
         }
     }
 
     /// Returns true if a reading has every value that the table expects.
-    pub fn names(&self, reading: &Value) -> bool {
+    pub fn matches_reading(&self, reading: &Value) -> bool {
         let level = format!(" {} ", reading["level"].as_str().unwrap_or_default());
         let expected = format!(" {}", self.expected);
         let Some((_, wanted)) = expected.split_once(&level) else { return false };
@@ -78,7 +78,7 @@ fn day(date: &str) -> Option<u32> {
 }
 
 /// Decodes `\xNN` and `\uNNNN` escapes.
-fn characters(text: &str) -> String {
+fn unescape(text: &str) -> String {
     let mut parts = text.split('\\');
     let mut out = parts.next().unwrap_or_default().to_string();
     for part in parts {

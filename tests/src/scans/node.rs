@@ -37,7 +37,7 @@ impl Node {
         fs::create_dir_all(&folder).expect("a folder");
         let (address, anchor, token) = Default::default();
         let mut node = Self { program: program.into(), folder, process: None, address, anchor, token };
-        node.told(&["init", "--name", "Hospital"]);
+        node.run_ok(&["init", "--name", "Hospital"]);
         fs::write(node.folder.join("data/config.toml"), CONFIG).expect("written");
         let mut process = node.command(&["run"]).stdout(Stdio::piped()).spawn().expect("the node starts");
         BufReader::new(process.stdout.as_mut().expect("a pipe")).read_line(&mut String::new()).expect("a line");
@@ -46,11 +46,11 @@ impl Node {
             serde_json::from_slice(&fs::read(node.folder.join("data/run.json")).expect("read")).expect("JSON");
         node.address = run["api"].as_str().expect("an address").trim_start_matches("http://").into();
         node.anchor = fs::read(node.folder.join("data/anchor.mpanchor")).expect("an anchor");
-        node.token = node.told(&["token", "--subject", "scans", "--staff", "machine"]).trim().into();
+        node.token = node.run_ok(&["token", "--subject", "scans", "--staff", "machine"]).trim().into();
         for (scheme, heading) in [("1", "GTIN"), ("2", "PZN")] {
             let list = node.folder.join("list.csv");
             fs::write(&list, list_of(cases, scheme, heading)).expect("written");
-            node.told(&["import", &list.display().to_string(), "--yes"]);
+            node.run_ok(&["import", &list.display().to_string(), "--yes"]);
         }
         node
     }
@@ -62,20 +62,20 @@ impl Node {
 
     /// Sends a POST request and returns the response body, regardless of the status.
     pub fn post(&self, path: &str, body: &Value) -> Vec<u8> {
-        let (body, mut answer) = (body.to_string(), Vec::new());
+        let (body, mut response) = (body.to_string(), Vec::new());
         let mut stream = TcpStream::connect(&self.address).expect("the node listens");
         write!(
             stream,
             "POST {path} HTTP/1.0\r\nHost: {}\r\nAuthorization: Bearer {}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
             self.address, self.token, body.len()
         )
-        .and_then(|()| stream.read_to_end(&mut answer))
+        .and_then(|()| stream.read_to_end(&mut response))
         .expect("the node answers");
-        let end = answer.windows(4).position(|part| part == b"\r\n\r\n").expect("headers");
-        answer.split_off(end + 4)
+        let end = response.windows(4).position(|part| part == b"\r\n\r\n").expect("headers");
+        response.split_off(end + 4)
     }
 
-    fn told(&self, arguments: &[&str]) -> String {
+    fn run_ok(&self, arguments: &[&str]) -> String {
         let output = self.call(arguments);
         let text = String::from_utf8_lossy(&[output.stdout.as_slice(), &output.stderr].concat()).into_owned();
         assert!(output.status.success(), "{arguments:?}: {text}");
@@ -109,7 +109,7 @@ fn list_of(cases: &[Case], scheme: &str, heading: &str) -> String {
     for case in cases {
         let readings = parse(&case.scan, Mode::Tolerant).plausible();
         for reading in readings.iter().map(plain::Reading::from) {
-            let is_wanted = case.expected.starts_with("ambiguous ") || case.names(&json!(reading));
+            let is_wanted = case.expected.starts_with("ambiguous ") || case.matches_reading(&json!(reading));
             let Some((_, product)) = reading.products[0].split_once(':').filter(|(own, _)| is_wanted && *own == scheme)
             else {
                 continue;

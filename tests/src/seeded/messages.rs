@@ -246,12 +246,12 @@ impl Seeded for Client {
             let block = ledger.seal(1_000);
             let scan = pack_scan(1, if rng.flag() { "S1" } else { "ABSENT" });
             let proof = ledger.prove_after(hand_overs, &block, &[&scan]);
-            see(&mut client, &scan, &proof);
+            verify_with(&mut client, &scan, &proof);
             if rng.below(4) == 0 {
                 let mut twin = before;
                 twin.add_pack(1, "TWIN");
                 let block = twin.seal(1_000);
-                see(&mut client, &scan, &twin.prove(&block, &[&scan]));
+                verify_with(&mut client, &scan, &twin.prove(&block, &[&scan]));
                 break;
             }
         }
@@ -259,7 +259,7 @@ impl Seeded for Client {
     }
 }
 
-fn see(client: &mut Client, scan: &str, proof: &Proof) {
+fn verify_with(client: &mut Client, scan: &str, proof: &Proof) {
     let now = UnixMillis(proof.header().time().0 + 1);
     let policy = Policy::new(Purpose::Dispenser, Mode::Online);
     client.verify(&parse(scan, Reading::Tolerant), &proof.to_bytes(), now, &policy);

@@ -184,33 +184,33 @@ impl Seeded for LogProof {
 fn tree(rng: &mut Rng) -> (MemoryTree, Vec<Path>) {
     let mut tree = MemoryTree::new();
     let leaves = rng.list(0, 40, |rng| (Path::seeded(rng), rng.one_of(&[1, 2, 30])));
-    let mut asked = vec![Path::seeded(rng)];
+    let mut queried = vec![Path::seeded(rng)];
     for (path, len_bytes) in leaves {
         tree.insert(path, rng.bytes(len_bytes)).expect("short values");
         if rng.flag() {
-            asked.push(path);
+            queried.push(path);
         }
         if rng.below(4) == 0 {
             let mut near = *path.as_bytes();
             near[31] ^= 1;
-            asked.push(Path::new(near));
+            queried.push(Path::new(near));
         }
     }
-    (tree, asked)
+    (tree, queried)
 }
 
 impl Seeded for StateProof {
     fn seeded(rng: &mut Rng) -> Self {
-        let (tree, asked) = tree(rng);
-        tree.prove(&asked).expect("few paths")
+        let (tree, queried) = tree(rng);
+        tree.prove(&queried).expect("few paths")
     }
 }
 
 impl Seeded for BucketProof {
     fn seeded(rng: &mut Rng) -> Self {
-        let (tree, asked) = tree(rng);
-        let bucket = Prefix::new(&asked[0], rng.below(5) as u8);
-        tree.prove_bucket(&bucket, &asked[1..]).expect("few paths")
+        let (tree, queried) = tree(rng);
+        let bucket = Prefix::new(&queried[0], rng.below(5) as u8);
+        tree.prove_bucket(&bucket, &queried[1..]).expect("few paths")
     }
 }
 
@@ -226,8 +226,8 @@ impl Seeded for ValidatorSet {
 impl Seeded for Signers {
     fn seeded(rng: &mut Rng) -> Self {
         let set_len = 1 + rng.sized(255) as u16;
-        let places: Vec<u16> = (0..set_len).filter(|_| rng.below(3) > 0).collect();
-        let signatures: Vec<_> = places.into_iter().map(|place| (place, Seeded::seeded(rng))).collect();
+        let indices: Vec<u16> = (0..set_len).filter(|_| rng.below(3) > 0).collect();
+        let signatures: Vec<_> = indices.into_iter().map(|index| (index, Seeded::seeded(rng))).collect();
         Self::new(set_len, &signatures).expect("ascending places")
     }
 }

@@ -64,31 +64,36 @@ pub(super) fn cases() -> Vec<Value> {
         consistency: None,
     };
     let to_last = ledger.update(chain.hand_overs.clone(), &chain.last, Some(5));
-    let bent = |change: &dyn Fn(&mut Update)| {
-        let mut bent = to_last.clone();
-        change(&mut bent);
-        bent
+    let modified = |change: &dyn Fn(&mut Update)| {
+        let mut modified = to_last.clone();
+        change(&mut modified);
+        modified
     };
-    let changed = |by: &Quorum, change: &dyn Fn(&mut HeaderFields)| {
+    let changed = |signer: &Quorum, change: &dyn Fn(&mut HeaderFields)| {
         let mut fields = chain.last.header.fields().expect("this version");
         change(&mut fields);
         let header = Header::from(&fields);
-        bent(&|update| {
-            update.certificate = by.certify(&header, &by.fewest());
+        modified(&|update| {
+            update.certificate = signer.certify(&header, &signer.minimal_signers());
             update.header = header.clone();
         })
     };
     let (a, c) = (&chain.sets[0], &chain.sets[2]);
     add("history-shown", &[&to_last], now, &["shown"]);
-    add("history-not-shown", &[&bent(&|update| update.consistency = None)], now, &["not-shown"]);
-    add("twice", &[&to_last, &bent(&|update| update.consistency = None)], now, &["shown", "not-shown"]);
+    add("history-not-shown", &[&modified(&|update| update.consistency = None)], now, &["not-shown"]);
+    add("twice", &[&to_last, &modified(&|update| update.consistency = None)], now, &["shown", "not-shown"]);
     add("in-two-steps", &[&to_first, &to_last], now, &["not-shown", "shown"]);
     add("backwards", &[&to_last, &to_first], now, &["shown", "trust.older-header"]);
-    add("hand-overs-missing", &[&bent(&|update| update.hand_overs.clear())], now, &["trust.hand-over.missing"]);
-    add("hand-over-skipped", &[&bent(&|update| drop(update.hand_overs.remove(0)))], now, &["trust.header.set-unknown"]);
-    add("hand-over-reordered", &[&bent(&|update| update.hand_overs.reverse())], now, &["trust.hand-over.order"]);
+    add("hand-overs-missing", &[&modified(&|update| update.hand_overs.clear())], now, &["trust.hand-over.missing"]);
+    add(
+        "hand-over-skipped",
+        &[&modified(&|update| drop(update.hand_overs.remove(0)))],
+        now,
+        &["trust.header.set-unknown"],
+    );
+    add("hand-over-reordered", &[&modified(&|update| update.hand_overs.reverse())], now, &["trust.hand-over.order"]);
     let last_hand_over = &chain.hand_overs[1];
-    let to_hand_over = bent(&|update| {
+    let to_hand_over = modified(&|update| {
         update.header = last_hand_over.header.clone();
         update.certificate = last_hand_over.certificate.clone();
         update.consistency = None;
@@ -96,7 +101,7 @@ pub(super) fn cases() -> Vec<Value> {
     add("to-the-hand-over-itself", &[&to_hand_over], now, &["not-shown"]);
     add(
         "known-hand-overs-again",
-        &[&to_hand_over, &bent(&|update| update.consistency = None)],
+        &[&to_hand_over, &modified(&|update| update.consistency = None)],
         now,
         &["not-shown", "not-shown"],
     );
@@ -111,17 +116,17 @@ pub(super) fn cases() -> Vec<Value> {
     add("time", &[&changed(c, &|fields| fields.time = UnixMillis(GENESIS_MS))], now, &["trust.header.time-order"]);
     add(
         "unsigned",
-        &[&bent(&|update| update.certificate = c.certify(&update.header, &[0, 1]))],
+        &[&modified(&|update| update.certificate = c.certify(&update.header, &[0, 1]))],
         now,
         &["trust.certificate.power-short"],
     );
     add(
         "by-the-first-set",
-        &[&bent(&|update| update.certificate = a.certify(&update.header, &[0, 1, 2]))],
+        &[&modified(&|update| update.certificate = a.certify(&update.header, &[0, 1, 2]))],
         now,
         &["trust.certificate.signature"],
     );
-    let other_start = bent(&|update| {
+    let other_start = modified(&|update| {
         if let Some(consistency) = &mut update.consistency {
             consistency.first_size = TreeSize(4);
         }
@@ -142,7 +147,7 @@ pub(super) fn cases() -> Vec<Value> {
     let mut header = chain.last.header.raw().to_vec();
     header[5] = 1;
     let newer = Header::from_bytes(&header).expect("fixed fields");
-    let newer = bent(&|update| {
+    let newer = modified(&|update| {
         update.certificate = c.certify(&newer, &[0, 1, 2]);
         update.header = newer.clone();
     });
@@ -156,7 +161,7 @@ pub(super) fn cases() -> Vec<Value> {
     add("unsigned-then-unsigned", &[&broken(&to_last), &broken(&to_last)], now, &[short, short]);
     add(
         "refused-keeps-the-sets",
-        &[&rewritten, &bent(&|update| update.hand_overs.clear())],
+        &[&rewritten, &modified(&|update| update.hand_overs.clear())],
         now,
         &["trust.log.consistency", "trust.hand-over.missing"],
     );
@@ -210,18 +215,18 @@ fn from_an_empty_log() -> Vec<Value> {
 
 /// Builds cases for a client that resumes from stored memory.
 fn from_memory() -> Vec<Value> {
-    let chain = super::known::Chain::new();
+    let chain = super::client_memory::Chain::new();
     let anchor = chain.anchor.to_bytes();
     let update = chain.update();
-    let mut bent = update.clone();
-    bent.hand_overs[0].certificate = update.hand_overs[1].certificate.clone();
+    let mut modified = update.clone();
+    modified.hand_overs[0].certificate = update.hand_overs[1].certificate.clone();
     let memory = chain.memory();
     let other = Ledger::new("elsewhere", Quorum::new("elsewhere", &[1]));
     let elsewhere = medproof_core::client::Client::new(other.anchor()).to_bytes();
     type FromMemory<'a> = (&'a str, Vec<u8>, &'a [&'a Update], &'a [&'a str]);
     let list: [FromMemory<'_>; 5] = [
         ("again", memory.clone(), &[&update], &["shown"]),
-        ("hand-over-with-another-certificate", memory, &[&bent], &["trust.certificate.height"]),
+        ("hand-over-with-another-certificate", memory, &[&modified], &["trust.certificate.height"]),
         ("with-a-fork", chain.forked(true), &[&update], &["trust.fork"]),
         ("with-a-fork-without-evidence", chain.forked(false), &[&update], &["trust.fork"]),
         ("of-another-anchor", elsewhere, &[&update], &["shown"]),
@@ -254,16 +259,16 @@ fn case(name: &str, anchor: &[u8], have: Option<&[u8]>, updates: &[&Update], now
         Some(memory) => Client::resume(anchor, memory).expect("a memory"),
         None => Client::new(anchor).expect("an anchor"),
     };
-    let mut answers = Vec::new();
+    let mut results = Vec::new();
     for (update, code) in updates.iter().zip(codes) {
-        let answer = client.advance(&update.to_bytes(), now);
-        let found = match &answer {
+        let result = client.advance(&update.to_bytes(), now);
+        let found = match &result {
             Ok(advanced) if advanced.history_shown => "shown",
             Ok(_) => "not-shown",
             Err(problem) => problem.code,
         };
         assert_eq!(found, *code, "{name}");
-        answers.push(match &answer {
+        results.push(match &result {
             Ok(advanced) => decimal(&json!(advanced)),
             Err(found) => problem(found),
         });
@@ -274,7 +279,7 @@ fn case(name: &str, anchor: &[u8], have: Option<&[u8]>, updates: &[&Update], now
         "have": have.map(base64),
         "updates": updates.iter().map(|update| base64(&update.to_bytes())).collect::<Vec<_>>(),
         "now_ms": now.to_string(),
-        "expect": answers,
+        "expect": results,
     })
 }
 
@@ -307,10 +312,10 @@ pub(super) fn fork_cases() -> Vec<Value> {
     cases
         .into_iter()
         .map(|(name, bytes, code)| {
-            let answer = plain::check_fork(&bytes);
-            let found = answer.as_ref().map_or_else(|found| found.code, |_| "ok");
+            let result = plain::check_fork(&bytes);
+            let found = result.as_ref().map_or_else(|found| found.code, |_| "ok");
             assert_eq!(found, code, "{name}");
-            let expect = answer.map_or_else(|found| problem(&found), |height| json!({"height": height.to_string()}));
+            let expect = result.map_or_else(|found| problem(&found), |height| json!({"height": height.to_string()}));
             json!({"name": format!("fork/{name}"), "fork": base64(&bytes), "expect": expect})
         })
         .collect()

@@ -22,7 +22,7 @@ use medproof_core::{
 use serde_json::{Value, json};
 
 /// A ledger with the custody chains that lead to its pack and unit leaves.
-struct Shelf {
+struct CustodyLedger {
     ledger: Ledger,
     anchor: Anchor,
     chains: Vec<(Path, Chain)>,
@@ -30,19 +30,19 @@ struct Shelf {
 
 /// One pack for each way of moving through units, sealed in one block.
 struct Journeys {
-    shelf: Shelf,
+    custody: CustodyLedger,
     block: Block,
 }
 
 pub(super) fn cases() -> Vec<Value> {
     let journeys = Journeys::new();
-    let mut cases = borne_out(&journeys);
-    cases.extend(not_borne_out(&journeys));
-    cases.extend(without_trust(&journeys));
+    let mut cases = consistent_cases(&journeys);
+    cases.extend(inconsistent_cases(&journeys));
+    cases.extend(untrusted_cases(&journeys));
     cases
 }
 
-fn borne_out(journeys: &Journeys) -> Vec<Value> {
+fn consistent_cases(journeys: &Journeys) -> Vec<Value> {
     let lot_scan = format!("]d201{}10{LOT}", gtin(1));
     let product_scan = format!("]d201{}", gtin(1));
     let whole = |scan: &str, items: &[Path]| journeys.bundle(scan, items);
@@ -50,7 +50,7 @@ fn borne_out(journeys: &Journeys) -> Vec<Value> {
     let [case, pallet, open] = [1, 2, 3].map(|n| journeys.unit(n));
     let short = {
         let bundle = whole(&pack_scan(1, "LOOSE"), &[loose]);
-        let proof = journeys.shelf.ledger.prove(&journeys.block, &[&pack_scan(1, "LOOSE")]);
+        let proof = journeys.custody.ledger.prove(&journeys.block, &[&pack_scan(1, "LOOSE")]);
         Bundle { proof: QrProof::from_proof(&proof).expect("one pack").to_bytes(), ..bundle }
     };
     let bare = Bundle { product: None, issuer: None, chains: vec![], ..whole(&pack_scan(1, "LOOSE"), &[]) };
@@ -111,7 +111,7 @@ fn borne_out(journeys: &Journeys) -> Vec<Value> {
         .collect()
 }
 
-fn not_borne_out(journeys: &Journeys) -> Vec<Value> {
+fn inconsistent_cases(journeys: &Journeys) -> Vec<Value> {
     let scan = pack_scan(1, "BACK");
     let [back, loose] = ["BACK", "LOOSE"].map(|serial| journeys.pack(serial));
     let [case, pallet] = [1, 2].map(|n| journeys.unit(n));
@@ -121,7 +121,7 @@ fn not_borne_out(journeys: &Journeys) -> Vec<Value> {
         change(&mut bundle);
         bundle
     };
-    let bend = |chain: usize, step: usize| {
+    let modify = |chain: usize, step: usize| {
         let mut bundle = good.clone();
         match &mut bundle.chains[chain].1.0[step] {
             Step::Own(entry) | Step::Unit(_, _, entry) => entry.day.0 += 1,
@@ -138,8 +138,8 @@ fn not_borne_out(journeys: &Journeys) -> Vec<Value> {
         ("last-step-left-out", &scan, with(|bundle| _ = bundle.chains[0].1.0.pop()), vec![timeline]),
         ("step-of-a-unit-left-out", &scan, with(|bundle| _ = bundle.chains[1].1.0.remove(1)), vec![timeline]),
         ("step-twice", &scan, with(|bundle| bundle.chains[0].1.0.insert(1, Step::Own(entry(600, 0)))), vec![timeline]),
-        ("step-of-a-pallet-changed", &scan, bend(2, 1), vec![timeline]),
-        ("step-changed", &scan, bend(0, 0), vec![timeline]),
+        ("step-of-a-pallet-changed", &scan, modify(2, 1), vec![timeline]),
+        ("step-changed", &scan, modify(0, 0), vec![timeline]),
         ("unit-missing", &scan, journeys.bundle(&scan, &[back, pallet]), vec![timeline]),
         ("pallet-missing", &scan, journeys.bundle(&scan, &[back, case]), vec![timeline]),
         ("of-another-pack", &scan, journeys.bundle(&scan, &[loose]), vec![timeline]),
@@ -167,7 +167,7 @@ fn not_borne_out(journeys: &Journeys) -> Vec<Value> {
         .collect()
 }
 
-fn without_trust(journeys: &Journeys) -> Vec<Value> {
+fn untrusted_cases(journeys: &Journeys) -> Vec<Value> {
     let scan = pack_scan(1, "LOOSE");
     let good = journeys.bundle(&scan, &[journeys.pack("LOOSE")]);
     let bytes = good.to_bytes();
@@ -202,46 +202,46 @@ fn without_trust(journeys: &Journeys) -> Vec<Value> {
 
 impl Journeys {
     fn new() -> Self {
-        let mut shelf = Shelf::new();
-        let [case, pallet, open] = [1, 2, 3].map(|n| shelf.ledger.paths().unit(parent(n, 1)));
+        let mut custody = CustodyLedger::new();
+        let [case, pallet, open] = [1, 2, 3].map(|n| custody.ledger.paths().unit(parent(n, 1)));
         let serials = ["LOOSE", "BACK", "DEEP", "LEFT", "DONE"];
-        let [loose, back, deep, left, done] = serials.map(|serial| shelf.ledger.paths().pack(&pack_id(1, serial)));
+        let [loose, back, deep, left, done] = serials.map(|serial| custody.ledger.paths().pack(&pack_id(1, serial)));
         for pack in [loose, back, deep, left, done] {
-            shelf.happens(pack, 600, 0);
+            custody.add_event(pack, 600, 0);
         }
-        shelf.happens(loose, 903, 4);
+        custody.add_event(loose, 903, 4);
         // A pack travels in a case on a pallet and is taken out. Another is put in, and the pallet ships again.
-        shelf.through(case, &[back], 700, 1);
-        shelf.through(pallet, &[case], 700, 2);
-        shelf.happens(pallet, 900, 3);
-        shelf.happens(pallet, 903, 4);
-        shelf.through(pallet, &[case], 701, 5);
-        shelf.through(case, &[back], 701, 6);
-        shelf.happens(back, 904, 7);
-        shelf.through(case, &[deep], 700, 8);
-        shelf.through(pallet, &[case], 700, 9);
-        shelf.happens(pallet, 900, 10);
+        custody.add_unit_event(case, &[back], 700, 1);
+        custody.add_unit_event(pallet, &[case], 700, 2);
+        custody.add_event(pallet, 900, 3);
+        custody.add_event(pallet, 903, 4);
+        custody.add_unit_event(pallet, &[case], 701, 5);
+        custody.add_unit_event(case, &[back], 701, 6);
+        custody.add_event(back, 904, 7);
+        custody.add_unit_event(case, &[deep], 700, 8);
+        custody.add_unit_event(pallet, &[case], 700, 9);
+        custody.add_event(pallet, 900, 10);
         // Two packs are left in a dissolved unit; one of them is dispensed from there.
-        shelf.through(open, &[left, done], 700, 1);
-        shelf.happens(open, 702, 2);
-        shelf.settles(open, done, 1000, 3);
-        shelf.write(&serials);
-        let block = shelf.ledger.seal(60_000);
-        Self { shelf, block }
+        custody.add_unit_event(open, &[left, done], 700, 1);
+        custody.add_event(open, 702, 2);
+        custody.leave_dissolved_unit(open, done, 1000, 3);
+        custody.write(&serials);
+        let block = custody.ledger.seal(60_000);
+        Self { custody, block }
     }
 
     fn pack(&self, serial: &str) -> Path {
-        self.shelf.ledger.paths().pack(&pack_id(1, serial))
+        self.custody.ledger.paths().pack(&pack_id(1, serial))
     }
 
     fn unit(&self, n: u64) -> Path {
-        self.shelf.ledger.paths().unit(parent(n, 1))
+        self.custody.ledger.paths().unit(parent(n, 1))
     }
 
     /// Builds a full bundle for `scan` with the custody chains of `items`.
     fn bundle(&self, scan: &str, items: &[Path]) -> Bundle {
-        let proof = self.shelf.ledger.prove(&self.block, &[scan]).to_bytes();
-        let chains = items.iter().map(|item| (*item, self.shelf.chain(item).clone())).collect();
+        let proof = self.custody.ledger.prove(&self.block, &[scan]).to_bytes();
+        let chains = items.iter().map(|item| (*item, self.custody.chain(item).clone())).collect();
         let is_unit = scan.starts_with("]C1");
         let is_product = !scan.contains(LOT) && !is_unit;
         let product = (!is_unit).then(stock::amoxicillin);
@@ -250,7 +250,7 @@ impl Journeys {
 
     fn case(&self, name: &str, scan: &str, bundle: &[u8]) -> (Value, medproof_core::plain::Opened) {
         let now = self.block.header.time().0 + 1_000;
-        let case = Case::new(&format!("bundle/{name}"), &self.shelf.anchor, scan, bundle.to_vec(), now);
+        let case = Case::new(&format!("bundle/{name}"), &self.custody.anchor, scan, bundle.to_vec(), now);
         let opened = case.client().verify_bundle(scan, bundle, now, &case.policy).expect("a policy");
         let mut json = case.without_proof();
         json["bundle"] = json!(base64(bundle));
@@ -259,7 +259,7 @@ impl Journeys {
     }
 }
 
-impl Shelf {
+impl CustodyLedger {
     fn new() -> Self {
         let mut ledger = Ledger::new("bundle", Quorum::new("bundle", &[1; 4]));
         let anchor = ledger.anchor();
@@ -286,13 +286,13 @@ impl Shelf {
     }
 
     /// Records an event of the item itself.
-    fn happens(&mut self, item: Path, kind: u16, days: u32) {
+    fn add_event(&mut self, item: Path, kind: u16, days: u32) {
         self.append(item, Step::Own(entry(kind, days)));
     }
 
     /// Records a unit event in which `children` join or leave the unit.
-    fn through(&mut self, unit: Path, children: &[Path], kind: u16, days: u32) {
-        self.happens(unit, kind, days);
+    fn add_unit_event(&mut self, unit: Path, children: &[Path], kind: u16, days: u32) {
+        self.add_event(unit, kind, days);
         let head = self.chain(&unit).replay();
         for child in children {
             self.append(*child, Step::Unit(unit, head, entry(kind, days)));
@@ -300,7 +300,7 @@ impl Shelf {
     }
 
     /// Records a pack's own event that takes it out of a dissolved unit.
-    fn settles(&mut self, unit: Path, pack: Path, kind: u16, days: u32) {
+    fn leave_dissolved_unit(&mut self, unit: Path, pack: Path, kind: u16, days: u32) {
         let head = self.chain(&unit).replay();
         self.append(pack, Step::Unit(unit, head, entry(kind, days)));
     }

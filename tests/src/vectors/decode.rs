@@ -52,10 +52,10 @@ pub(super) fn cases() -> Vec<Value> {
         let name = kind.name;
         add(format!("decode/{name}/good"), kind.bytes.clone());
         add(format!("decode/{name}/trailing"), [kind.bytes.as_slice(), &[0]].concat());
-        for (offset, value, what) in [(0, 0x6d, "magic"), (4, 0x63, "type"), (5, 1, "version"), (6, 2, "suite")] {
-            let mut bent = kind.bytes.clone();
-            bent[offset] = value;
-            add(format!("decode/{name}/{what}"), bent);
+        for (offset, value, label) in [(0, 0x6d, "magic"), (4, 0x63, "type"), (5, 1, "version"), (6, 2, "suite")] {
+            let mut modified = kind.bytes.clone();
+            modified[offset] = value;
+            add(format!("decode/{name}/{label}"), modified);
         }
         // Truncate at every eighth of the message, and just before its end.
         let len = kind.bytes.len();
@@ -67,17 +67,17 @@ pub(super) fn cases() -> Vec<Value> {
         // Set bytes to extreme values, densely at the start and more sparsely later.
         let mut offset = 7;
         while offset < len {
-            for (value, what) in [(0x00, "00"), (0xff, "ff"), (kind.bytes[offset] ^ 0x80, "flip")] {
-                let mut bent = kind.bytes.clone();
-                bent[offset] = value;
-                if bent != kind.bytes {
-                    add(format!("decode/{name}/byte-{offset}-{what}"), bent);
+            for (value, label) in [(0x00, "00"), (0xff, "ff"), (kind.bytes[offset] ^ 0x80, "flip")] {
+                let mut modified = kind.bytes.clone();
+                modified[offset] = value;
+                if modified != kind.bytes {
+                    add(format!("decode/{name}/byte-{offset}-{label}"), modified);
                 }
             }
             offset += 1 + offset / 6;
         }
     }
-    cases.extend(cut_and_wrong());
+    cases.extend(truncated_and_invalid());
     cases.extend(state_proofs());
     cases.extend(memories());
     cases
@@ -85,7 +85,7 @@ pub(super) fn cases() -> Vec<Value> {
 
 /// Builds messages that are truncated after a value that a later check would reject. The truncation must be reported
 /// first.
-fn cut_and_wrong() -> Vec<Value> {
+fn truncated_and_invalid() -> Vec<Value> {
     let bytes_of = |name: &str| kinds().into_iter().find(|kind| kind.name == name).expect("a kind").bytes;
     let mut anchor = bytes_of("anchor");
     anchor[7] ^= 1;
@@ -103,8 +103,8 @@ fn cut_and_wrong() -> Vec<Value> {
 /// Builds state proofs, inside a proof or a bucket, with defects that no single-byte change produces.
 fn state_proofs() -> Vec<Value> {
     let kinds = kinds();
-    let of = |name: &str| kinds.iter().find(|kind| kind.name == name).expect("a kind");
-    let (proof, bucket) = (of("proof"), of("bucket"));
+    let find_kind = |name: &str| kinds.iter().find(|kind| kind.name == name).expect("a kind");
+    let (proof, bucket) = (find_kind("proof"), find_kind("bucket"));
     let head_len_bytes = |kind: &Kind| {
         let state_len_bytes = match kind.name {
             "proof" => Proof::from_bytes(&kind.bytes).expect("a proof").state().len_bytes(),
@@ -139,19 +139,19 @@ fn state_proofs() -> Vec<Value> {
         ("two-subtrees-and-trailing", bucket, with(bucket, &[two.as_slice(), &[0]].concat()), subtree_code),
         ("subtree-not-ascending", bucket, with(bucket, &swapped), "trust.message.order"),
         ("subtree-outside-its-prefix", bucket, with(bucket, &outside), "trust.message.value"),
-        ("sixteen-ends", proof, with(proof, &nothings(16, 5)), "ok"),
-        ("seventeen-ends", proof, with(proof, &nothings(17, 5)), "trust.message.bounds"),
+        ("sixteen-ends", proof, with(proof, &empty_ends(16, 5)), "ok"),
+        ("seventeen-ends", proof, with(proof, &empty_ends(17, 5)), "trust.message.bounds"),
         (
             "seventeen-ends-and-trailing",
             proof,
-            with(proof, &[nothings(17, 5).as_slice(), &[0]].concat()),
+            with(proof, &[empty_ends(17, 5).as_slice(), &[0]].concat()),
             "trust.message.bounds",
         ),
-        ("deep", proof, with(proof, &nothings(16, 95)), "ok"),
-        ("too-deep", proof, with(proof, &nothings(16, 96)), "trust.message.bounds"),
-        ("seventeen-ends-bucket", bucket, with(bucket, &nothings(17, 5)), "ok"),
-        ("deep-bucket", bucket, with(bucket, &nothings(1_096, 255)), "ok"),
-        ("too-deep-bucket", bucket, with(bucket, &nothings(1_097, 255)), "trust.message.bounds"),
+        ("deep", proof, with(proof, &empty_ends(16, 95)), "ok"),
+        ("too-deep", proof, with(proof, &empty_ends(16, 96)), "trust.message.bounds"),
+        ("seventeen-ends-bucket", bucket, with(bucket, &empty_ends(17, 5)), "ok"),
+        ("deep-bucket", bucket, with(bucket, &empty_ends(1_096, 255)), "ok"),
+        ("too-deep-bucket", bucket, with(bucket, &empty_ends(1_097, 255)), "trust.message.bounds"),
     ];
     let case = |(name, kind, bytes, code): (&str, &Kind, Vec<u8>, &str)| {
         let found = (kind.read)(&bytes).map_or_else(|error| error.code(), |_| "ok");
@@ -163,7 +163,7 @@ fn state_proofs() -> Vec<Value> {
 
 /// Builds a state proof with `count` empty ends at `depth`. They are adjacent from the left in their first 16 bits, and
 /// every sibling is empty.
-fn nothings(count: u16, depth: u8) -> Vec<u8> {
+fn empty_ends(count: u16, depth: u8) -> Vec<u8> {
     let mut bytes = count.to_be_bytes().to_vec();
     let mut bits = u32::from(depth);
     let start = |n: u16| n << (16 - depth.min(16));
@@ -184,7 +184,7 @@ fn nothings(count: u16, depth: u8) -> Vec<u8> {
 
 /// Builds client memories with a fork or with duplicate entries.
 fn memories() -> Vec<Value> {
-    let chain = super::known::Chain::new();
+    let chain = super::client_memory::Chain::new();
     let memory = chain.memory();
     let evidence = chain.forked(true);
     let twice = |at: usize, entry: &[u8]| {

@@ -137,19 +137,19 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     let block = ledger.seal(60_000);
     let now = block.header.time().0 + 1_000;
     let shown = |id: [u8; 32], fields: Vec<Field>| Disclosure::new(id, 5, fields).expect("fields of a record");
-    let bent = |change: &dyn Fn(&mut Field)| {
+    let modified = |change: &dyn Fn(&mut Field)| {
         let mut field = field(2);
         change(&mut field);
         shown(id, vec![field])
     };
     let mut cases = Vec::new();
-    let mut add = |name: &str, disclosure: &Disclosure, asked: [u8; 32], expected: Value| {
-        let proof = prove(&ledger.tree, &[vec![Key::Record(asked)]], Vec::new(), &block.header, &block.certificate)
+    let mut add = |name: &str, disclosure: &Disclosure, queried: [u8; 32], expected: Value| {
+        let proof = prove(&ledger.tree, &[vec![Key::Record(queried)]], Vec::new(), &block.header, &block.certificate)
             .expect("a proof")
             .to_bytes();
-        let answer = Client::new(anchor.clone()).verify_record(disclosure, &proof, UnixMillis(now));
-        let found = match answer {
-            Ok(answer) => json!({"committed": answer.is_committed}),
+        let result = Client::new(anchor.clone()).verify_record(disclosure, &proof, UnixMillis(now));
+        let found = match result {
+            Ok(result) => json!({"committed": result.is_committed}),
             Err(error) => problem(&error.into()),
         };
         assert_eq!(found, expected, "{name}");
@@ -169,10 +169,10 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     }
     add("all", &shown(id, (0..5).map(field).collect()), id, yes.clone());
     add("two", &shown(id, vec![field(0), field(4)]), id, yes);
-    add("other-value", &bent(&|field| field.value = b"x".to_vec()), id, no.clone());
-    add("other-name", &bent(&|field| field.name = "x".to_string()), id, no.clone());
-    add("other-salt", &bent(&|field| field.salt[0] ^= 1), id, no.clone());
-    add("other-index", &bent(&|field| field.index = 3), id, no.clone());
+    add("other-value", &modified(&|field| field.value = b"x".to_vec()), id, no.clone());
+    add("other-name", &modified(&|field| field.name = "x".to_string()), id, no.clone());
+    add("other-salt", &modified(&|field| field.salt[0] ^= 1), id, no.clone());
+    add("other-index", &modified(&|field| field.index = 3), id, no.clone());
     let moved = |index: usize| Field { proof: field(1).proof, ..field(index) };
     add("other-proof", &shown(id, vec![moved(2)]), id, no.clone());
     let mixed = shown(id, vec![field(0), Field { value: b"x".to_vec(), ..field(1) }]);
@@ -237,11 +237,11 @@ pub(super) fn bucket_cases() -> Vec<Value> {
     add(case("part-of-the-prefix", 1, &serials[3], &shorter), fails, &["trust.proof.incomplete"]);
     let mut more = bucket_of(1, &serials[3], 40);
     let product = ledger.paths().product(&product_code(2));
-    let mut asked: Vec<Path> = more.state.as_state_proof().leaves().map(|(path, _)| path).collect();
-    asked.retain(|path| !more.prefix.contains(path));
-    let honest = asked.clone();
-    asked.push(product);
-    more.state = ledger.tree.prove_bucket(&more.prefix, &asked).expect("a bucket");
+    let mut queried: Vec<Path> = more.state.as_state_proof().leaves().map(|(path, _)| path).collect();
+    queried.retain(|path| !more.prefix.contains(path));
+    let honest = queried.clone();
+    queried.push(product);
+    more.state = ledger.tree.prove_bucket(&more.prefix, &queried).expect("a bucket");
     add(case("one-leaf-more", 1, &serials[3], &more), fails, &["trust.proof.superfluous"]);
     for index in 0..honest.len() {
         let mut fewer = honest.clone();
@@ -286,15 +286,15 @@ fn small_buckets() -> Vec<Value> {
     let shown = ledger.tree.prove(&absent).expect("paths");
     hidden.state = BucketProof::from_wire(&shown.to_wire()).expect("well-formed");
     let mut more = bucket_of(2);
-    let asked: Vec<Path> = more.state.as_state_proof().leaves().map(|(path, _)| path).collect();
-    let beside: Vec<Path> = asked.into_iter().filter(|path| !more.prefix.contains(path)).collect();
+    let queried: Vec<Path> = more.state.as_state_proof().leaves().map(|(path, _)| path).collect();
+    let outside_prefix: Vec<Path> = queried.into_iter().filter(|path| !more.prefix.contains(path)).collect();
     let product = ledger.paths().product(&product_code(1));
-    let both = [beside.as_slice(), &[product]].concat();
+    let both = [outside_prefix.as_slice(), &[product]].concat();
     let two = bucket_of(2);
     more.state = ledger.tree.prove_bucket(&more.prefix, &both).expect("a bucket");
     let mut apart = two.clone();
     let packs = [ledger.paths().pack(&pack_id(2, "S2")), newer];
-    let shown = ledger.tree.prove(&[beside.as_slice(), &packs].concat()).expect("paths");
+    let shown = ledger.tree.prove(&[outside_prefix.as_slice(), &packs].concat()).expect("paths");
     apart.state = BucketProof::from_wire(&shown.to_wire()).expect("well-formed");
     let cell = &["state.active"];
     vec![

@@ -4,14 +4,14 @@
 //! from core.
 
 mod advance;
-mod bad;
 mod bundle;
 mod case;
+mod client_memory;
 mod decode;
 mod first_reading;
-mod good;
-mod known;
+mod invalid;
 mod many;
+mod newer_leaves;
 mod scan;
 mod scan_faults;
 mod seller;
@@ -19,7 +19,7 @@ mod settle;
 mod state;
 mod table;
 mod two_lots;
-mod unread;
+mod valid;
 
 use serde_json::{Value, json};
 use std::path::Path;
@@ -28,12 +28,12 @@ use std::path::Path;
 pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
     std::fs::create_dir_all(folder)?;
     let mut verify = table::cases();
-    verify.extend(good::cases());
-    verify.extend(unread::cases());
+    verify.extend(valid::cases());
+    verify.extend(newer_leaves::cases());
     verify.extend(two_lots::cases());
-    verify.extend(bad::cases());
+    verify.extend(invalid::cases());
     verify.extend(state::cases());
-    verify.extend(known::cases());
+    verify.extend(client_memory::cases());
     verify.extend(first_reading::cases());
     verify.extend(seller::scan_cases());
     let files = [

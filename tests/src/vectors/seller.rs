@@ -24,7 +24,7 @@ const DOMAIN: &str = "shop.example";
 const PHARMACY: MemberId = MemberId(5);
 
 /// A chain whose pharmacy has a web shop.
-struct Street {
+struct Fixture {
     ledger: Ledger,
     anchor: Anchor,
     block: Block,
@@ -32,47 +32,47 @@ struct Street {
 
 pub(super) fn cases() -> Vec<Value> {
     let mut cases = proved();
-    cases.extend(about_the_domain());
-    cases.extend(about_the_member());
-    cases.extend(about_time());
-    cases.extend(without_trust());
+    cases.extend(domain_cases());
+    cases.extend(member_cases());
+    cases.extend(freshness_cases());
+    cases.extend(untrusted_cases());
     cases
 }
 
 /// Builds cases that show a seller's proof is not valid for any scan.
 pub(super) fn scan_cases() -> Vec<Value> {
-    let street = Street::new(|_| {});
-    let proof = street.prove(&[PHARMACY]);
+    let fixture = Fixture::new(|_| {});
+    let proof = fixture.prove(&[PHARMACY]);
     let short = QrProof::from_proof(&proof).expect("one member").to_bytes();
     [("full", proof.to_bytes()), ("qr", short)]
         .map(|(form, bytes)| {
             let name = format!("verify/invalid/other-scan/member-{form}");
-            Case::new(&name, &street.anchor, &pack_scan(1, "S1"), bytes, street.now()).fails("trust.proof.other-scan")
+            Case::new(&name, &fixture.anchor, &pack_scan(1, "S1"), bytes, fixture.now()).fails("trust.proof.other-scan")
         })
         .into()
 }
 
 fn proved() -> Vec<Value> {
-    let street = Street::new(|_| {});
-    let bundle = street.bundle(PHARMACY);
-    let short = QrProof::from_proof(&street.prove(&[PHARMACY])).expect("one member").to_bytes();
+    let fixture = Fixture::new(|_| {});
+    let bundle = fixture.bundle(PHARMACY);
+    let short = QrProof::from_proof(&fixture.prove(&[PHARMACY])).expect("one member").to_bytes();
     let mut cases = vec![
-        street.gives("pharmacy", DOMAIN, &bundle, None),
-        street.gives("second-domain", "xn--fiq228c.example", &bundle, None),
-        street.gives("qr-form", DOMAIN, &Bundle { proof: short, ..bundle.clone() }, None),
+        fixture.gives("pharmacy", DOMAIN, &bundle, None),
+        fixture.gives("second-domain", "xn--fiq228c.example", &bundle, None),
+        fixture.gives("qr-form", DOMAIN, &Bundle { proof: short, ..bundle.clone() }, None),
     ];
     for (name, roles) in [("hospital", 1 << 3), ("several-roles", 0b11111), ("newer-role-beside", 1 << 15 | 1 << 4)] {
-        let street = Street::new(|leaf| leaf.roles = roles);
-        cases.push(street.gives(name, DOMAIN, &street.bundle(PHARMACY), None));
+        let fixture = Fixture::new(|leaf| leaf.roles = roles);
+        cases.push(fixture.gives(name, DOMAIN, &fixture.bundle(PHARMACY), None));
     }
-    let carried = street.case("carried", DOMAIN, &bundle.to_bytes()).policy("buyer", "carried");
+    let carried = fixture.case("carried", DOMAIN, &bundle.to_bytes()).policy("buyer", "carried");
     cases.push(gives(&carried, DOMAIN, None));
     cases
 }
 
-fn about_the_domain() -> Vec<Value> {
-    let street = Street::new(|_| {});
-    let bundle = street.bundle(PHARMACY);
+fn domain_cases() -> Vec<Value> {
+    let fixture = Fixture::new(|_| {});
+    let bundle = fixture.bundle(PHARMACY);
     let malformed = [
         "",
         "shop",
@@ -94,25 +94,30 @@ fn about_the_domain() -> Vec<Value> {
     let others = others.iter().map(|domain| (*domain, "seller.other-domain"));
     malformed
         .chain(others)
-        .map(|(domain, reason)| street.gives(&format!("domain/{domain}"), domain, &bundle, Some(reason)))
+        .map(|(domain, reason)| fixture.gives(&format!("domain/{domain}"), domain, &bundle, Some(reason)))
         .collect()
 }
 
-fn about_the_member() -> Vec<Value> {
-    let street = Street::new(|_| {});
-    let good = street.bundle(PHARMACY);
+fn member_cases() -> Vec<Value> {
+    let fixture = Fixture::new(|_| {});
+    let good = fixture.bundle(PHARMACY);
     let renamed = MemberInfo { name_en: String::from("Another shop"), ..info() };
     let taken = MemberInfo { domains: vec![String::from("other.example")], ..info() };
     let mut cases = vec![
-        street.gives("absent", DOMAIN, &street.bundle(MemberId(77)), Some("seller.absent")),
-        street.gives("no-information", DOMAIN, &Bundle { issuer: None, ..good.clone() }, Some("seller.no-information")),
+        fixture.gives("absent", DOMAIN, &fixture.bundle(MemberId(77)), Some("seller.absent")),
+        fixture.gives(
+            "no-information",
+            DOMAIN,
+            &Bundle { issuer: None, ..good.clone() },
+            Some("seller.no-information"),
+        ),
     ];
     for (name, domain, info) in [("renamed", DOMAIN, renamed), ("domain-put-in", "other.example", taken)] {
         let bundle = Bundle { issuer: Some(info), ..good.clone() };
-        cases.push(street.gives(&format!("information/{name}"), domain, &bundle, Some("seller.other-information")));
+        cases.push(fixture.gives(&format!("information/{name}"), domain, &bundle, Some("seller.other-information")));
     }
-    let another = Bundle { issuer: Some(info()), ..street.bundle(MemberId(4)) };
-    cases.push(street.gives("information/of-another-member", DOMAIN, &another, Some("seller.other-information")));
+    let another = Bundle { issuer: Some(info()), ..fixture.bundle(MemberId(4)) };
+    cases.push(fixture.gives("information/of-another-member", DOMAIN, &another, Some("seller.other-information")));
     let changes: [(&str, fn(&mut Member), &str); 9] = [
         ("suspended", |leaf| leaf.state = 2, "seller.suspended"),
         ("excluded", |leaf| leaf.state = 3, "seller.excluded"),
@@ -125,20 +130,20 @@ fn about_the_member() -> Vec<Value> {
         ("suspended-wholesaler", |leaf| (leaf.state, leaf.roles) = (2, 1 << 2), "seller.suspended"),
     ];
     for (name, change, reason) in changes {
-        let street = Street::new(change);
-        cases.push(street.gives(&format!("member/{name}"), DOMAIN, &street.bundle(PHARMACY), Some(reason)));
+        let fixture = Fixture::new(change);
+        cases.push(fixture.gives(&format!("member/{name}"), DOMAIN, &fixture.bundle(PHARMACY), Some(reason)));
     }
-    let suspended = Street::new(|leaf| leaf.state = 2);
+    let suspended = Fixture::new(|leaf| leaf.state = 2);
     let bundle = suspended.bundle(PHARMACY);
     cases.push(suspended.gives("other-domain-first", "b.example", &bundle, Some("seller.other-domain")));
     cases
 }
 
-fn about_time() -> Vec<Value> {
-    let street = Street::new(|_| {});
-    let bytes = street.bundle(PHARMACY).to_bytes();
-    let time = street.block.header.time().0;
-    let at = |name: &str, now_ms: u64| Case { now_ms, ..street.case(name, DOMAIN, &bytes) };
+fn freshness_cases() -> Vec<Value> {
+    let fixture = Fixture::new(|_| {});
+    let bytes = fixture.bundle(PHARMACY).to_bytes();
+    let time = fixture.block.header.time().0;
+    let at = |name: &str, now_ms: u64| Case { now_ms, ..fixture.case(name, DOMAIN, &bytes) };
     let mut cases = vec![
         gives(&at("fresh-to-the-last", time + 300_000), DOMAIN, None),
         gives(&at("stale", time + 300_001), DOMAIN, Some("seller.stale")),
@@ -148,13 +153,13 @@ fn about_time() -> Vec<Value> {
         gives(&at("period-over", time + 8_000_000_000), DOMAIN, Some("trust.needs-new-anchor")),
     ];
     // Once the client has seen the later suspension, it rejects a proof from before it.
-    let mut later = Street::new(|_| {});
+    let mut later = Fixture::new(|_| {});
     let path = later.ledger.paths().member(PHARMACY);
     later.ledger.put(path, &Leaf::Member(Member { state: 2, ..pharmacy() }));
     later.block = later.ledger.seal(60_000);
-    let mut client = street.case("", DOMAIN, &bytes).client();
+    let mut client = fixture.case("", DOMAIN, &bytes).client();
     let now = later.now();
-    let policy = street.case("", DOMAIN, &bytes).policy;
+    let policy = fixture.case("", DOMAIN, &bytes).policy;
     let seen = client.verify_seller(DOMAIN, &later.bundle(PHARMACY).to_bytes(), now, &policy).expect("a policy");
     assert_eq!(seen.reason, Some("seller.suspended"));
     cases.push(gives(&at("seen-newer-before", now).have(client.memory()), DOMAIN, Some("seller.stale")));
@@ -163,29 +168,29 @@ fn about_time() -> Vec<Value> {
     cases
 }
 
-fn without_trust() -> Vec<Value> {
-    let street = Street::new(|_| {});
-    let good = street.bundle(PHARMACY);
+fn untrusted_cases() -> Vec<Value> {
+    let fixture = Fixture::new(|_| {});
+    let good = fixture.bundle(PHARMACY);
     let bytes = good.to_bytes();
     let with = |proof: Vec<u8>| Bundle { proof, ..good.clone() }.to_bytes();
     let mut forged = good.proof.clone();
     *forged.last_mut().expect("bytes") ^= 1;
-    let path = street.ledger.paths().member(PHARMACY);
+    let path = fixture.ledger.paths().member(PHARMACY);
     let odd = |value: Vec<u8>| {
-        let mut street = Street::new(|_| {});
-        street.ledger.put_value(path, value);
-        street.block = street.ledger.seal(60_000);
-        let state = street.ledger.tree.prove(&[path]).expect("a path");
-        let (header, certificate) = (street.block.header.clone(), street.block.certificate.clone());
+        let mut fixture = Fixture::new(|_| {});
+        fixture.ledger.put_value(path, value);
+        fixture.block = fixture.ledger.seal(60_000);
+        let state = fixture.ledger.tree.prove(&[path]).expect("a path");
+        let (header, certificate) = (fixture.block.header.clone(), fixture.block.certificate.clone());
         Proof::new(vec![Key::Member(PHARMACY)], vec![], header, certificate, state).expect("one key").to_bytes()
     };
     let product = Leaf::UnitHead(1).to_value();
     let of_paths = |paths: &[_]| {
-        let state = street.ledger.tree.prove(paths).expect("paths");
-        let Block { header, certificate } = street.block.clone();
+        let state = fixture.ledger.tree.prove(paths).expect("paths");
+        let Block { header, certificate } = fixture.block.clone();
         Proof::new(vec![Key::Member(PHARMACY)], vec![], header, certificate, state).expect("one key").to_bytes()
     };
-    let hospital = street.ledger.paths().member(MemberId(4));
+    let hospital = fixture.ledger.paths().member(MemberId(4));
     let mut two = vec![path, hospital];
     two.sort_unstable();
     let list: Vec<(&str, Vec<u8>, &str)> = vec![
@@ -195,10 +200,10 @@ fn without_trust() -> Vec<Value> {
         ("forged", with(forged), "trust.state.root"),
         (
             "of-a-pack",
-            with(street.ledger.prove(&street.block, &[&pack_scan(1, "S1")]).to_bytes()),
+            with(fixture.ledger.prove(&fixture.block, &[&pack_scan(1, "S1")]).to_bytes()),
             "trust.proof.other-scan",
         ),
-        ("of-two-members", with(street.prove(&[MemberId(4), PHARMACY]).to_bytes()), "trust.proof.other-scan"),
+        ("of-two-members", with(fixture.prove(&[MemberId(4), PHARMACY]).to_bytes()), "trust.proof.other-scan"),
         ("of-another-leaf", with(of_paths(&[hospital])), "trust.proof.incomplete"),
         ("one-leaf-more", with(of_paths(&two)), "trust.proof.superfluous"),
         ("another-leaf-type", with(odd(product)), "trust.proof.leaf-type"),
@@ -209,23 +214,23 @@ fn without_trust() -> Vec<Value> {
     let mut cases: Vec<Value> = list
         .into_iter()
         .map(|(name, bytes, reason)| {
-            let case = street.case(&format!("no-trust/{name}"), DOMAIN, &bytes);
+            let case = fixture.case(&format!("no-trust/{name}"), DOMAIN, &bytes);
             gives(&Case { now_ms: case.now_ms + 60_000, ..case }, DOMAIN, Some(reason))
         })
         .collect();
-    let other = Street::named("another street", |_| {});
+    let other = Fixture::named("another street", |_| {});
     let bytes = other.bundle(PHARMACY).to_bytes();
-    cases.push(gives(&street.case("no-trust/other-chain", DOMAIN, &bytes), DOMAIN, Some("trust.header.other-chain")));
-    let fields = HeaderFields { rules_version: 2, ..street.block.header.fields().expect("this version") };
+    cases.push(gives(&fixture.case("no-trust/other-chain", DOMAIN, &bytes), DOMAIN, Some("trust.header.other-chain")));
+    let fields = HeaderFields { rules_version: 2, ..fixture.block.header.fields().expect("this version") };
     let rival = Header::from(&fields);
-    let certificate = street.ledger.quorum.certify(&rival, &street.ledger.quorum.fewest());
-    let update = street.ledger.update(Vec::new(), &Block { header: rival, certificate }, None);
-    let case = street.case("no-trust/fork", DOMAIN, &street.bundle(PHARMACY).to_bytes()).update(&update);
+    let certificate = fixture.ledger.quorum.certify(&rival, &fixture.ledger.quorum.minimal_signers());
+    let update = fixture.ledger.update(Vec::new(), &Block { header: rival, certificate }, None);
+    let case = fixture.case("no-trust/fork", DOMAIN, &fixture.bundle(PHARMACY).to_bytes()).update(&update);
     cases.push(gives(&case, DOMAIN, Some("trust.fork")));
     cases
 }
 
-impl Street {
+impl Fixture {
     fn new(change: impl FnOnce(&mut Member)) -> Self {
         Self::named("street", change)
     }

@@ -17,10 +17,10 @@ use medproof_core::{
 use serde_json::Value;
 
 pub(super) fn cases() -> Vec<Value> {
-    let shelf = Shelf::new();
-    let mut cases = hidden(&shelf);
-    cases.extend(order(&shelf));
-    cases.extend(compact(&shelf));
+    let fixture = Fixture::new();
+    let mut cases = hidden(&fixture);
+    cases.extend(order(&fixture));
+    cases.extend(compact(&fixture));
     cases.extend(aliases());
     cases.extend(newer());
     cases
@@ -36,12 +36,12 @@ fn newer() -> Vec<Value> {
     let path = ledger.paths().pack(&pack_id(1, "N"));
     ledger.put_value(path, vec![0, 77]);
     let block = ledger.seal(60_000);
-    let shelf = Shelf { ledger, anchor, block };
+    let fixture = Fixture { ledger, anchor, block };
     let scan = pack_scan(1, "N");
-    let proof = shelf.proof(&scan);
-    let asked: Vec<Path> = proof.state().leaves().map(|(path, _)| path).collect();
-    let more = [asked.as_slice(), &[shelf.ledger.paths().pack(&pack_id(1, "S5"))]].concat();
-    let more = shelf.ledger.tree.prove(&more).expect("paths");
+    let proof = fixture.proof(&scan);
+    let queried: Vec<Path> = proof.state().leaves().map(|(path, _)| path).collect();
+    let more = [queried.as_slice(), &[fixture.ledger.paths().pack(&pack_id(1, "S5"))]].concat();
+    let more = fixture.ledger.tree.prove(&more).expect("paths");
     let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
     // Skip the prelude, the keys and the fields before the flag. The flag, the round and the single signer then precede
     // the answers.
@@ -53,26 +53,26 @@ fn newer() -> Vec<Value> {
     }
     let left_over =
         [&short[..answers_at], &[short[answers_at] + 1], &short[answers_at + 1..end], &[0, 0], &short[end..]].concat();
-    let set_hash = shelf.ledger.quorum.set.hash();
+    let set_hash = fixture.ledger.quorum.set.hash();
     let flagged = [&short[..flag_at], &[1], set_hash.0.as_slice(), &short[flag_at + 1..]].concat();
     let newer = "trust.newer-client.leaf";
     vec![
-        shelf.case("state/newer-leaf-and-more", &scan, shelf.with(&scan, more)).gives("cannot-tell", &[newer]),
-        shelf.case("qr-newer/answer-left-over", &scan, left_over).fails(newer),
-        shelf.case("qr-newer/cut", &scan, short[..short.len() - 1].to_vec()).fails(newer),
-        shelf.case("qr-newer/trailing", &scan, [short.as_slice(), &[0]].concat()).fails(newer),
-        shelf.case("qr-newer/next-set-repeated", &scan, flagged).fails("trust.message.value"),
+        fixture.case("state/newer-leaf-and-more", &scan, fixture.with(&scan, more)).gives("cannot-tell", &[newer]),
+        fixture.case("qr-newer/answer-left-over", &scan, left_over).fails(newer),
+        fixture.case("qr-newer/cut", &scan, short[..short.len() - 1].to_vec()).fails(newer),
+        fixture.case("qr-newer/trailing", &scan, [short.as_slice(), &[0]].concat()).fails(newer),
+        fixture.case("qr-newer/next-set-repeated", &scan, flagged).fails("trust.message.value"),
     ]
 }
 
 /// A sealed ledger with enough packs for proofs of several depths.
-struct Shelf {
+struct Fixture {
     ledger: Ledger,
     anchor: Anchor,
     block: Block,
 }
 
-impl Shelf {
+impl Fixture {
     fn new() -> Self {
         let mut ledger = Ledger::new("state proofs", Quorum::new("state proofs", &[1]));
         let anchor = ledger.anchor();
@@ -114,13 +114,13 @@ fn parts(state: &StateProof) -> (Vec<Vec<u8>>, Vec<u8>) {
         })
         .collect();
     let bytes = state.to_wire();
-    let behind = bytes[2 + ends.concat().len()..].to_vec();
-    assert_eq!(bytes, joined(&ends, &behind), "the proof is taken apart rightly");
-    (ends, behind)
+    let tail = bytes[2 + ends.concat().len()..].to_vec();
+    assert_eq!(bytes, joined(&ends, &tail), "the proof is taken apart rightly");
+    (ends, tail)
 }
 
-fn joined(ends: &[Vec<u8>], behind: &[u8]) -> Vec<u8> {
-    [&(ends.len() as u16).to_be_bytes(), ends.concat().as_slice(), behind].concat()
+fn joined(ends: &[Vec<u8>], tail: &[u8]) -> Vec<u8> {
+    [&(ends.len() as u16).to_be_bytes(), ends.concat().as_slice(), tail].concat()
 }
 
 fn other(depth_bits: u8, path: &Path, hash: &ValueHash) -> Vec<u8> {
@@ -128,18 +128,18 @@ fn other(depth_bits: u8, path: &Path, hash: &ValueHash) -> Vec<u8> {
 }
 
 /// Replaces each leaf in turn with its hash. The root still matches, but the value is withheld.
-fn hidden(shelf: &Shelf) -> Vec<Value> {
+fn hidden(fixture: &Fixture) -> Vec<Value> {
     let scan = pack_scan(1, "S3");
-    let proof = shelf.proof(&scan);
-    let (ends, behind) = parts(proof.state());
+    let proof = fixture.proof(&scan);
+    let (ends, tail) = parts(proof.state());
     let mut cases = Vec::new();
     for (index, end) in proof.state().ends().enumerate() {
         let Terminal::Leaf(value) = end.terminal else { panic!("every path is present") };
-        let mut bent = ends.clone();
-        bent[index] = other(end.depth_bits, &end.path, &ValueHash::of(value));
-        let state = StateProof::from_wire(&joined(&bent, &behind)).expect("well-formed");
+        let mut modified = ends.clone();
+        modified[index] = other(end.depth_bits, &end.path, &ValueHash::of(value));
+        let state = StateProof::from_wire(&joined(&modified, &tail)).expect("well-formed");
         assert_eq!(state.root(), proof.state().root());
-        let case = shelf.case(&format!("state/withheld-{index}"), &scan, shelf.with(&scan, state));
+        let case = fixture.case(&format!("state/withheld-{index}"), &scan, fixture.with(&scan, state));
         cases.push(case.fails("trust.proof.incomplete"));
     }
     cases
@@ -147,41 +147,43 @@ fn hidden(shelf: &Shelf) -> Vec<Value> {
 
 /// Builds proofs with two defects each. A wrong root is reported before missing leaves, and missing leaves before
 /// superfluous ones.
-fn order(shelf: &Shelf) -> Vec<Value> {
+fn order(fixture: &Fixture) -> Vec<Value> {
     let scan = pack_scan(1, "S3");
-    let paths = shelf.ledger.paths();
-    let asked: Vec<Path> = shelf.proof(&scan).state().leaves().map(|(path, _)| path).collect();
-    let more = [asked.as_slice(), &[paths.pack(&pack_id(1, "S5"))]].concat();
-    let of = |paths: &[Path]| shelf.ledger.tree.prove(paths).expect("paths");
-    let mut fields = shelf.block.header.fields().expect("this version");
+    let paths = fixture.ledger.paths();
+    let queried: Vec<Path> = fixture.proof(&scan).state().leaves().map(|(path, _)| path).collect();
+    let more = [queried.as_slice(), &[paths.pack(&pack_id(1, "S5"))]].concat();
+    let prove = |paths: &[Path]| fixture.ledger.tree.prove(paths).expect("paths");
+    let mut fields = fixture.block.header.fields().expect("this version");
     fields.state_root = NodeHash::from_bytes([1; 32]);
     let header = medproof_core::header::Header::from(&fields);
-    let certificate = shelf.ledger.quorum.certify(&header, &[0]);
+    let certificate = fixture.ledger.quorum.certify(&header, &[0]);
     let rootless = |state: StateProof| {
         let keys = scan_keys(&read(&scan));
         Proof::new(keys, Vec::new(), header.clone(), certificate.clone(), state).expect("parts").to_bytes()
     };
-    let both = [&asked[1..], &more[asked.len()..]].concat();
+    let both = [&queried[1..], &more[queried.len()..]].concat();
     vec![
-        shelf.case("state/other-root-and-superfluous", &scan, rootless(of(&more))).fails("trust.state.root"),
-        shelf.case("state/other-root-and-incomplete", &scan, rootless(of(&asked[1..]))).fails("trust.state.root"),
-        shelf
-            .case("state/incomplete-and-superfluous", &scan, shelf.with(&scan, of(&both)))
+        fixture.case("state/other-root-and-superfluous", &scan, rootless(prove(&more))).fails("trust.state.root"),
+        fixture
+            .case("state/other-root-and-incomplete", &scan, rootless(prove(&queried[1..])))
+            .fails("trust.state.root"),
+        fixture
+            .case("state/incomplete-and-superfluous", &scan, fixture.with(&scan, prove(&both)))
             .fails("trust.proof.incomplete"),
     ]
 }
 
 /// An end of a compact proof: its depth, and the fields that follow if no queried path under it is present.
-type Short = (u8, Vec<u8>);
+type CompactEnd = (u8, Vec<u8>);
 
 /// Builds compact proofs that assign the queried paths to their ends incorrectly.
-fn compact(shelf: &Shelf) -> Vec<Value> {
+fn compact(fixture: &Fixture) -> Vec<Value> {
     let mut cases = Vec::new();
-    for (which, scan) in [("present", pack_scan(1, "S3")), ("absent", pack_scan(1, "NONE"))] {
-        let proof = shelf.proof(&scan);
-        let (_, behind) = parts(proof.state());
-        let asked: Vec<Path> = proof.state().leaves().map(|(path, _)| path).collect();
-        let ends: Vec<Short> = proof
+    for (label, scan) in [("present", pack_scan(1, "S3")), ("absent", pack_scan(1, "NONE"))] {
+        let proof = fixture.proof(&scan);
+        let (_, tail) = parts(proof.state());
+        let queried: Vec<Path> = proof.state().leaves().map(|(path, _)| path).collect();
+        let ends: Vec<CompactEnd> = proof
             .state()
             .ends()
             .map(|end| match end.terminal {
@@ -194,27 +196,27 @@ fn compact(shelf: &Shelf) -> Vec<Value> {
             })
             .collect();
         let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
-        let honest = short_state(ends.len() as u8, &ends, &behind);
+        let honest = short_state(ends.len() as u8, &ends, &tail);
         let head = short.strip_suffix(honest.as_slice()).expect("the short form ends with the compact proof");
         let mut add = |name: &str, compact: Vec<u8>, code: &str| {
-            let case = shelf.case(&format!("compact/{which}-{name}"), &scan, [head, compact.as_slice()].concat());
+            let case = fixture.case(&format!("compact/{label}-{name}"), &scan, [head, compact.as_slice()].concat());
             cases.push(case.fails(code));
         };
-        let bent = |index: usize, to: Short| {
-            let mut bent = ends.clone();
-            bent[index] = to;
-            short_state(bent.len() as u8, &bent, &behind)
+        let modified = |index: usize, to: CompactEnd| {
+            let mut modified = ends.clone();
+            modified[index] = to;
+            short_state(modified.len() as u8, &modified, &tail)
         };
         let count = ends.len();
         let bounds = "trust.message.bounds";
-        add("no-ends", short_state(0, &[], &behind), bounds);
-        add("one-end-less", short_state(count as u8 - 1, &ends[..count - 1], &behind), bounds);
+        add("no-ends", short_state(0, &[], &tail), bounds);
+        add("one-end-less", short_state(count as u8 - 1, &ends[..count - 1], &tail), bounds);
         let more = [ends.as_slice(), &[(3, Vec::new())]].concat();
-        add("one-end-more", short_state(count as u8 + 1, &more, &behind), bounds);
-        if asked.len() > 1 {
+        add("one-end-more", short_state(count as u8 + 1, &more, &tail), bounds);
+        if queried.len() > 1 {
             add("all-under-one-end", short_state(1, &[(0, Vec::new())], &[]), "trust.message.value");
         }
-        add("last-end-above-all", bent(count - 1, (0, ends[count - 1].1.clone())), "trust.message.order");
+        add("last-end-above-all", modified(count - 1, (0, ends[count - 1].1.clone())), "trust.message.order");
         add("trailing", [honest.as_slice(), &[0]].concat(), "trust.message.trailing");
         let mut zero = honest.clone();
         let len = zero.len();
@@ -222,22 +224,22 @@ fn compact(shelf: &Shelf) -> Vec<Value> {
         add("empty-sibling", zero, "trust.state.empty-sibling");
         let Some(absent) = ends.iter().position(|(_, fields)| !fields.is_empty()) else { continue };
         let depth = ends[absent].0;
-        let pack = shelf.ledger.paths().pack(&pack_id(1, "NONE"));
+        let pack = fixture.ledger.paths().pack(&pack_id(1, "NONE"));
         let others = |path: &Path| [&[2], path.as_bytes().as_slice(), &[7; 32]].concat();
         for kind in [1, 3, 255] {
-            add(&format!("kind-{kind}"), bent(absent, (depth, vec![kind])), "trust.message.value");
+            add(&format!("kind-{kind}"), modified(absent, (depth, vec![kind])), "trust.message.value");
         }
-        add("other-is-asked", bent(absent, (depth, others(&pack))), "trust.message.value");
-        add("other-is-elsewhere", bent(absent, (depth, others(&asked[0]))), "trust.message.value");
+        add("other-is-asked", modified(absent, (depth, others(&pack))), "trust.message.value");
+        add("other-is-elsewhere", modified(absent, (depth, others(&queried[0]))), "trust.message.value");
         // Claim that the absent path ends in an empty node, so the proof no longer hashes to a signed root.
-        add("other-of-nothing", bent(absent, (depth, vec![0])), "trust.state.forged");
+        add("other-of-nothing", modified(absent, (depth, vec![0])), "trust.state.forged");
     }
     cases
 }
 
-fn short_state(count: u8, ends: &[Short], behind: &[u8]) -> Vec<u8> {
+fn short_state(count: u8, ends: &[CompactEnd], tail: &[u8]) -> Vec<u8> {
     let ends: Vec<u8> = ends.iter().flat_map(|(depth, fields)| [&[*depth], fields.as_slice()].concat()).collect();
-    [&[count], ends.as_slice(), behind].concat()
+    [&[count], ends.as_slice(), tail].concat()
 }
 
 /// Builds cases for a pack alias whose target belongs to another product than the scanned code. That product's leaf is
@@ -259,23 +261,23 @@ fn aliases() -> Vec<Value> {
         let alias = PackId { product: china, serial: Serial::new("0000000000123").expect("a serial") };
         ledger.put(paths.pack(&alias), &Leaf::PackAlias(pack_id(2, "S2")));
         let block = ledger.seal(60_000);
-        Shelf { ledger, anchor, block }
+        Fixture { ledger, anchor, block }
     };
     let scan = "81000010000000000123";
     let mut cases = Vec::new();
     for (name, recalled) in [("active", false), ("recalled", true)] {
-        let shelf = ledger_with(recalled);
-        let proof = shelf.proof(scan);
-        let product = shelf.ledger.paths().product(&product_code(2));
-        let asked: Vec<Path> = proof.state().leaves().map(|(path, _)| path).filter(|path| *path != product).collect();
-        let without = shelf.ledger.tree.prove(&asked).expect("paths");
-        let case = shelf.case(&format!("alias/other-product-{name}"), scan, proof.to_bytes());
+        let fixture = ledger_with(recalled);
+        let proof = fixture.proof(scan);
+        let product = fixture.ledger.paths().product(&product_code(2));
+        let queried: Vec<Path> = proof.state().leaves().map(|(path, _)| path).filter(|path| *path != product).collect();
+        let without = fixture.ledger.tree.prove(&queried).expect("paths");
+        let case = fixture.case(&format!("alias/other-product-{name}"), scan, proof.to_bytes());
         cases.push(if recalled {
             case.gives("do-not-use", &["state.recalled-product"])
         } else {
             case.gives("ok", &["state.active"])
         });
-        let case = shelf.case(&format!("alias/other-product-{name}-hidden"), scan, shelf.with(scan, without));
+        let case = fixture.case(&format!("alias/other-product-{name}-hidden"), scan, fixture.with(scan, without));
         cases.push(case.fails("trust.proof.incomplete"));
     }
     cases

@@ -1,6 +1,6 @@
 //! Two codes on one box that identify packs of two lots from two issuers.
 
-use super::good::changed;
+use super::valid::changed;
 use crate::stock::{self, LOT, gtin, pack_id, product_code};
 use medproof_core::{
     header::UnixMillis,

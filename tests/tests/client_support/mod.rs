@@ -70,8 +70,8 @@ impl Scene {
     /// Returns every path that a verifier requires for the scan.
     pub(crate) fn required(&self, text: &str) -> Vec<Path> {
         let paths = Paths::new(&self.ledger.chain_id);
-        let asked = required_paths(&paths, &self.ledger.tree, &[keys(text)]).expect("the leaves hang together");
-        asked.into_iter().collect()
+        let required = required_paths(&paths, &self.ledger.tree, &[keys(text)]).expect("the leaves hang together");
+        required.into_iter().collect()
     }
 
     /// Builds a proof for `text` with a valid multiproof of arbitrary `paths`.
@@ -119,7 +119,7 @@ pub(crate) fn rival(quorum: &Quorum, header: &Header, change: impl FnOnce(&mut H
 
 /// Certifies `header` with a minimal quorum.
 pub(crate) fn certified(quorum: &Quorum, header: Header) -> Block {
-    let certificate = quorum.certify(&header, &quorum.fewest());
+    let certificate = quorum.certify(&header, &quorum.minimal_signers());
     Block { header, certificate }
 }
 
@@ -137,6 +137,6 @@ pub(crate) fn assert_refused(verdict: &Verdict, code: &str) {
 
 /// Asserts the overall verdict and the complete list of reasons.
 #[track_caller]
-pub(crate) fn assert_says(verdict: &Verdict, overall: Overall, reasons: &[&str]) {
+pub(crate) fn assert_verdict(verdict: &Verdict, overall: Overall, reasons: &[&str]) {
     assert_eq!((verdict.overall, verdict.reasons.as_slice()), (overall, reasons), "{verdict:?}");
 }

@@ -12,12 +12,12 @@ use medproof_core::{
 pub(crate) struct End {
     pub(crate) path: Path,
     pub(crate) depth: u8,
-    pub(crate) what: What,
+    pub(crate) content: EndContent,
 }
 
 /// The content under an end.
 #[derive(Clone, Debug)]
-pub(crate) enum What {
+pub(crate) enum EndContent {
     Nothing,
     Leaf(Vec<u8>),
     Other([u8; 32]),
@@ -25,21 +25,21 @@ pub(crate) enum What {
 
 /// A state proof split into its parts.
 #[derive(Clone, Debug)]
-pub(crate) struct Parts {
+pub(crate) struct StateProofParts {
     pub(crate) ends: Vec<End>,
     pub(crate) bits: Vec<bool>,
     pub(crate) siblings: Vec<[u8; 32]>,
 }
 
-impl Parts {
-    pub(crate) fn of(proof: &StateProof) -> Self {
+impl StateProofParts {
+    pub(crate) fn from_proof(proof: &StateProof) -> Self {
         let end = |end: medproof_core::state::End<'_>| End {
             path: end.path,
             depth: end.depth_bits,
-            what: match end.terminal {
-                Terminal::Nothing => What::Nothing,
-                Terminal::Leaf(value) => What::Leaf(value.to_vec()),
-                Terminal::Other(hash) => What::Other(*hash.as_bytes()),
+            content: match end.terminal {
+                Terminal::Nothing => EndContent::Nothing,
+                Terminal::Leaf(value) => EndContent::Leaf(value.to_vec()),
+                Terminal::Other(hash) => EndContent::Other(*hash.as_bytes()),
                 _ => unreachable!("no subtree in a state proof"),
             },
         };
@@ -69,9 +69,9 @@ impl Parts {
     /// Forges the absence of the last end's leaf: an empty end one level deeper, with the leaf as its sibling.
     pub(crate) fn forge_last(&mut self) {
         let end = self.ends.last_mut().expect("an end");
-        let What::Leaf(value) = &end.what else { panic!("the last end is no leaf") };
+        let EndContent::Leaf(value) = &end.content else { panic!("the last end is no leaf") };
         let leaf = NodeHash::leaf(&end.path, &ValueHash::of(value));
-        *end = End { path: end.path, depth: end.depth + 1, what: What::Nothing };
+        *end = End { path: end.path, depth: end.depth + 1, content: EndContent::Nothing };
         self.bits.push(true);
         self.siblings.push(*leaf.as_bytes());
     }
@@ -84,22 +84,22 @@ impl Parts {
 
 fn put_ends(ends: &[End]) -> Vec<u8> {
     let mut out = (ends.len() as u16).to_be_bytes().to_vec();
-    for End { path, depth, what } in ends {
-        out.extend_from_slice(&[what.kind(), *depth]);
-        match what {
-            What::Nothing => {
+    for End { path, depth, content } in ends {
+        out.extend_from_slice(&[content.kind(), *depth]);
+        match content {
+            EndContent::Nothing => {
                 let mut prefix = path.as_bytes()[..usize::from(depth.div_ceil(8))].to_vec();
                 if let (Some(last), 1..) = (prefix.last_mut(), depth % 8) {
                     *last &= 0xff << (8 - depth % 8);
                 }
                 out.extend_from_slice(&prefix);
             }
-            What::Leaf(value) => {
+            EndContent::Leaf(value) => {
                 out.extend_from_slice(path.as_bytes());
                 out.extend_from_slice(&(value.len() as u16).to_be_bytes());
                 out.extend_from_slice(value);
             }
-            What::Other(hash) => {
+            EndContent::Other(hash) => {
                 out.extend_from_slice(path.as_bytes());
                 out.extend_from_slice(hash);
             }
@@ -108,7 +108,7 @@ fn put_ends(ends: &[End]) -> Vec<u8> {
     out
 }
 
-impl What {
+impl EndContent {
     const fn kind(&self) -> u8 {
         match self {
             Self::Nothing => 0,
@@ -128,7 +128,7 @@ pub(crate) struct QrParts {
 }
 
 impl QrParts {
-    pub(crate) fn of(bytes: &[u8]) -> Self {
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Self {
         let mut reader = Reader::new(&bytes[7..]);
         for _ in 0..reader.u8().unwrap() {
             Key::get(&mut reader).unwrap();

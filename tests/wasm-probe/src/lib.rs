@@ -44,7 +44,7 @@ pub unsafe extern "C" fn free(address: *mut u8, len: usize) {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_new(request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract.
-    kept(Client::new(&unsafe { taken(request, len) }))
+    client_response(Client::new(&unsafe { take_request(request, len) }))
 }
 
 /// Resumes a client from an encoded anchor and its stored memory. The response holds the client's address.
@@ -54,8 +54,8 @@ pub unsafe extern "C" fn client_new(request: *mut u8, len: usize) -> u64 {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_resume(anchor: *mut u8, anchor_len: usize, memory: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract.
-    let (anchor, memory) = unsafe { (taken(anchor, anchor_len), taken(memory, len)) };
-    kept(Client::resume(&anchor, &memory))
+    let (anchor, memory) = unsafe { (take_request(anchor, anchor_len), take_request(memory, len)) };
+    client_response(Client::resume(&anchor, &memory))
 }
 
 /// Frees a client.
@@ -75,7 +75,7 @@ pub unsafe extern "C" fn client_free(client: *mut Client) {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_memory(client: *mut Client) -> u64 {
     // SAFETY: the client is live, and there are no other threads.
-    given(unsafe { &*client }.memory())
+    into_response(unsafe { &*client }.memory())
 }
 
 /// Calls [`flat::info`].
@@ -85,7 +85,7 @@ pub unsafe extern "C" fn client_memory(client: *mut Client) -> u64 {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_info(client: *mut Client) -> u64 {
     // SAFETY: the client is live, and there are no other threads.
-    given(flat::info(unsafe { &*client }))
+    into_response(flat::info(unsafe { &*client }))
 }
 
 /// Calls [`flat::advance`].
@@ -95,8 +95,8 @@ pub unsafe extern "C" fn client_info(client: *mut Client) -> u64 {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_advance(client: *mut Client, request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract, and there are no other threads.
-    let (client, request) = unsafe { (&mut *client, taken(request, len)) };
-    given(flat::advance(client, &request))
+    let (client, request) = unsafe { (&mut *client, take_request(request, len)) };
+    into_response(flat::advance(client, &request))
 }
 
 /// Calls [`flat::verify`].
@@ -106,8 +106,8 @@ pub unsafe extern "C" fn client_advance(client: *mut Client, request: *mut u8, l
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_verify(client: *mut Client, request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract, and there are no other threads.
-    let (client, request) = unsafe { (&mut *client, taken(request, len)) };
-    given(flat::verify(client, &request))
+    let (client, request) = unsafe { (&mut *client, take_request(request, len)) };
+    into_response(flat::verify(client, &request))
 }
 
 /// Calls [`flat::verify_bundle`].
@@ -117,8 +117,8 @@ pub unsafe extern "C" fn client_verify(client: *mut Client, request: *mut u8, le
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_verify_bundle(client: *mut Client, request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract, and there are no other threads.
-    let (client, request) = unsafe { (&mut *client, taken(request, len)) };
-    given(flat::verify_bundle(client, &request))
+    let (client, request) = unsafe { (&mut *client, take_request(request, len)) };
+    into_response(flat::verify_bundle(client, &request))
 }
 
 /// Calls [`flat::verify_many`].
@@ -128,8 +128,8 @@ pub unsafe extern "C" fn client_verify_bundle(client: *mut Client, request: *mut
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_verify_many(client: *mut Client, request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract, and there are no other threads.
-    let (client, request) = unsafe { (&mut *client, taken(request, len)) };
-    given(flat::verify_many(client, &request))
+    let (client, request) = unsafe { (&mut *client, take_request(request, len)) };
+    into_response(flat::verify_many(client, &request))
 }
 
 /// Calls [`flat::verify_bucket`].
@@ -139,8 +139,8 @@ pub unsafe extern "C" fn client_verify_many(client: *mut Client, request: *mut u
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn client_verify_bucket(client: *mut Client, request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract, and there are no other threads.
-    let (client, request) = unsafe { (&mut *client, taken(request, len)) };
-    given(flat::verify_bucket(client, &request))
+    let (client, request) = unsafe { (&mut *client, take_request(request, len)) };
+    into_response(flat::verify_bucket(client, &request))
 }
 
 /// Calls [`flat::parse_scan`].
@@ -150,7 +150,7 @@ pub unsafe extern "C" fn client_verify_bucket(client: *mut Client, request: *mut
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn parse_scan(request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract.
-    given(flat::parse_scan(&unsafe { taken(request, len) }))
+    into_response(flat::parse_scan(&unsafe { take_request(request, len) }))
 }
 
 /// Calls [`flat::check_fork`].
@@ -160,7 +160,7 @@ pub unsafe extern "C" fn parse_scan(request: *mut u8, len: usize) -> u64 {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn check_fork(request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract.
-    given(flat::check_fork(&unsafe { taken(request, len) }))
+    into_response(flat::check_fork(&unsafe { take_request(request, len) }))
 }
 
 /// Calls [`flat::message_from_text`].
@@ -170,7 +170,7 @@ pub unsafe extern "C" fn check_fork(request: *mut u8, len: usize) -> u64 {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn message_from_text(request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract.
-    given(flat::message_from_text(&unsafe { taken(request, len) }))
+    into_response(flat::message_from_text(&unsafe { take_request(request, len) }))
 }
 
 /// Verifies a signature under the strict rule and returns 1 if it is valid. The request holds the key (32 bytes), the
@@ -181,7 +181,7 @@ pub unsafe extern "C" fn message_from_text(request: *mut u8, len: usize) -> u64 
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn verify_signature(request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract.
-    let request = unsafe { taken(request, len) };
+    let request = unsafe { take_request(request, len) };
     let is_good = request.split_first_chunk().and_then(|(key, rest)| {
         let (signature, message) = rest.split_first_chunk()?;
         Some(PublicKey(*key).verify(message, &Signature(*signature)))
@@ -197,28 +197,28 @@ pub unsafe extern "C" fn verify_signature(request: *mut u8, len: usize) -> u64 {
 #[cfg_attr(target_family = "wasm", unsafe(no_mangle))]
 pub unsafe extern "C" fn decode(request: *mut u8, len: usize) -> u64 {
     // SAFETY: the caller upholds this function's contract.
-    given(flat::read_message(&unsafe { taken(request, len) }))
+    into_response(flat::read_message(&unsafe { take_request(request, len) }))
 }
 
 /// Takes ownership of a request buffer.
 ///
 /// # Safety
 /// `request` must come from [`alloc`] with this `len` and be used only once.
-unsafe fn taken(request: *mut u8, len: usize) -> Box<[u8]> {
+unsafe fn take_request(request: *mut u8, len: usize) -> Box<[u8]> {
     // SAFETY: `alloc` created it from a boxed slice of `len` bytes, and the caller has passed ownership.
     unsafe { Box::from_raw(slice_from_raw_parts_mut(request, len)) }
 }
 
 /// Passes ownership of a response to the caller and returns its packed address and length.
-fn given(answer: Vec<u8>) -> u64 {
-    let len = answer.len() as u64;
-    let address = Box::into_raw(answer.into_boxed_slice()).cast::<u8>();
+fn into_response(response: Vec<u8>) -> u64 {
+    let len = response.len() as u64;
+    let address = Box::into_raw(response.into_boxed_slice()).cast::<u8>();
     address.addr() as u64 | len << 32
 }
 
 /// Builds a response with the client's address or the error. The client lives until [`client_free`].
-fn kept(client: Result<Client, Problem>) -> u64 {
-    given(match client {
+fn client_response(client: Result<Client, Problem>) -> u64 {
+    into_response(match client {
         Ok(client) => flat::number(Box::into_raw(Box::new(client)).addr() as u64),
         Err(problem) => flat::problem(&problem),
     })

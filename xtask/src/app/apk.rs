@@ -1,17 +1,17 @@
 //! Assembly and signing of the APK from the app's classes, resources and libraries.
 
-use super::order::Order;
+use super::options::AppOptions;
 use super::tools::{self, tool};
-use super::{file, folder, made, sources};
-use crate::bindings::{bindings, kotlin, renew};
-use crate::{Result, command, place};
+use super::{apk_path, file, folder, sources};
+use crate::bindings::{bindings, kotlin, recreate_dir};
+use crate::{Result, command, paths};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Links the manifest, the resources, the anchor and the node list. Returns an APK without classes.
-pub(super) fn link(anchor: &Path, nodes: &[String], order: &Order) -> Result<PathBuf> {
+pub(super) fn link(anchor: &Path, nodes: &[String], options: &AppOptions) -> Result<PathBuf> {
     let assets = folder().join("assets");
-    renew(&assets)?;
+    recreate_dir(&assets)?;
     fs::copy(anchor, assets.join("anchor.mpanchor"))?;
     fs::write(assets.join("nodes.txt"), nodes.join("\n"))?;
     let manifest = folder().join("AndroidManifest.xml");
@@ -22,7 +22,7 @@ pub(super) fn link(anchor: &Path, nodes: &[String], order: &Order) -> Result<Pat
     command::run(aapt2().arg("compile").arg("--dir").arg(sources().join("src/main/res")).arg("-o").arg(&resources))?;
     let mut link = aapt2();
     link.arg("link").arg("--manifest").arg(manifest).arg("-I").arg(tools::android()?).arg("-A").arg(assets);
-    if let Some(release) = order.release {
+    if let Some(release) = options.release {
         link.args(["--replace-version", "--version-code", &release.to_string()]);
     }
     command::run(link.arg("-o").arg(&linked).arg(resources))?;
@@ -30,25 +30,25 @@ pub(super) fn link(anchor: &Path, nodes: &[String], order: &Order) -> Result<Pat
 }
 
 /// Adds the classes and libraries, then signs and verifies the APK.
-pub(super) fn make(order: &Order) -> Result<PathBuf> {
+pub(super) fn assemble(options: &AppOptions) -> Result<PathBuf> {
     let parts = folder().join("parts");
-    renew(&parts)?;
+    recreate_dir(&parts)?;
     let native = unpack(&tool("jna")?, &folder().join("jna"))?;
     classes(&native.join("classes.jar"), &parts)?;
     let texts = parts.join("org/medproof");
-    place::copy(&sources().join("src/main/resources/org/medproof"), &texts)?;
+    paths::copy(&sources().join("src/main/resources/org/medproof"), &texts)?;
     for entry in fs::read_dir(kotlin::folder().join("resources/org/medproof"))? {
         let path = entry?.path();
         fs::copy(&path, texts.join(path.file_name().unwrap_or_default()))?;
     }
-    place::copy(&folder().join("lib"), &parts.join("lib"))?;
+    paths::copy(&folder().join("lib"), &parts.join("lib"))?;
     for entry in fs::read_dir(parts.join("lib"))? {
         let abi = entry?.file_name();
         let jni = "libjnidispatch.so";
         fs::copy(native.join("jni").join(&abi).join(jni), parts.join("lib").join(&abi).join(jni))?;
     }
-    let apk = made();
-    let (keys, password) = keys(order)?;
+    let apk = apk_path();
+    let (keys, password) = keys(options)?;
     let mut make = tools::java("apksig")?;
     make.arg(bindings().join("android/MakeApk.java")).arg(folder().join("linked.apk")).arg(parts).arg(keys).arg(&apk);
     command::run(make.env("MEDPROOF_KEY_PASSWORD", password))?;
@@ -57,7 +57,7 @@ pub(super) fn make(order: &Order) -> Result<PathBuf> {
 
 /// Converts the classes to DEX and removes unused ones.
 fn classes(jna: &Path, out: &Path) -> Result {
-    let compiler = fs::canonicalize(command::answer(command::program("which").arg("javac"))?.trim())?;
+    let compiler = fs::canonicalize(command::stdout(command::program("which").arg("javac"))?.trim())?;
     let java_home = compiler.ancestors().nth(2).ok_or("javac lies in no Java development kit")?;
     let mut r8 = tools::java("r8")?;
     r8.args(["com.android.tools.r8.R8", "--release", "--no-data-resources", "--min-api", "26", "--lib"]).arg(java_home);
@@ -68,25 +68,25 @@ fn classes(jna: &Path, out: &Path) -> Result {
 
 /// Returns the publisher's key store and password, or a trial key store. The trial key is reused, because phones accept
 /// an update only with the same key.
-fn keys(order: &Order) -> Result<(PathBuf, String)> {
-    if let Some(key) = &order.key {
+fn keys(options: &AppOptions) -> Result<(PathBuf, String)> {
+    if let Some(key) = &options.key {
         let password = std::env::var("MEDPROOF_KEY_PASSWORD")
             .map_err(|_| "set MEDPROOF_KEY_PASSWORD to the key store's password")?;
         return Ok((key.clone(), password));
     }
-    let keys = place::tools().join("android-app.p12");
+    let keys = paths::tools().join("android-app.p12");
     if !keys.exists() {
-        fs::create_dir_all(place::tools())?;
+        fs::create_dir_all(paths::tools())?;
         let mut keytool = command::program("keytool");
         keytool.args("-genkeypair -alias app -keyalg EC -groupname secp256r1 -validity 10000".split(' '));
-        keytool.args(["-dname", "CN=MedProof trial", "-storepass", TRIAL, "-keystore"]).arg(&keys);
+        keytool.args(["-dname", "CN=MedProof trial", "-storepass", TRIAL_PASSWORD, "-keystore"]).arg(&keys);
         command::run(&mut keytool)?;
     }
-    Ok((keys, TRIAL.to_owned()))
+    Ok((keys, TRIAL_PASSWORD.to_owned()))
 }
 
 /// The password of the trial key store. It protects nothing.
-const TRIAL: &str = "medproof";
+const TRIAL_PASSWORD: &str = "medproof";
 
 /// Fills in the manifest so that links to the nodes open the app. Cleartext traffic is allowed only if a node uses
 /// plain HTTP, as the demo does.
@@ -96,8 +96,8 @@ fn manifest_for(manifest: &str, nodes: &[String]) -> String {
         format!("<data android:scheme=\"{scheme}\" />\n                <data android:host=\"{host}\" />")
     });
     let manifest = manifest.replace("<!-- HOSTS -->", &hosts.collect::<Vec<_>>().join("\n                "));
-    let is_open = nodes.iter().any(|node| node.starts_with("http://"));
-    manifest.replace("usesCleartextTraffic=\"false\"", &format!("usesCleartextTraffic=\"{is_open}\""))
+    let allows_cleartext = nodes.iter().any(|node| node.starts_with("http://"));
+    manifest.replace("usesCleartextTraffic=\"false\"", &format!("usesCleartextTraffic=\"{allows_cleartext}\""))
 }
 
 fn aapt2() -> Result<PathBuf> {
@@ -108,7 +108,7 @@ fn aapt2() -> Result<PathBuf> {
 
 /// Extracts an archive into an emptied `folder`.
 pub(super) fn unpack(archive: &Path, folder: &Path) -> Result<PathBuf> {
-    renew(folder)?;
+    recreate_dir(folder)?;
     command::run(command::program("unzip").args(["-q", "-o"]).arg(archive).arg("-d").arg(folder))?;
     Ok(folder.to_path_buf())
 }
@@ -118,7 +118,7 @@ mod tests {
     use super::manifest_for;
 
     #[test]
-    fn only_a_node_without_tls_opens_the_app_to_it() {
+    fn cleartext_is_allowed_only_for_http_nodes() {
         let manifest = "usesCleartextTraffic=\"false\" <!-- HOSTS -->";
         let open = manifest_for(manifest, &["http://127.0.0.1:7410".into()]);
         assert!(open.contains("Traffic=\"true\"") && open.contains("host=\"127.0.0.1\""), "{open}");

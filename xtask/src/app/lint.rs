@@ -2,7 +2,7 @@
 
 use super::tools::{self, tool};
 use super::{folder, sources};
-use crate::bindings::{bindings, kotlin, renew};
+use crate::bindings::{bindings, kotlin, recreate_dir};
 use crate::{Result, command, maven};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 /// Runs Android lint and fails on any warning.
 pub(super) fn android() -> Result {
     let (settings, work) = (bindings().join("android/lint"), folder().join("lint"));
-    renew(&work)?;
+    recreate_dir(&work)?;
     let classpath = work.join("classpath.txt");
     let mut resolve = maven::project(&settings);
     resolve.args(["--quiet", "dependency:build-classpath"]).arg(format!("-Dmdep.outputFile={}", classpath.display()));

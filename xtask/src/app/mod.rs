@@ -2,7 +2,7 @@
 
 mod apk;
 mod lint;
-mod order;
+mod options;
 mod photographs;
 mod scanner;
 mod screens;
@@ -11,10 +11,10 @@ mod tools;
 pub(crate) use photographs::bench as photographs;
 pub(crate) use screens::{build as build_tests, stage};
 
-use crate::bindings::{bindings, kotlin, renew};
+use crate::bindings::{bindings, kotlin, recreate_dir};
 use crate::setup::{self, Part};
-use crate::{Result, command, demonstration, maven, place};
-use order::Order;
+use crate::{Result, command, demonstration, maven, paths};
+use options::AppOptions;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -25,60 +25,60 @@ pub(crate) const NEEDS: &[&Part] = &[&setup::JVM];
 pub(crate) const TEST_NEEDS: &[&Part] = &[&setup::JVM, &setup::ICU];
 
 /// The maximum APK size, so that it downloads quickly over a mobile connection.
-const MOST_BYTES: u64 = 8 << 20;
+const MAX_APK_BYTES: u64 = 8 << 20;
 
 /// The demo node's URL, as seen from a phone that forwards this port to the host.
-const DEMONSTRATION: &str = "http://127.0.0.1:7410";
+const DEMO_NODE_URL: &str = "http://127.0.0.1:7410";
 
 /// Builds, signs and verifies the APK, then prints its path, size and hash.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    let order = Order::read(arguments)?;
+    let options = AppOptions::parse(arguments)?;
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         return Err(
             "the app can be built on Linux with an x86-64 processor only: the tool `aapt2` is fetched for that".into(),
         );
     }
     setup::provide(NEEDS)?;
-    if !kotlin::maven_answers() {
+    if !kotlin::is_maven_available() {
         return Err("Maven's registry does not answer; the app's tools come from there".into());
     }
     tools::provide()?;
-    libraries(&order.abis)?;
+    libraries(&options.abis)?;
     kotlin::package()?;
     scanner::provide()?;
     command::run(maven().args(["--quiet", "package", "-Dmaven.test.skip=true"]))?;
-    let nodes = if order.nodes.is_empty() { vec![DEMONSTRATION.to_owned()] } else { order.nodes.clone() };
-    let anchor = order.anchor.clone().map_or_else(demonstrated, Ok)?;
-    apk::link(&anchor, &nodes, &order)?;
-    let apk = apk::make(&order)?;
+    let nodes = if options.nodes.is_empty() { vec![DEMO_NODE_URL.to_owned()] } else { options.nodes.clone() };
+    let anchor = options.anchor.clone().map_or_else(demo_anchor, Ok)?;
+    apk::link(&anchor, &nodes, &options)?;
+    let apk = apk::assemble(&options)?;
     let size = fs::metadata(&apk)?.len();
-    let hash = command::answer(command::program("sha256sum").arg(&apk))?;
+    let hash = command::stdout(command::program("sha256sum").arg(&apk))?;
     println!("\n{}\n{size} bytes, SHA-256 {}", apk.display(), hash.split_whitespace().next().unwrap_or_default());
     println!("trusts {}, asks {}", anchor.display(), nodes.join(" and "));
-    if size > MOST_BYTES { Err(format!("the app may have at most {MOST_BYTES} bytes").into()) } else { Ok(()) }
+    if size > MAX_APK_BYTES { Err(format!("the app may have at most {MAX_APK_BYTES} bytes").into()) } else { Ok(()) }
 }
 
 /// Returns the anchor of the `cargo xtask demo` chain if it exists, or else that of a newly generated demo.
-fn demonstrated() -> Result<PathBuf> {
-    let kept = place::target().join("demo/anchor.mpanchor");
-    if kept.exists() { Ok(kept) } else { Ok(demonstration::data()?.join("anchor.mpanchor")) }
+fn demo_anchor() -> Result<PathBuf> {
+    let existing = paths::target().join("demo/anchor.mpanchor");
+    if existing.exists() { Ok(existing) } else { Ok(demonstration::data()?.join("anchor.mpanchor")) }
 }
 
 /// Builds the verifier and scanner libraries for phones. A separate script does the work, so that it can also be run on
 /// its own.
 fn libraries(abis: &[String]) -> Result {
-    renew(&folder().join("lib"))?;
+    recreate_dir(&folder().join("lib"))?;
     let script = bindings().join("android/build-library.sh");
     let mut sh = command::program("sh");
     sh.arg(script).arg(folder().join("lib")).args(abis).env("LIBRARIES", "mobile scanner");
-    sh.env("CARGO_TARGET_DIR", place::target());
+    sh.env("CARGO_TARGET_DIR", paths::target());
     command::run(sh.env_remove("LD_LIBRARY_PATH"))
 }
 
 /// Returns the Maven command for the app's classes and tests.
 fn maven() -> std::process::Command {
     let mut maven = maven::project(&sources());
-    maven.arg(format!("-Dmedproof.target={}", place::target().display()));
+    maven.arg(format!("-Dmedproof.target={}", paths::target().display()));
     maven
 }
 
@@ -88,13 +88,13 @@ fn sources() -> PathBuf {
 }
 
 /// Returns the path of the built APK.
-pub(crate) fn made() -> PathBuf {
+pub(crate) fn apk_path() -> PathBuf {
     folder().join("medproof.apk")
 }
 
 /// Returns the app's build directory.
 fn folder() -> PathBuf {
-    place::target().join("android-app")
+    paths::target().join("android-app")
 }
 
 /// Finds the file in `folder` whose name has the given prefix and suffix.

@@ -2,21 +2,21 @@
 //! scanner.
 
 use super::{maven, screens};
-use crate::bindings::renew;
-use crate::maven::TESTS_ALONE;
-use crate::{Result, command, place, setup, table, web};
+use crate::bindings::recreate_dir;
+use crate::maven::TEST_ONLY_GOALS;
+use crate::{Result, command, paths, setup, table, web};
 use std::fs;
 
 /// Prints which photographs each scanner reads, and the totals.
 pub(crate) fn bench() -> Result {
     setup::provide(web::TEST_NEEDS)?;
     setup::provide(super::NEEDS)?;
-    let folder = place::target().join("photographs");
-    renew(&folder)?;
+    let folder = paths::target().join("photographs");
+    recreate_dir(&folder)?;
     web::photographs(&folder)?;
     screens::build()?;
     let mut test = maven();
-    test.args(TESTS_ALONE)
+    test.args(TEST_ONLY_GOALS)
         .args(["--quiet", "-Dtest=PhotographsTest"])
         .arg(format!("-Dmedproof.photographs={}", folder.display()));
     command::run(&mut test)?;

@@ -1,17 +1,17 @@
 //! The `app` stage of `cargo xtask test`: the linters, and the app's UI tests on the JVM against a local node.
 
-use super::order::Order;
+use super::options::AppOptions;
 use super::{apk, folder, lint, maven, scanner, tools};
-use crate::bindings::{kotlin, renew};
+use crate::bindings::{kotlin, recreate_dir};
 use crate::demonstration::{self, DemoNode};
-use crate::maven::TESTS_ALONE;
-use crate::stage::{Outcome, Run};
-use crate::{Result, all_passed, command, made};
+use crate::maven::TEST_ONLY_GOALS;
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, all_passed, build_cache, command};
 use std::{env, fs};
 
 /// Builds the app's classes, its tests and their dependencies, once per run.
 pub(crate) fn build() -> Result {
-    made::once_a_run("the app's tests", || {
+    build_cache::once_per_run("the app's tests", || {
         tools::provide()?;
         apk::unpack(&tools::tool("monitor")?, &folder().join("monitor"))?;
         kotlin::package()?;
@@ -24,11 +24,11 @@ pub(crate) fn build() -> Result {
 const API_LEVELS: [u32; 2] = [26, 35];
 
 /// Runs the tests on each API level and the linters, even if some of them fail.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         return Ok(Outcome::Skipped("the app's tools are for Linux with an x86-64 processor".into()));
     }
-    if !kotlin::maven_answers() {
+    if !kotlin::is_maven_available() {
         return Ok(Outcome::Skipped("Maven's registry does not answer; the app's tools come from there".into()));
     }
     build()?;
@@ -37,12 +37,12 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
 }
 
 /// Links the app against a new node and runs its tests on one API level.
-fn test(run: &mut Run, api_level: u32) -> Result {
+fn test(run: &mut TestRun, api_level: u32) -> Result {
     let node = DemoNode::start()?;
     let nodes = [node.address.clone()];
-    let linked = apk::link(&demonstration::data()?.join("anchor.mpanchor"), &nodes, &Order::default())?;
+    let linked = apk::link(&demonstration::data()?.join("anchor.mpanchor"), &nodes, &AppOptions::default())?;
     let resources = folder().join("test-resources/com/android/tools");
-    renew(&resources)?;
+    recreate_dir(&resources)?;
     let settings = [
         ("android_merged_manifest", folder().join("AndroidManifest.xml")),
         ("android_merged_assets", folder().join("assets")),
@@ -55,8 +55,8 @@ fn test(run: &mut Run, api_level: u32) -> Result {
     )?;
     let pictures = env::var("MEDPROOF_PICTURES").unwrap_or_default();
     let mut test = maven();
-    test.args(TESTS_ALONE).arg(format!("-Dmedproof.node={}", node.address));
-    test.arg(format!("-Dmedproof.demo={}", node.stated().display()));
+    test.args(TEST_ONLY_GOALS).arg(format!("-Dmedproof.node={}", node.address));
+    test.arg(format!("-Dmedproof.demo={}", node.demo_json().display()));
     test.arg(format!("-Dmedproof.api={api_level}"));
     if api_level != API_LEVELS[0] {
         // These tests do not use Android, so one run is enough.

@@ -7,11 +7,11 @@ use std::process::Command;
 
 /// Fetches the tools if necessary. Fails if a checksum does not match.
 pub(super) fn provide() -> Result {
-    if is_whole() {
+    if checksums_match() {
         return Ok(());
     }
     command::run(maven().args(["--quiet", "dependency:copy@tools"]))?;
-    if is_whole() { Ok(()) } else { Err("a tool for the app is not the one that `tools.sha256` names".into()) }
+    if checksums_match() { Ok(()) } else { Err("a tool for the app is not the one that `tools.sha256` names".into()) }
 }
 
 /// Returns the jar with Android's classes and resources, used for compiling, linking and running the tests.
@@ -21,7 +21,7 @@ pub(super) fn android() -> Result<PathBuf> {
 
 /// Finds a tool by the prefix of its file name.
 pub(super) fn tool(name: &str) -> Result<PathBuf> {
-    file(&place(), name, "ar")
+    file(&tools_dir(), name, "ar")
 }
 
 /// Returns a `java` command with the tool on its class path.
@@ -31,12 +31,12 @@ pub(super) fn java(name: &str) -> Result<Command> {
     Ok(java)
 }
 
-fn is_whole() -> bool {
+fn checksums_match() -> bool {
     let mut check = command::program("sha256sum");
     check.args(["--check", "--strict", "--quiet"]).arg(sources().join("tools.sha256"));
-    place().is_dir() && command::succeeds(check.current_dir(place()).stderr(std::process::Stdio::null()))
+    tools_dir().is_dir() && command::succeeds(check.current_dir(tools_dir()).stderr(std::process::Stdio::null()))
 }
 
-fn place() -> PathBuf {
+fn tools_dir() -> PathBuf {
     folder().join("tools")
 }

@@ -1,10 +1,10 @@
 //! The Kotlin/JVM bindings: builds the library and generated code for Maven, then runs the tests.
 
 use super::{
-    CATALOGUES, bindgen, bindings, catalogue, generate, kotlin_npm, library, renew, samples::Sample, stripped,
+    CATALOGUES, bindgen, bindings, catalogue, generate, kotlin_npm, library, recreate_dir, samples::Sample, stripped,
 };
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, install, made, maven, place, programs, refuse, setup};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, build_cache, command, expect_no_arguments, install, maven, paths, programs, setup};
 use std::env;
 use std::env::consts::{ARCH, OS};
 use std::path::{Path, PathBuf};
@@ -12,14 +12,14 @@ use std::process::Command;
 use std::sync::OnceLock;
 
 /// Runs all Kotlin tests: the shared vectors, malformed input, threads and the samples.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     let liar = programs::build(programs::LIAR)?;
-    if !maven_answers() {
+    if !is_maven_available() {
         println!("Maven's registry does not answer; the compiler is npm's, the libraries are Debian's");
     }
     package()?;
-    if maven_answers() {
-        run.check(maven().args(maven::TESTS_ALONE).env("MEDPROOF_LIAR", liar))?;
+    if is_maven_available() {
+        run.check(maven().args(maven::TEST_ONLY_GOALS).env("MEDPROOF_LIAR", liar))?;
     } else {
         kotlin_npm::test(run, &liar)?;
     }
@@ -28,7 +28,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
 
 /// `cargo xtask kotlin`: builds the library's jar, without its tests.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    refuse(arguments)?;
+    expect_no_arguments(arguments)?;
     setup::provide(&[&setup::JVM])?;
     package()?;
     println!("  the library is {}", jar().display());
@@ -40,13 +40,13 @@ pub(crate) const SAMPLE: Sample = Sample { language: "Kotlin", build: package, p
 
 /// Builds the library and sample jars and their tests, once per run. [`jar`] returns the library's path.
 pub(crate) fn package() -> Result {
-    made::once_a_run("Kotlin's jars", || {
+    build_cache::once_per_run("Kotlin's jars", || {
         prepare()?;
-        if !maven_answers() {
+        if !is_maven_available() {
             return kotlin_npm::package();
         }
         // Remove any libraries left by the npm compiler build.
-        renew(&samples().join("libraries"))?;
+        recreate_dir(&samples().join("libraries"))?;
         command::run(maven().args(["package", "--quiet", "-DskipTests"]))
     })
 }
@@ -59,12 +59,12 @@ pub(crate) fn jar() -> PathBuf {
 /// Builds a standalone Maven project against the jar and returns the command that runs it. Returns `None` if Maven's
 /// registry is unreachable.
 pub(crate) fn install(project: &Path) -> Result<Option<Command>> {
-    if !maven_answers() {
+    if !is_maven_available() {
         println!("Maven's registry does not answer: the jar is not tried in a project of its own");
         return Ok(None);
     }
     package()?;
-    place::copy(&install::projects().join("maven"), project)?;
+    paths::copy(&install::projects().join("maven"), project)?;
     let jar = jar();
     let mut maven = maven::project(project);
     command::run(maven.args(["--quiet", "process-classes"]).arg(format!("-Dmedproof.jar={}", jar.display())))?;
@@ -104,7 +104,7 @@ fn sample(name: &str) -> Command {
 fn pack() -> Result<Outcome> {
     let script = bindings().join("android/build-aar.sh");
     let mut sh = command::program("sh");
-    command::run(sh.arg(script).arg("--without-libraries").env("CARGO_TARGET_DIR", place::target()))?;
+    command::run(sh.arg(script).arg("--without-libraries").env("CARGO_TARGET_DIR", paths::target()))?;
     Ok(Outcome::Passed)
 }
 
@@ -122,10 +122,10 @@ fn prepare() -> Result {
     let library = library()?;
     generate("kotlin", &library, &folder().join("generated"))?;
     let resources = folder().join("resources");
-    renew(&resources)?;
+    recreate_dir(&resources)?;
     stripped(&library, &resources.join(jna_platform()))?;
     let messages = resources.join("org/medproof");
-    renew(&messages)?;
+    recreate_dir(&messages)?;
     CATALOGUES.iter().try_for_each(|language| write_properties(language, &messages))
 }
 
@@ -135,10 +135,11 @@ fn write_properties(language: &str, folder: &Path) -> Result {
 }
 
 /// Returns true if Maven has its plugins or can download them. `MEDPROOF_KOTLIN=npm` forces false.
-pub(crate) fn maven_answers() -> bool {
-    static ANSWERS: OnceLock<bool> = OnceLock::new();
+pub(crate) fn is_maven_available() -> bool {
+    static IS_AVAILABLE: OnceLock<bool> = OnceLock::new();
     let is_unwanted = env::var_os("MEDPROOF_KOTLIN").is_some_and(|choice| choice == "npm");
-    !is_unwanted && *ANSWERS.get_or_init(|| command::succeeds(maven().args(["--quiet", "dependency:resolve-plugins"])))
+    !is_unwanted
+        && *IS_AVAILABLE.get_or_init(|| command::succeeds(maven().args(["--quiet", "dependency:resolve-plugins"])))
 }
 
 fn maven() -> Command {
@@ -155,5 +156,5 @@ pub(crate) fn jna_platform() -> String {
 }
 
 pub(crate) fn folder() -> PathBuf {
-    place::target().join("kotlin")
+    paths::target().join("kotlin")
 }

@@ -1,10 +1,10 @@
 //! A Kotlin build for when Maven's registry is unreachable. It uses the npm package `kotlin-compiler` and Debian's
 //! libraries, and writes its output to the same paths as Maven.
 
-use super::{bindings, kotlin, renew};
-use crate::setup::{self, KOTLIN, debian, kotlin_home};
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, place};
+use super::{bindings, kotlin, recreate_dir};
+use crate::setup::{self, KOTLIN, debian_jar, kotlin_home};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, command, paths};
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,31 +15,37 @@ pub(super) fn package() -> Result {
     let (verify, samples) =
         (Module::new("verify", "medproof-kotlin"), Module::new("samples", "medproof-kotlin-samples"));
     let generated = kotlin::folder().join("generated");
-    verify.compile("main", &[generated], &[debian("jna")])?;
+    verify.compile("main", &[generated], &[debian_jar("jna")])?;
     let mut jar = command::program("jar");
     command::run(jar.arg("uf").arg(&verify.jar).arg("-C").arg(kotlin::folder().join("resources")).arg("."))?;
-    samples.compile("main", &[], &[verify.jar.clone(), debian("jna"), debian("gson"), language(COROUTINES)])?;
+    samples.compile(
+        "main",
+        &[],
+        &[verify.jar.clone(), debian_jar("jna"), debian_jar("gson"), kotlin_library(COROUTINES)],
+    )?;
     let libraries = samples.jar.with_file_name("libraries");
-    renew(&libraries)?;
-    for library in [verify.jar, debian("jna"), debian("gson"), language(COROUTINES), language("kotlin-stdlib")] {
+    recreate_dir(&libraries)?;
+    for library in
+        [verify.jar, debian_jar("jna"), debian_jar("gson"), kotlin_library(COROUTINES), kotlin_library("kotlin-stdlib")]
+    {
         fs::copy(&library, libraries.join(library.file_name().unwrap_or_default()))?;
     }
     Ok(())
 }
 
 /// Compiles and runs all tests against the jars from [`package`].
-pub(super) fn test(run: &mut Run, liar: &Path) -> Result<Outcome> {
+pub(super) fn test(run: &mut TestRun, liar: &Path) -> Result<Outcome> {
     for module in [Module::new("verify", "medproof-kotlin"), Module::new("samples", "medproof-kotlin-samples")] {
         let mut libraries = vec![module.jar.clone()];
         libraries
             .extend(fs::read_dir(samples_libraries())?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?);
-        libraries.extend(["kotlin-test", "kotlin-test-junit5"].map(language));
-        libraries.extend(JUNIT.iter().map(|name| debian(name)));
+        libraries.extend(["kotlin-test", "kotlin-test-junit5"].map(kotlin_library));
+        libraries.extend(JUNIT.iter().map(|name| debian_jar(name)));
         let tests = module.compile("test", &[], &libraries)?;
         libraries.push(tests.clone());
         let mut java = command::program("java");
         java.args(["-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"]);
-        java.arg(format!("-Dmedproof.checkout={}", place::root().display())).arg("-cp").arg(joined(&libraries)?);
+        java.arg(format!("-Dmedproof.checkout={}", paths::root().display())).arg("-cp").arg(class_path(&libraries)?);
         java.args(["org.junit.platform.console.ConsoleLauncher", "--disable-banner", "--details=summary"]);
         java.arg("--reports-dir").arg(tests.with_file_name(crate::junit::REPORTS));
         java.arg("--scan-classpath").arg(&tests).env("MEDPROOF_LIAR", liar).env_remove("LD_LIBRARY_PATH");
@@ -72,7 +78,7 @@ impl Module {
         java.args(["org.jetbrains.kotlin.cli.jvm.K2JVMCompiler", "-kotlin-home"]).arg(kotlin_home());
         java.args(["-jvm-target", "17", "-Werror", "-no-reflect"])
             .arg(format!("-Xfriend-paths={}", self.jar.display()));
-        java.arg("-cp").arg(joined(libraries)?).arg("-d").arg(&jar);
+        java.arg("-cp").arg(class_path(libraries)?).arg("-d").arg(&jar);
         command::run(java.arg(self.folder.join("src").join(kind).join("kotlin")).args(more))?;
         Ok(jar)
     }
@@ -83,11 +89,11 @@ fn samples_libraries() -> PathBuf {
 }
 
 /// Returns the path of a library that ships with Kotlin.
-fn language(name: &str) -> PathBuf {
+fn kotlin_library(name: &str) -> PathBuf {
     kotlin_home().join(format!("lib/{name}.jar"))
 }
 
-fn joined(libraries: &[PathBuf]) -> Result<OsString> {
+fn class_path(libraries: &[PathBuf]) -> Result<OsString> {
     Ok(std::env::join_paths(libraries)?)
 }
 

@@ -4,17 +4,17 @@
 
 pub(crate) mod kotlin;
 mod kotlin_npm;
+mod library_size;
 pub(crate) mod phones;
 pub(crate) mod python;
 pub(crate) mod samples;
 pub(crate) mod scans;
 pub(crate) mod swift;
 pub(crate) mod timing;
-mod weight;
 
-pub(crate) use weight::stage as weight;
+pub(crate) use library_size::stage as weight;
 
-use crate::{Result, command, made, place, programs};
+use crate::{Result, build_cache, command, paths, programs};
 use std::env::consts::{DLL_PREFIX, DLL_SUFFIX};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -23,8 +23,8 @@ use std::path::{Path, PathBuf};
 pub(crate) fn library() -> Result<PathBuf> {
     let mut cargo = command::cargo();
     cargo.args(["build", "--package", "medproof-mobile", "--profile", "mobile"]);
-    made::once_a_run("the library for phones", || command::run(&mut cargo))?;
-    Ok(place::target().join("mobile").join(library_name()))
+    build_cache::once_per_run("the library for phones", || command::run(&mut cargo))?;
+    Ok(paths::target().join("mobile").join(library_name()))
 }
 
 pub(crate) fn library_name() -> String {
@@ -43,7 +43,7 @@ pub(crate) fn stripped(library: &Path, folder: &Path) -> Result<PathBuf> {
 
 /// Generates the `language` bindings for `library` into an emptied `folder`.
 pub(crate) fn generate(language: &str, library: &Path, folder: &Path) -> Result {
-    renew(folder)?;
+    recreate_dir(folder)?;
     let configuration = bindings().join("uniffi.toml");
     command::run(bindgen()?.arg(language).arg(library).arg(configuration).arg(folder))
 }
@@ -55,18 +55,18 @@ fn bindgen() -> Result<std::process::Command> {
 
 /// Returns the bindings' source directory.
 pub(crate) fn bindings() -> PathBuf {
-    place::root().join("mobile-bindings")
+    paths::root().join("mobile-bindings")
 }
 
 /// The languages of the message catalogue.
 pub(crate) const CATALOGUES: [&str; 2] = ["en", "zh-Hans"];
 
 pub(crate) fn catalogue(language: &str) -> PathBuf {
-    place::root().join("core/messages").join(format!("{language}.json"))
+    paths::root().join("core/messages").join(format!("{language}.json"))
 }
 
 /// Recreates `folder` empty, so that nothing remains from an earlier run.
-pub(crate) fn renew(folder: &Path) -> Result {
+pub(crate) fn recreate_dir(folder: &Path) -> Result {
     if folder.exists() {
         fs::remove_dir_all(folder)?;
     }

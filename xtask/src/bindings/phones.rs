@@ -4,14 +4,14 @@
 //! (`mobile-bindings/android/build-aar.sh`), and an iOS framework needs Xcode
 //! (`mobile-bindings/swift/build-xcframework.sh`).
 
-use crate::{Result, command, place, table};
+use crate::{Result, command, paths, table};
 use std::fs;
 
 /// The targets built when no arguments are given.
-const USUAL: &[&str] = &["aarch64-linux-android", "aarch64-apple-ios", "aarch64-apple-ios-sim"];
+const DEFAULT_TARGETS: &[&str] = &["aarch64-linux-android", "aarch64-apple-ios", "aarch64-apple-ios-sim"];
 
 pub(crate) fn task(targets: &[&str]) -> Result {
-    let targets = if targets.is_empty() { USUAL } else { targets };
+    let targets = if targets.is_empty() { DEFAULT_TARGETS } else { targets };
     let rows: Vec<_> = targets.iter().map(|target| build(target)).collect::<Result<_>>()?;
     table::print("Static libraries for phones", &["target", "bytes", "members", "path"], &rows);
     println!("  an application links what it uses of them; for what it gains see `cargo xtask test mobile-size`");
@@ -27,12 +27,12 @@ fn build(target: &str) -> Result<Vec<String>> {
         cargo.args(["-Z", "build-std=std,panic_unwind"]).env("RUSTC_BOOTSTRAP", "1");
     }
     command::run(cargo.args(["--profile", "mobile", "--target", target]))?;
-    let library = place::target().join(target).join("mobile/libmedproof_mobile.a");
+    let library = paths::target().join(target).join("mobile/libmedproof_mobile.a");
     let bytes = fs::read(&library)?;
     if !bytes.starts_with(b"!<arch>\n") {
         return Err(format!("{} is no archive", library.display()).into());
     }
-    let shown = library.strip_prefix(place::target()).unwrap_or(&library).display().to_string();
+    let shown = library.strip_prefix(paths::target()).unwrap_or(&library).display().to_string();
     Ok(vec![target.to_owned(), bytes.len().to_string(), members(&bytes).to_string(), shown])
 }
 

@@ -1,17 +1,17 @@
 //! The Python package: installs it from the checkout as a user would, then runs its tests.
 
 use super::{bindings, samples::Sample};
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, made, programs, setup};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, build_cache, command, programs, setup};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Installs the wheel, runs all Python tests, and type-checks a program that uses it.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     install()?;
     let tests = tests();
     // Check the stubs against the generated module, then type-check the package and the tests against them.
-    for check in [STUBS_AGREE, PACKAGE_FITS, TYPES_FIT] {
+    for check in [CHECK_STUBS, CHECK_PACKAGE_TYPES, CHECK_TEST_TYPES] {
         command::run(setup::package_python().args(check).current_dir(&tests))?;
     }
     let mut unittest = setup::package_python();
@@ -40,7 +40,7 @@ fn first() -> Command {
 pub(crate) fn install() -> Result {
     let mut pip = setup::package_python();
     pip.args(["-m", "pip", "install", "--quiet", "--force-reinstall", "--no-deps", "--no-build-isolation"]);
-    made::once_a_run("the installed wheel", || command::run(pip.arg(bindings().join("python"))))
+    build_cache::once_per_run("the installed wheel", || command::run(pip.arg(bindings().join("python"))))
 }
 
 /// Returns the command that times verdicts on `fixture`. It is not part of the tests.
@@ -54,8 +54,8 @@ fn tests() -> PathBuf {
     bindings().join("python/tests")
 }
 
-const STUBS_AGREE: &[&str] = &["-m", "mypy.stubtest", "--ignore-missing-stub", "medproof.medproof_mobile"];
-const PACKAGE_FITS: &[&str] = &["-m", "mypy", "--strict", "--no-incremental", "-p", "medproof"];
+const CHECK_STUBS: &[&str] = &["-m", "mypy.stubtest", "--ignore-missing-stub", "medproof.medproof_mobile"];
+const CHECK_PACKAGE_TYPES: &[&str] = &["-m", "mypy", "--strict", "--no-incremental", "-p", "medproof"];
 // Tests do not need their own type annotations.
-const TYPES_FIT: &[&str] =
+const CHECK_TEST_TYPES: &[&str] =
     &["-m", "mypy", "--strict", "--allow-untyped-defs", "--allow-untyped-calls", "--no-incremental", "."];

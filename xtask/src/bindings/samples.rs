@@ -1,10 +1,10 @@
 //! Runs each language's sample against a real node for every outcome in its `demo.json`, then repeats this offline.
 
-use super::{kotlin, python, renew, swift};
+use super::{kotlin, python, recreate_dir, swift};
 use crate::demonstration::{self, DemoNode};
 use crate::setup::SWIFT;
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, place};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, command, paths};
 use std::fs;
 use std::process::Command;
 
@@ -18,7 +18,7 @@ pub(crate) struct Sample {
 }
 
 /// Runs the samples of every installed language.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     if (SWIFT.present)() {
         return check(run, &[python::SAMPLE, kotlin::SAMPLE, swift::SAMPLE]);
     }
@@ -27,14 +27,14 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
 }
 
 /// Runs the samples against a local node, then stops the node and runs them against the saved proofs.
-pub(crate) fn check(run: &mut Run, samples: &[Sample]) -> Result<Outcome> {
+pub(crate) fn check(run: &mut TestRun, samples: &[Sample]) -> Result<Outcome> {
     samples.iter().try_for_each(|sample| (sample.build)())?;
     let node = DemoNode::start()?;
     let address = node.address.clone();
-    let saved = |sample: &Sample| place::target().join("samples").join(sample.language);
-    begin(samples, &address)?;
+    let saved = |sample: &Sample| paths::target().join("samples").join(sample.language);
+    check_quick_start(samples, &address)?;
     for sample in samples {
-        renew(&saved(sample))?;
+        recreate_dir(&saved(sample))?;
         let mut online = (sample.program)();
         online.args(["--demo", &format!("{address}/demo.json"), "--node", &address, "--save"]).arg(saved(sample));
         count(run, &mut online, &format!("demo.json in {}", sample.language))?;
@@ -50,29 +50,29 @@ pub(crate) fn check(run: &mut Run, samples: &[Sample]) -> Result<Outcome> {
 }
 
 /// Runs each language's quick-start program unchanged, in a directory with the demo's anchor.
-fn begin(samples: &[Sample], address: &str) -> Result {
-    let folder = place::target().join("samples/first");
-    renew(&folder.join("target/demo"))?;
+fn check_quick_start(samples: &[Sample], address: &str) -> Result {
+    let folder = paths::target().join("samples/first");
+    recreate_dir(&folder.join("target/demo"))?;
     fs::copy(demonstration::data()?.join("anchor.mpanchor"), folder.join("target/demo/anchor.mpanchor"))?;
     for sample in samples {
-        let said = command::answer((sample.first)().arg(address).current_dir(&folder))?;
-        if said.trim() != FIRST_ANSWER {
-            return Err(format!("the first lines in {} print `{}`", sample.language, said.trim()).into());
+        let output = command::stdout((sample.first)().arg(address).current_dir(&folder))?;
+        if output.trim() != QUICK_START_OUTPUT {
+            return Err(format!("the first lines in {} print `{}`", sample.language, output.trim()).into());
         }
     }
     Ok(())
 }
 
 /// Runs a sample and counts each outcome that it confirms as a case of the suite.
-fn count(run: &mut Run, sample: &mut Command, suite: &str) -> Result {
+fn count(run: &mut TestRun, sample: &mut Command, suite: &str) -> Result {
     match run.count(sample, suite, |line| line.starts_with("as stated"))? {
-        0..FEWEST_OUTCOMES => Err(format!("{suite}: fewer than {FEWEST_OUTCOMES} outcomes were checked").into()),
+        0..MIN_OUTCOMES => Err(format!("{suite}: fewer than {MIN_OUTCOMES} outcomes were checked").into()),
         _ => Ok(()),
     }
 }
 
 /// The expected output of the quick-start programs.
-const FIRST_ANSWER: &str = "This code is registered and not yet given out";
+const QUICK_START_OUTPUT: &str = "This code is registered and not yet given out";
 
 /// The number of outcomes in the demo.
-const FEWEST_OUTCOMES: usize = 10;
+const MIN_OUTCOMES: usize = 10;

@@ -2,8 +2,8 @@
 
 use super::python;
 use crate::setup::{self, Part};
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, npm, place, programs};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, command, npm, paths, programs};
 use std::env;
 use std::path::PathBuf;
 
@@ -11,8 +11,8 @@ use std::path::PathBuf;
 pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING];
 
 /// Fails if a client's reading of a scan differs from the table or from Rust.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
-    let tests = place::root().join("tests");
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+    let tests = paths::root().join("tests");
     let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| "../../shared/suites".into(), PathBuf::from);
     let table = tests.join(suites).join("../cases/scans/scans.tsv");
     if !table.exists() {

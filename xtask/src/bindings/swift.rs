@@ -1,18 +1,18 @@
 //! The Swift package: assembles its sources with the built and generated files, then runs its tests.
 
 use super::samples::{self, Sample};
-use super::{CATALOGUES, bindings, catalogue, generate, library, renew};
+use super::{CATALOGUES, bindings, catalogue, generate, library, recreate_dir};
 use crate::setup::{self, SWIFT};
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, place, programs, refuse};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, command, expect_no_arguments, paths, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// `cargo xtask swift`: installs Swift if necessary and runs all Swift tests.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    refuse(arguments)?;
-    let mut run = Run::begin()?;
+    expect_no_arguments(arguments)?;
+    let mut run = TestRun::begin()?;
     let end = run
         .stage("set-up", |_| setup::provide(&[&SWIFT]).map(|()| Outcome::Passed))
         .and_then(|()| run.stage("swift", stage))
@@ -22,7 +22,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 /// Runs the tests like [`task`], but skips them if Swift is not installed, because it is a large download.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     if !(SWIFT.present)() {
         return Ok(Outcome::Skipped("no Swift compiler; `cargo xtask swift` installs one (444 MB)".into()));
     }
@@ -30,7 +30,7 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     command::run(command::program("sh").arg("-n").arg(bindings().join("swift/build-xcframework.sh")))?;
     let package = assemble()?;
     let mut swift = setup::swift(&folders(), &["test", "--disable-sandbox", "--package-path"]);
-    swift.arg(&package).env("MEDPROOF_CHECKOUT", place::root()).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
+    swift.arg(&package).env("MEDPROOF_CHECKOUT", paths::root()).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
     run.check(&mut swift)
 }
 
@@ -64,17 +64,17 @@ pub(crate) fn timing(fixture: &Path) -> Result<Command> {
     let mut swift = setup::swift(&folders(), &arguments);
     swift.arg("--package-path").arg(package).env("MEDPROOF_FIXTURE", fixture);
     // All tests are enumerated first, and some read the vectors to do so.
-    swift.env("MEDPROOF_CHECKOUT", place::root());
+    swift.env("MEDPROOF_CHECKOUT", paths::root());
     Ok(swift)
 }
 
 /// Returns the directories that must be visible in the compiler's environment.
 fn folders() -> [PathBuf; 2] {
-    [place::target(), place::root()]
+    [paths::target(), paths::root()]
 }
 
 fn package() -> PathBuf {
-    place::target().join("swift")
+    paths::target().join("swift")
 }
 
 /// Copies the package's sources and adds the generated code, the messages and the native library.
@@ -82,8 +82,8 @@ fn assemble() -> Result<PathBuf> {
     let package = package();
     let sources = package.join("Sources");
     for part in ["Sources", "Tests"] {
-        renew(&package.join(part))?;
-        place::copy(&bindings().join("swift").join(part), &package.join(part))?;
+        recreate_dir(&package.join(part))?;
+        paths::copy(&bindings().join("swift").join(part), &package.join(part))?;
     }
     fs::copy(bindings().join("swift/Package.swift"), package.join("Package.swift"))?;
     let built = library()?;

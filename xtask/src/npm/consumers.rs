@@ -1,33 +1,33 @@
 //! Builds and runs sample consumers of the package: bundlers, a page without a bundler, Node, React and Vue.
 
 use crate::setup::{self, Part};
-use crate::stage::{Outcome, Run};
-use crate::{Result, bindings, command, demonstration, place, programs, web};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, bindings, command, demonstration, paths, programs, web};
 use std::path::Path;
 
 /// The tools needed to build and run the consumers.
 pub(crate) const NEEDS: &[&Part] =
     &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::CONSUMER_PACKAGES, &setup::BROWSER];
 
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     let site = web::build()?;
     // Building the pages has already built the package.
-    let package = place::target().join("npm/verify");
+    let package = paths::target().join("npm/verify");
     super::reference::write(&package)?;
     unpack(&super::pack(&package)?)?;
     let mut node = command::program("node");
-    node.args(["--test", "--test-reporter=tap"]).current_dir(place::consumers());
-    node.env("MEDPROOF_CONSUMERS", place::target().join("npm/consumers")).env("MEDPROOF_VECTORS", place::vectors());
+    node.args(["--test", "--test-reporter=tap"]).current_dir(paths::consumers());
+    node.env("MEDPROOF_CONSUMERS", paths::target().join("npm/consumers")).env("MEDPROOF_VECTORS", paths::vectors());
     node.env("MEDPROOF_SITE", site).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
     node.env("MEDPROOF_NODE", programs::build(programs::NODE)?).env("MEDPROOF_DEMO", demonstration::data()?);
-    node.env("MEDPROOF_TOOLS_NODE", place::node_tests().join("node_modules"));
+    node.env("MEDPROOF_TOOLS_NODE", paths::node_tests().join("node_modules"));
     run.check(&mut node)
 }
 
 /// Unpacks the tarball into `node_modules`, because the lock file cannot list it.
 fn unpack(tarball: &Path) -> Result {
-    let installed = place::consumers().join("node_modules/@medproof/verify");
-    bindings::renew(&installed)?;
+    let installed = paths::consumers().join("node_modules/@medproof/verify");
+    bindings::recreate_dir(&installed)?;
     let mut tar = command::program("tar");
     command::run(tar.arg("-xzf").arg(tarball).args(["--strip-components=1", "-C"]).arg(&installed))
 }

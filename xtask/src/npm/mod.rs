@@ -2,16 +2,16 @@
 //! `wasm/npm`.
 
 pub(crate) mod consumers;
+mod package_size;
 mod reference;
 pub(crate) mod test;
 pub(crate) mod wasm_pack;
-mod weight;
 
+pub(crate) use package_size::{stage as weight, widget};
 pub(crate) use test::stage;
-pub(crate) use weight::{stage as weight, widget};
 
 use crate::setup::{self, Part};
-use crate::{Result, bindings, command, made, place, programs, size};
+use crate::{Result, bindings, build_cache, command, paths, programs, size};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -23,10 +23,10 @@ pub(crate) const BENCH_NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PAC
 
 /// `cargo xtask npm`: builds the package and packs it as npm would publish it.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    crate::refuse(arguments)?;
+    crate::expect_no_arguments(arguments)?;
     setup::provide(&[NEEDS, &[&setup::CONSUMER_PACKAGES]].concat())?;
     let package = build()?;
-    weight::print(&package)?;
+    package_size::print(&package)?;
     println!("  its reference lies in {}", reference::write(&package)?.display());
     println!("  packed as {}", pack(&package)?.display());
     Ok(())
@@ -34,13 +34,13 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 
 /// Builds the package if it is out of date, and returns its directory, ready for packing.
 pub(crate) fn build() -> Result<PathBuf> {
-    let package = place::target().join("npm/verify");
-    made::once(&package, &read_by_build(), || build_into(&package))?;
+    let package = paths::target().join("npm/verify");
+    build_cache::once(&package, &build_inputs(), || build_into(&package))?;
     Ok(package)
 }
 
 /// Returns the build's inputs. The lock file covers the crates that `core` depends on.
-pub(crate) fn read_by_build() -> Vec<PathBuf> {
+pub(crate) fn build_inputs() -> Vec<PathBuf> {
     let names = [
         ".cargo",
         "Cargo.toml",
@@ -53,12 +53,12 @@ pub(crate) fn read_by_build() -> Vec<PathBuf> {
         "xtask/src",
         "xtask/glue",
     ];
-    names.map(|name| place::root().join(name)).into()
+    names.map(|name| paths::root().join(name)).into()
 }
 
 fn build_into(package: &Path) -> Result {
-    bindings::renew(package)?;
-    place::copy(&sources(), package)?;
+    bindings::recreate_dir(package)?;
+    paths::copy(&sources(), package)?;
     let glue = package.join("src/glue");
     glue_into(&glue, SMALL, &[])?;
     glue_into(&glue, FULL, &["--features", "full"])?;
@@ -103,27 +103,27 @@ fn glue(folder: &Path, name: &str, features: &[&str]) -> Result {
 
 /// Packs the package as npm would publish it, and returns the tarball's path.
 pub(crate) fn pack(package: &Path) -> Result<PathBuf> {
-    let folder = place::target().join("npm");
+    let folder = paths::target().join("npm");
     let mut npm = command::program("npm");
     npm.args(["pack", "--silent", "--pack-destination"]).arg(&folder).current_dir(package);
-    let name = command::answer(&mut npm)?;
+    let name = command::stdout(&mut npm)?;
     Ok(folder.join(name.trim()))
 }
 
 /// Returns a script that embeds the wasm module as base64.
 fn inlined(glue: &Path) -> Result<String> {
     let program = "process.stdout.write(require('node:fs').readFileSync(process.argv[1]).toString('base64'))";
-    let base64 = command::answer(command::program("node").args(["-e", program]).arg(glue.join(WASM)))?;
+    let base64 = command::stdout(command::program("node").args(["-e", program]).arg(glue.join(WASM)))?;
     Ok(format!("export const WASM: string =\n  \"{base64}\";\n"))
 }
 
 /// Returns the path of a tool in the Node tests' `node_modules`.
 pub(crate) fn tool(path: &str) -> PathBuf {
-    place::node_tests().join("node_modules").join(path)
+    paths::node_tests().join("node_modules").join(path)
 }
 
 fn sources() -> PathBuf {
-    place::root().join("wasm/npm")
+    paths::root().join("wasm/npm")
 }
 
 /// The package's entry points.

@@ -1,6 +1,6 @@
 //! The npm package's API reference, generated from its types.
 
-use crate::{Result, command, place};
+use crate::{Result, command, paths};
 use std::path::{Path, PathBuf};
 
 /// The public modules that the reference covers.
@@ -12,9 +12,9 @@ const LANGUAGES: &[&str] = &["js", "sh", "html", "jsx", "vue"];
 /// Writes the reference of the built package and returns its directory. A referenced type that is not documented is an
 /// error.
 pub(crate) fn write(package: &Path) -> Result<PathBuf> {
-    let folder = place::target().join("npm/api");
+    let folder = paths::target().join("npm/api");
     let mut typedoc = command::program("node");
-    typedoc.arg(place::consumers().join("node_modules/typedoc/bin/typedoc")).current_dir(package);
+    typedoc.arg(paths::consumers().join("node_modules/typedoc/bin/typedoc")).current_dir(package);
     for module in MODULES {
         typedoc.args(["--entryPoints", module]);
     }

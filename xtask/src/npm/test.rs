@@ -1,12 +1,12 @@
 //! Tests of the packed package as users install it: the shared vectors in Node and in a browser, and its types.
 
-use crate::stage::{Outcome, Run};
-use crate::{Result, bindings, command, made, place, programs};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, bindings, build_cache, command, paths, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Installs the packed package into a consumer directory and runs all its tests there.
-pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     let consumer = install()?;
     let messages = with_messages()?;
     let liar = programs::build(programs::LIAR)?;
@@ -14,9 +14,9 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
     command::run(command::program("node").arg(super::tool("typescript/bin/tsc")).arg("-p").arg(&types))?;
     let mut node = command::program("node");
     node.args(["--test", "--test-reporter=tap"]).current_dir(&consumer);
-    node.env("MEDPROOF_VECTORS", place::vectors()).env("MEDPROOF_MESSAGES", &messages);
+    node.env("MEDPROOF_VECTORS", paths::vectors()).env("MEDPROOF_MESSAGES", &messages);
     node.env("MEDPROOF_LIAR", liar);
-    node.env("MEDPROOF_TOOLS_NODE", place::node_tests().join("node_modules"));
+    node.env("MEDPROOF_TOOLS_NODE", paths::node_tests().join("node_modules"));
     run.check(&mut node)
 }
 
@@ -24,8 +24,8 @@ pub(crate) fn stage(run: &mut Run) -> Result<Outcome> {
 pub(crate) fn with_messages() -> Result<PathBuf> {
     // Cargo writes each of these builds to the same file, so the package must be finished first.
     super::build()?;
-    let folder = place::target().join("npm/glue-messages");
-    made::once_a_run("the wasm with messages", || {
+    let folder = paths::target().join("npm/glue-messages");
+    build_cache::once_per_run("the wasm with messages", || {
         super::glue_into(&folder, super::SMALL, &["--features", "messages"])
     })?;
     Ok(folder)
@@ -34,9 +34,9 @@ pub(crate) fn with_messages() -> Result<PathBuf> {
 /// Installs the package into a directory outside the checkout that has no other dependencies.
 pub(crate) fn install() -> Result<PathBuf> {
     let tarball = super::pack(&super::build()?)?;
-    let consumer = place::target().join("npm/consumer");
-    bindings::renew(&consumer)?;
-    crate::place::copy(&tests(), &consumer)?;
+    let consumer = paths::target().join("npm/consumer");
+    bindings::recreate_dir(&consumer)?;
+    crate::paths::copy(&tests(), &consumer)?;
     fs::write(consumer.join("package.json"), "{\"private\": true, \"type\": \"module\"}\n")?;
     add(&consumer, &tarball)?;
     Ok(consumer)
@@ -49,5 +49,5 @@ fn add(consumer: &Path, tarball: &Path) -> Result {
 }
 
 fn tests() -> PathBuf {
-    place::root().join("tests/npm")
+    paths::root().join("tests/npm")
 }

@@ -1,29 +1,29 @@
 //! Checks that `wasm-pack` produces the same files as our own build, so that others can use it instead.
 
 use super::{SMALL, glue};
-use crate::bindings::renew;
+use crate::bindings::recreate_dir;
 use crate::setup::{self, Part};
-use crate::stage::{Outcome, Run};
-use crate::{Result, command, place, reproduce};
+use crate::stage::{Outcome, TestRun};
+use crate::{Result, command, paths, reproduce};
 use std::fs;
 
 pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::WASM_PACK, &setup::WASM_BINDGEN];
 
-pub(crate) fn stage(_: &mut Run) -> Result<Outcome> {
-    let folder = place::target().join("npm/compared");
+pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
+    let folder = paths::target().join("npm/compared");
     let (ours, theirs) = (folder.join("ours"), folder.join("theirs"));
-    renew(&folder)?;
+    recreate_dir(&folder)?;
     glue(&ours, SMALL, &[])?;
     let mut wasm_pack = command::program("wasm-pack");
     wasm_pack.args(["build", "--target", "web", "--mode", "no-install", "--no-opt", "--no-pack", "--no-gitignore"]);
     wasm_pack
         .args(["--profile", "wasm", "--out-name", SMALL, "--out-dir"])
         .arg(&theirs)
-        .arg(place::root().join("wasm"));
-    wasm_pack.args(["--", "--locked"]).args(reproduce::without_home(setup::WASM)?);
+        .arg(paths::root().join("wasm"));
+    wasm_pack.args(["--", "--locked"]).args(reproduce::path_remapping(setup::WASM)?);
     // Variables from the developer's shell would override `.cargo/config.toml`.
     wasm_pack.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
-    command::run(wasm_pack.env("CARGO_TARGET_DIR", place::target()))?;
+    command::run(wasm_pack.env("CARGO_TARGET_DIR", paths::target()))?;
     let mut files = 0;
     for entry in fs::read_dir(&ours)? {
         let (path, name) = entry.map(|entry| (entry.path(), entry.file_name()))?;

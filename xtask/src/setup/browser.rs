@@ -22,7 +22,7 @@ pub(crate) const BROWSER: Part = Part {
 pub(super) fn apt_install(packages: &[&str]) -> Result<Installed> {
     if !command::is_root() || !has("apt-get") {
         let command = format!("sudo apt-get install --no-install-recommends {}", packages.join(" "));
-        return Ok(Installed::ByHand(command));
+        return Ok(Installed::Manual(command));
     }
     let mut install = command::program("apt-get");
     install.env("DEBIAN_FRONTEND", "noninteractive");
@@ -38,7 +38,7 @@ pub(super) fn apt_install(packages: &[&str]) -> Result<Installed> {
 /// Returns true if a Chinese font is installed. Without one, every character renders as the same small box, so
 /// screenshots and line lengths are misleading.
 fn has_chinese_font() -> bool {
-    let fonts = command::answer(command::program("fc-list").arg(":lang=zh"));
+    let fonts = command::stdout(command::program("fc-list").arg(":lang=zh"));
     fonts.is_ok_and(|fonts| !fonts.trim().is_empty())
 }
 

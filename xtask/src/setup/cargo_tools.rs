@@ -2,7 +2,7 @@
 //! an unoptimised local build. A tool that runs for seconds is not worth minutes of compiling.
 
 use super::{Installed, Part, wheels};
-use crate::{Result, command, place};
+use crate::{Result, command, paths};
 use std::fs;
 
 pub(crate) const CARGO_DENY: Part = Part {
@@ -29,27 +29,27 @@ pub(crate) const CARGO_LLVM_COV: Part = Part {
 pub(crate) const CARGO_CYCLONEDX: Part = Part {
     name: "cargo-cyclonedx",
     about: "bills of materials",
-    present: || runs("cargo-cyclonedx", &["cyclonedx", "--version"], "0.5.10"),
+    present: || has_version("cargo-cyclonedx", &["cyclonedx", "--version"], "0.5.10"),
     install: || build("cargo-cyclonedx", "0.5.10"),
 };
 
 pub(crate) const WASM_PACK: Part = Part {
     name: "wasm-pack",
     about: "the check that wasm-pack builds the same",
-    present: || runs("wasm-pack", &["--version"], "0.15.1"),
+    present: || has_version("wasm-pack", &["--version"], "0.15.1"),
     install: || build("wasm-pack", "0.15.1"),
 };
 
 pub(crate) const WASM_BINDGEN: Part = Part {
     name: "wasm-bindgen",
     about: "the check that wasm-pack builds the same",
-    present: || runs("wasm-bindgen", &["--version"], &wasm_bindgen_version()),
+    present: || has_version("wasm-bindgen", &["--version"], &wasm_bindgen_version()),
     install: || build("wasm-bindgen-cli", &wasm_bindgen_version()),
 };
 
 /// The command-line tool must have exactly the locked version of the library.
 fn wasm_bindgen_version() -> String {
-    let lock = fs::read_to_string(place::root().join("Cargo.lock")).unwrap_or_default();
+    let lock = fs::read_to_string(paths::root().join("Cargo.lock")).unwrap_or_default();
     locked_version(&lock, "wasm-bindgen").unwrap_or_default().to_owned()
 }
 
@@ -59,13 +59,13 @@ fn locked_version<'a>(lock: &'a str, name: &str) -> Option<&'a str> {
 }
 
 /// Returns true if the program on `PATH`, with the installed tools first, reports this version.
-fn runs(program: &str, arguments: &[&str], version: &str) -> bool {
-    let answer = command::answer(command::program(program).args(arguments));
-    answer.is_ok_and(|answer| answer.split_whitespace().any(|word| word == version))
+fn has_version(program: &str, arguments: &[&str], version: &str) -> bool {
+    let output = command::stdout(command::program(program).args(arguments));
+    output.is_ok_and(|output| output.split_whitespace().any(|word| word == version))
 }
 
 fn is_packaged(name: &str) -> bool {
-    wheels::version(name).is_some_and(|version| runs(name, &["--version"], version))
+    wheels::version(name).is_some_and(|version| has_version(name, &["--version"], version))
 }
 
 /// Installs a prebuilt binary, or builds the tool if none fits this machine.
@@ -81,11 +81,11 @@ fn unpack(name: &str) -> Result<Installed> {
 
 fn build(name: &str, version: &str) -> Result<Installed> {
     // This directory stays until the tool is installed, so that an interrupted build can resume.
-    let objects = place::tools().join("build");
+    let objects = paths::tools().join("build");
     let install = |lock: &[&str]| {
         let mut cargo = command::cargo();
         cargo.args(["install", name, "--version", version, "--debug", "--force"]).args(lock);
-        cargo.arg("--root").arg(place::tools()).env("CARGO_TARGET_DIR", &objects);
+        cargo.arg("--root").arg(paths::tools()).env("CARGO_TARGET_DIR", &objects);
         command::run(cargo.env("CARGO_PROFILE_DEV_DEBUG", "0").env("CARGO_PROFILE_DEV_OPT_LEVEL", "0"))
     };
     if let Err(cause) = install(&["--locked"]) {

@@ -37,8 +37,8 @@ pub(super) fn build_std(target: &str) -> &'static [&'static str] {
 
 /// Returns the path of `rust-lld`, which ships with every rustup toolchain.
 fn linker() -> Result<String> {
-    let sysroot = command::answer(command::program("rustc").args(["--print", "sysroot"]))?;
-    let about = command::answer(command::program("rustc").arg("-vV"))?;
+    let sysroot = command::stdout(command::program("rustc").args(["--print", "sysroot"]))?;
+    let about = command::stdout(command::program("rustc").arg("-vV"))?;
     let host = about.lines().find_map(|line| line.strip_prefix("host: ")).unwrap_or_default();
     let linker = Path::new(sysroot.trim()).join("lib/rustlib").join(host).join("bin/rust-lld");
     Ok(linker.display().to_string())

@@ -2,13 +2,13 @@
 
 use super::browser::apt_install;
 use super::{Installed, Part};
-use crate::{Result, command, place};
+use crate::{Result, command, paths};
 use std::path::{Path, PathBuf};
 
 pub(crate) const KOTLIN: Part = Part {
     name: "kotlin",
     about: "Kotlin where Maven's registry does not answer",
-    present: || kotlin_home().join("lib/kotlin-compiler.jar").exists() && debian("jna").exists(),
+    present: || kotlin_home().join("lib/kotlin-compiler.jar").exists() && debian_jar("jna").exists(),
     install,
 };
 
@@ -22,7 +22,7 @@ pub(crate) fn kotlin_home() -> PathBuf {
 }
 
 /// Returns the path of a Debian Java library. Debian's JNA relies on this location to find its native part.
-pub(crate) fn debian(name: &str) -> PathBuf {
+pub(crate) fn debian_jar(name: &str) -> PathBuf {
     Path::new("/usr/share/java").join(format!("{name}.jar"))
 }
 
@@ -35,5 +35,5 @@ fn install() -> Result<Installed> {
 }
 
 fn folder() -> PathBuf {
-    place::tools().join("kotlin")
+    paths::tools().join("kotlin")
 }

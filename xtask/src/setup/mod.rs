@@ -22,7 +22,7 @@ pub(crate) use browser::BROWSER;
 pub(crate) use cargo_tools::{CARGO_CYCLONEDX, CARGO_DENY, CARGO_FUZZ, CARGO_LLVM_COV, WASM_BINDGEN, WASM_PACK};
 pub(crate) use icu::ICU;
 pub(crate) use jvm::JVM;
-pub(crate) use kotlin::{KOTLIN, debian, kotlin_home};
+pub(crate) use kotlin::{KOTLIN, debian_jar, kotlin_home};
 pub(crate) use musl::MUSL;
 pub(crate) use node::{CONSUMER_PACKAGES, NODE_PACKAGES, WEB_PACKAGES};
 pub(crate) use python::{PYTHON, PYTHON_PACKAGING, package_python, python};
@@ -49,7 +49,7 @@ pub(crate) struct Part {
 pub(crate) enum Installed {
     Done,
     /// The user lacks the permission to install it. Holds the command to run by hand.
-    ByHand(String),
+    Manual(String),
 }
 
 const PARTS: &[&Part] = &[
@@ -96,7 +96,7 @@ pub(crate) fn provide(parts: &[&Part]) -> Result {
     let mut by_hand = Vec::new();
     for (number, part) in parts.iter().enumerate() {
         println!("set-up {}/{}: {} ({})", number + 1, parts.len(), part.name, state(part));
-        if let Installed::ByHand(command) = install_if_absent(part)? {
+        if let Installed::Manual(command) = install_if_absent(part)? {
             println!("  to be installed by hand: {command}");
             if !by_hand.contains(&command) {
                 by_hand.push(command);

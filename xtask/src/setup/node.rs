@@ -1,29 +1,29 @@
 //! The npm packages for the Node tests (including `wasm-opt`) and for the pages.
 
 use super::{Installed, Part};
-use crate::{Result, command, place};
+use crate::{Result, command, paths};
 use std::fs;
 use std::path::Path;
 
 pub(crate) const NODE_PACKAGES: Part = Part {
     name: "node-packages",
     about: "wasm-opt and tests in Node",
-    present: || is_current(&place::node_tests()),
-    install: || npm_ci(&place::node_tests()),
+    present: || is_current(&paths::node_tests()),
+    install: || npm_ci(&paths::node_tests()),
 };
 
 pub(crate) const WEB_PACKAGES: Part = Part {
     name: "web-packages",
     about: "building the pages",
-    present: || is_current(&place::demo_web()),
-    install: || npm_ci(&place::demo_web()),
+    present: || is_current(&paths::demo_web()),
+    install: || npm_ci(&paths::demo_web()),
 };
 
 pub(crate) const CONSUMER_PACKAGES: Part = Part {
     name: "consumer-packages",
     about: "bundlers and frameworks that use the npm package, and its reference",
-    present: || is_current(&place::consumers()),
-    install: || npm_ci(&place::consumers()),
+    present: || is_current(&paths::consumers()),
+    install: || npm_ci(&paths::consumers()),
 };
 
 /// Returns true if the installed packages match the committed lock file.

@@ -2,7 +2,7 @@
 //! to install the project's own package into.
 
 use super::{Installed, Part};
-use crate::{Result, command, place};
+use crate::{Result, command, paths};
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
@@ -27,7 +27,7 @@ pub(crate) fn package_python() -> Command {
 
 /// Creates a command for an interpreter that can run the second verifier.
 pub(crate) fn python() -> Result<Command> {
-    let candidates = [PathBuf::from("python3"), kept().join("bin/python")];
+    let candidates = [PathBuf::from("python3"), venv_dir().join("bin/python")];
     let able = candidates
         .into_iter()
         .map(|path| path.display().to_string())
@@ -36,8 +36,8 @@ pub(crate) fn python() -> Result<Command> {
 }
 
 fn install() -> Result<Installed> {
-    command::run(command::program("python3").args(["-m", "venv"]).arg(kept()))?;
-    let pip = kept().join("bin/pip").display().to_string();
+    command::run(command::program("python3").args(["-m", "venv"]).arg(venv_dir()))?;
+    let pip = venv_dir().join("bin/pip").display().to_string();
     command::run(command::program(&pip).args(["install", "--quiet", "cryptography"]))?;
     Ok(Installed::Done)
 }
@@ -52,11 +52,11 @@ fn install_packaging() -> Result<Installed> {
 }
 
 fn packaging() -> PathBuf {
-    place::tools().join("python-packaging")
+    paths::tools().join("python-packaging")
 }
 
-fn kept() -> PathBuf {
-    place::tools().join("python")
+fn venv_dir() -> PathBuf {
+    paths::tools().join("python")
 }
 
 /// Names, versions and hashes of the packages for [`PYTHON_PACKAGING`].

@@ -34,7 +34,7 @@ fn present(target: &str) -> bool {
 /// Returns true if cargo's compiler has a prebuilt standard library for `target`.
 pub(crate) fn has_library(target: &str) -> bool {
     let mut rustc = command::program("rustc");
-    let folder = command::answer(rustc.args(["--print", "target-libdir", "--target", target]));
+    let folder = command::stdout(rustc.args(["--print", "target-libdir", "--target", target]));
     folder.is_ok_and(|folder| std::path::Path::new(folder.trim()).is_dir())
 }
 

@@ -43,7 +43,7 @@ const NIGHTLY_ONLY: &[&str] = &["--toolchain", "nightly"];
 fn has_component(name: &str, toolchain: &[&str]) -> bool {
     let mut list = command::program("rustup");
     list.args(["component", "list", "--installed"]).args(toolchain);
-    command::answer(&mut list).is_ok_and(|list| list.lines().any(|line| line.starts_with(name)))
+    command::stdout(&mut list).is_ok_and(|list| list.lines().any(|line| line.starts_with(name)))
 }
 
 fn run(arguments: &[&str]) -> Result<Installed> {

@@ -1,19 +1,19 @@
 //! PostgreSQL, nginx and an S3 server. Tests start their own instances, and report a skip if one is not installed.
 
 use super::{Installed, Part, browser::apt_install};
-use crate::{Result, command, place};
+use crate::{Result, command, paths};
 use std::{fs, path::Path};
 
 pub(crate) const SERVERS: Part = Part {
     name: "servers",
     about: "tests with PostgreSQL, object storage and a proxy",
-    present: || packages().is_empty() && has("versitygw", "--version"),
+    present: || missing_packages().is_empty() && has("versitygw", "--version"),
     install,
 };
 
 fn install() -> Result<Installed> {
-    if !packages().is_empty()
-        && let Installed::ByHand(command) = apt_install(&packages())?
+    if !missing_packages().is_empty()
+        && let Installed::Manual(command) = apt_install(&missing_packages())?
     {
         println!("  some tests are skipped until you run: {command}");
     }
@@ -22,13 +22,13 @@ fn install() -> Result<Installed> {
     } else if !has("versitygw", "--version") {
         let mut go = command::program("go");
         go.args(["install", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s", S3_SERVER]);
-        command::run(go.env("CGO_ENABLED", "0").env("GOBIN", place::tools().join("bin")))?;
+        command::run(go.env("CGO_ENABLED", "0").env("GOBIN", paths::tools().join("bin")))?;
     }
     Ok(Installed::Done)
 }
 
 /// Returns the missing Debian packages.
-fn packages() -> Vec<&'static str> {
+fn missing_packages() -> Vec<&'static str> {
     let mut versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let postgres = versions.any(|version| version.path().join("bin/initdb").exists()) || has("initdb", "--version");
     let nginx = Path::new("/usr/sbin/nginx").exists() || has("nginx", "-v");

@@ -2,12 +2,12 @@
 
 use super::browser::apt_install;
 use super::{Installed, Part};
-use crate::{Result, command, place};
+use crate::{Result, command, paths};
 use std::path::PathBuf;
 use std::process::Command;
 
 pub(crate) const SWIFT: Part =
-    Part { name: "swift", about: "Swift", present: || has_swift() || done().exists(), install };
+    Part { name: "swift", about: "Swift", present: || has_swift() || installed_marker().exists(), install };
 
 /// The Debian release whose `swiftlang` package is used.
 const RELEASE: &str = "trixie";
@@ -15,7 +15,7 @@ const PACKAGES: &[&str] = &["swiftlang", "libc6-dev", "libstdc++-14-dev", "gcc",
 
 /// A script that mounts `/proc` and the given directories in the chroot for one command, then runs the command there.
 /// It keeps the current directory if that is mounted.
-const INSIDE: &str = r#"
+const CHROOT_SCRIPT: &str = r#"
 system=$1; count=$2; shift 2
 mount -t proc proc "$system/proc"
 while [ "$count" -gt 0 ]; do
@@ -33,7 +33,11 @@ pub(crate) fn swift(folders: &[PathBuf], arguments: &[&str]) -> Command {
         return swift;
     }
     let mut swift = command::program("unshare");
-    swift.args(["--mount", "sh", "-ec", INSIDE, "sh"]).arg(system()).arg(folders.len().to_string()).args(folders);
+    swift
+        .args(["--mount", "sh", "-ec", CHROOT_SCRIPT, "sh"])
+        .arg(chroot_dir())
+        .arg(folders.len().to_string())
+        .args(folders);
     swift.arg("swift").args(arguments).env("HOME", "/root").env("LANG", "C.UTF-8");
     swift
 }
@@ -44,32 +48,32 @@ fn has_swift() -> bool {
 
 fn install() -> Result<Installed> {
     if !command::is_root() {
-        return Ok(Installed::ByHand("sudo --preserve-env cargo xtask setup swift".into()));
+        return Ok(Installed::Manual("sudo --preserve-env cargo xtask setup swift".into()));
     }
     apt_install(&["debootstrap"])?;
-    let system = system();
+    let system = chroot_dir();
     if !system.join("etc/debian_version").exists() {
         let mut base = command::program("debootstrap");
         base.args(["--variant=minbase", "--include=ca-certificates", RELEASE]).arg(&system);
         command::run(&mut base)?;
     }
-    command::run(&mut inside(&["apt-get", "update", "--quiet"]))?;
-    command::run(inside(&["apt-get", "install", "--yes", "--quiet", "--no-install-recommends"]).args(PACKAGES))?;
-    std::fs::write(done(), RELEASE)?;
+    command::run(&mut in_chroot(&["apt-get", "update", "--quiet"]))?;
+    command::run(in_chroot(&["apt-get", "install", "--yes", "--quiet", "--no-install-recommends"]).args(PACKAGES))?;
+    std::fs::write(installed_marker(), RELEASE)?;
     Ok(Installed::Done)
 }
 
-fn inside(line: &[&str]) -> Command {
+fn in_chroot(line: &[&str]) -> Command {
     let mut chroot = command::program("chroot");
-    chroot.arg(system()).args(line).env("DEBIAN_FRONTEND", "noninteractive");
+    chroot.arg(chroot_dir()).args(line).env("DEBIAN_FRONTEND", "noninteractive");
     chroot
 }
 
-fn system() -> PathBuf {
-    place::tools().join("swift")
+fn chroot_dir() -> PathBuf {
+    paths::tools().join("swift")
 }
 
 /// Returns the marker file that is written once installation is complete, since a download may be interrupted.
-fn done() -> PathBuf {
-    system().join("etc/medproof-swift")
+fn installed_marker() -> PathBuf {
+    chroot_dir().join("etc/medproof-swift")
 }

@@ -16,34 +16,34 @@ impl<'a> Request<'a> {
         Self { rest: bytes }
     }
 
-    pub(super) fn byte(&mut self) -> Result<u8, Misuse> {
+    pub(super) fn byte(&mut self) -> Result<u8, MalformedRequest> {
         self.array().map(|[byte]| byte)
     }
 
-    pub(super) fn flag(&mut self) -> Result<bool, Misuse> {
+    pub(super) fn flag(&mut self) -> Result<bool, MalformedRequest> {
         self.byte().map(|byte| byte != 0)
     }
 
-    pub(super) fn number(&mut self) -> Result<u64, Misuse> {
+    pub(super) fn number(&mut self) -> Result<u64, MalformedRequest> {
         self.array().map(u64::from_le_bytes)
     }
 
-    pub(super) fn bytes(&mut self) -> Result<&'a [u8], Misuse> {
+    pub(super) fn bytes(&mut self) -> Result<&'a [u8], MalformedRequest> {
         let len = self.len()?;
-        let (bytes, rest) = self.rest.split_at_checked(len).ok_or(Misuse)?;
+        let (bytes, rest) = self.rest.split_at_checked(len).ok_or(MalformedRequest)?;
         self.rest = rest;
         Ok(bytes)
     }
 
-    pub(super) fn text(&mut self) -> Result<&'a str, Misuse> {
-        core::str::from_utf8(self.bytes()?).map_err(|_| Misuse)
+    pub(super) fn text(&mut self) -> Result<&'a str, MalformedRequest> {
+        core::str::from_utf8(self.bytes()?).map_err(|_| MalformedRequest)
     }
 
-    pub(super) fn optional_number(&mut self) -> Result<Option<u64>, Misuse> {
+    pub(super) fn optional_number(&mut self) -> Result<Option<u64>, MalformedRequest> {
         if self.flag()? { self.number().map(Some) } else { Ok(None) }
     }
 
-    pub(super) fn texts(&mut self) -> Result<Vec<String>, Misuse> {
+    pub(super) fn texts(&mut self) -> Result<Vec<String>, MalformedRequest> {
         let mut texts = Vec::new();
         for _ in 0..self.len()? {
             texts.push(String::from(self.text()?));
@@ -57,28 +57,28 @@ impl<'a> Request<'a> {
         policy(purpose, mode, limits)
     }
 
-    fn len(&mut self) -> Result<usize, Misuse> {
+    fn len(&mut self) -> Result<usize, MalformedRequest> {
         self.array().map(|len| u32::from_le_bytes(len) as usize)
     }
 
-    fn array<const N: usize>(&mut self) -> Result<[u8; N], Misuse> {
-        let (array, rest) = self.rest.split_first_chunk().ok_or(Misuse)?;
+    fn array<const N: usize>(&mut self) -> Result<[u8; N], MalformedRequest> {
+        let (array, rest) = self.rest.split_first_chunk().ok_or(MalformedRequest)?;
         self.rest = rest;
         Ok(*array)
     }
 }
 
 /// A buffer for building a response.
-pub(super) struct Answer {
+pub(super) struct Response {
     bytes: Vec<u8>,
 }
 
-impl Answer {
+impl Response {
     pub(super) fn new() -> Self {
         Self { bytes: Vec::new() }
     }
 
-    pub(super) fn given(self) -> Vec<u8> {
+    pub(super) fn into_bytes(self) -> Vec<u8> {
         self.bytes
     }
 
@@ -101,10 +101,10 @@ impl Answer {
 }
 
 /// The request is truncated or contains invalid UTF-8.
-pub(super) struct Misuse;
+pub(super) struct MalformedRequest;
 
-impl From<Misuse> for Problem {
-    fn from(_: Misuse) -> Self {
+impl From<MalformedRequest> for Problem {
+    fn from(_: MalformedRequest) -> Self {
         Self { code: "request.malformed", expected: None, found: None }
     }
 }

@@ -16,7 +16,7 @@ pub(super) enum Rank {
     /// Certified, but either too old or unable to resolve an ambiguous scan.
     Old,
     /// Fresh, but under an older header than the newest trusted one.
-    Behind,
+    OlderHeader,
     /// Fresh and under the newest header, or evidence of a fork. No other node can improve on it.
     Newest,
 }
@@ -30,7 +30,7 @@ impl Rank {
         if is_newest || trust == "fork" {
             Self::Newest
         } else if is_signed && is_fresh {
-            Self::Behind
+            Self::OlderHeader
         } else if is_signed || verdict.identifier == Identifier::Ambiguous {
             // A rejected proof never yields an ambiguous verdict, so this one was certified.
             Self::Old
@@ -41,14 +41,14 @@ impl Rank {
 }
 
 /// Returns the reason code for trying another node, or `None` if no node can do better.
-pub(super) fn doubt(verdict: &verdict::Verdict) -> Option<&'static str> {
+pub(super) fn retry_reason(verdict: &verdict::Verdict) -> Option<&'static str> {
     let is_open = Rank::of(verdict) < Rank::Newest;
     is_open.then(|| verdict.reasons.first().copied().unwrap_or(verdict.trust.name()))
 }
 
 /// The evaluation of a node's response.
 #[derive(Debug)]
-pub(super) struct Judged {
+pub(super) struct Evaluation {
     pub(super) rank: Rank,
     /// `None` if the response does not answer the query.
     pub(super) finding: Option<Finding>,
@@ -81,12 +81,12 @@ pub(super) fn judge(
         None if is_bucket => client.judge_bucket(scan, message, now_ms, policy),
         None => client.judge(scan, message, now_ms, policy),
     };
-    let finding = Finding { opened: opened.map(Opened::from), ..as_it_stands(scan, &verdict) };
+    let finding = Finding { opened: opened.map(Opened::from), ..primary_finding(scan, &verdict) };
     (verdict, finding)
 }
 
 /// Builds a finding for the scan's first reading. The reading is omitted if the verdict is ambiguous.
-fn as_it_stands(scan: &str, verdict: &verdict::Verdict) -> Finding {
+fn primary_finding(scan: &str, verdict: &verdict::Verdict) -> Finding {
     let is_read = verdict.identifier != Identifier::Ambiguous;
     let reading = scan_parts(&read_scan(scan, false)).2.first().filter(|_| is_read).map(Reading::from);
     let code = reading.as_ref().and_then(|_| scan_codes(scan).into_iter().next());

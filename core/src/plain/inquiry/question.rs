@@ -23,7 +23,7 @@ pub struct Question {
 
 /// A query to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Ask {
+pub(super) enum Query {
     /// An update to the node's newest header.
     Update,
     /// The packs that share the first `bits` path bits with the scanned pack. `step` counts bucket requests to this
@@ -41,26 +41,31 @@ pub(super) enum Ask {
     Notice { product: String, lot: Option<String> },
 }
 
-impl Ask {
+impl Query {
     /// The shortest prefix, which covers all packs of a product.
-    pub(super) const FEWEST_BITS: u8 = 32;
+    pub(super) const MIN_BITS: u8 = 32;
 
     /// Creates the initial bucket query.
     pub(super) const fn bucket(scan: String, product: String) -> Self {
-        Self::Bucket { scan, product, bits: Self::FEWEST_BITS, step: 1 }
+        Self::Bucket { scan, product, bits: Self::MIN_BITS, step: 1 }
     }
 
     /// Returns the same query with a longer prefix, if the node requested one and it still hides the pack.
     pub(super) fn longer(&self, refusal: Option<&str>, wanted: Option<u32>) -> Option<Self> {
         let Self::Bucket { scan, product, bits, step } = self else { return None };
         let wanted = wanted.map_or(Some(bits + STEP_BITS), |wanted| u8::try_from(wanted).ok())?;
-        let is_hidden = (bits + 1..=MOST_BITS).contains(&wanted);
-        let is_asked = refusal == Some("proof.bucket-size") && is_hidden && *step < MOST_STEPS;
-        is_asked.then(|| Self::Bucket { scan: scan.clone(), product: product.clone(), bits: wanted, step: step + 1 })
+        let is_hidden = (bits + 1..=MAX_PREFIX_BITS).contains(&wanted);
+        let should_retry = refusal == Some("proof.bucket-size") && is_hidden && *step < MAX_STEPS;
+        should_retry.then(|| Self::Bucket {
+            scan: scan.clone(),
+            product: product.clone(),
+            bits: wanted,
+            step: step + 1,
+        })
     }
 
     /// Returns true if this query reveals the pack to the node.
-    pub(super) const fn tells_the_pack(&self) -> bool {
+    pub(super) const fn reveals_pack(&self) -> bool {
         matches!(self, Self::Proof { .. } | Self::Proofs { .. })
     }
 
@@ -91,10 +96,10 @@ impl Ask {
 impl Question {
     fn get(node: &str, path: &str, parameters: &[(&str, &str)]) -> Self {
         let mut url = format!("{}/{path}", node.trim_end_matches('/'));
-        for (place, (name, value)) in parameters.iter().enumerate() {
-            write::put(&mut url, if place == 0 { '?' } else { '&' }, name, '=', value);
+        for (index, (name, value)) in parameters.iter().enumerate() {
+            write::put(&mut url, if index == 0 { '?' } else { '&' }, name, '=', value);
         }
-        Self { node: node.into(), url, body: None, most_bytes: MOST_BYTES }
+        Self { node: node.into(), url, body: None, most_bytes: MAX_RESPONSE_BYTES }
     }
 
     fn post(node: &str, path: &str, codes: &[String], have: u64) -> Self {
@@ -126,16 +131,16 @@ fn json_text(text: &str) -> String {
 }
 
 /// Maximum response size. It exceeds the largest honest response, a proof for 10,000 packs.
-const MOST_BYTES: u32 = 16 * 1_024 * 1_024;
+const MAX_RESPONSE_BYTES: u32 = 16 * 1_024 * 1_024;
 
 /// Maximum prefix length. A product has at most about 2^33 packs, so a longer prefix would hide nothing.
-const MOST_BITS: u8 = 56;
+const MAX_PREFIX_BITS: u8 = 56;
 
 /// Number of bits to add if the node does not suggest a length.
 const STEP_BITS: u8 = 4;
 
 /// Maximum number of bucket requests to one node.
-const MOST_STEPS: u8 = 7;
+const MAX_STEPS: u8 = 7;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -143,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_and_values_are_written_so_that_nothing_gets_out_of_its_place() {
+    fn escapes_urls_and_json_bodies() {
         let question =
             Question::get("https://node.example/a/", "v1/proofs", &[("code", "01\u{1d}&x=1 é"), ("have", "7")]);
         assert_eq!(question.url, "https://node.example/a/v1/proofs?code=01%1D%26x%3D1%20%C3%A9&have=7");
@@ -156,11 +161,11 @@ mod tests {
     #[test]
     fn a_longer_prefix_is_sent_while_it_hides_the_pack() {
         let bits = |wanted: Option<u32>| {
-            let mut ask = Some(Ask::bucket(String::new(), String::new()));
+            let mut query = Some(Query::bucket(String::new(), String::new()));
             let mut sent = Vec::new();
-            while let Some(Ask::Bucket { bits, .. }) = &ask {
+            while let Some(Query::Bucket { bits, .. }) = &query {
                 sent.push(*bits);
-                ask = ask.and_then(|ask| ask.longer(Some("proof.bucket-size"), wanted));
+                query = query.and_then(|query| query.longer(Some("proof.bucket-size"), wanted));
             }
             sent
         };
@@ -169,12 +174,12 @@ mod tests {
         for wanted in [0, 31, 32, 57, 64, 288, u32::MAX] {
             assert_eq!(bits(Some(wanted)), [32], "{wanted}");
         }
-        let mut ask = Ask::bucket(String::new(), String::new());
+        let mut query = Query::bucket(String::new(), String::new());
         for wanted in 33..=38 {
-            ask = ask.longer(Some("proof.bucket-size"), Some(wanted)).expect("a step");
+            query = query.longer(Some("proof.bucket-size"), Some(wanted)).expect("a step");
         }
-        assert_eq!(ask.longer(Some("proof.bucket-size"), Some(39)), None);
-        assert_eq!(Ask::Update.longer(Some("proof.bucket-size"), None), None);
-        assert_eq!(Ask::bucket(String::new(), String::new()).longer(Some("proof.bucket"), Some(40)), None);
+        assert_eq!(query.longer(Some("proof.bucket-size"), Some(39)), None);
+        assert_eq!(Query::Update.longer(Some("proof.bucket-size"), None), None);
+        assert_eq!(Query::bucket(String::new(), String::new()).longer(Some("proof.bucket"), Some(40)), None);
     }
 }

@@ -2,9 +2,9 @@
 
 use super::{
     Finding,
-    judge::{Judged, Rank, doubt},
-    question::Ask,
-    scanned::Scanned,
+    judge::{Evaluation, Rank, retry_reason},
+    question::Query,
+    scan_lookup::ScanLookup,
 };
 use crate::{
     plain::{Client, Many, Problem, policy, read_scan, scan_parts},
@@ -16,7 +16,7 @@ use alloc::{string::String, vec::Vec};
 #[derive(Clone, Debug)]
 pub(super) enum Subject {
     /// One scan.
-    Scan(Scanned),
+    Scan(ScanLookup),
     /// Several scans, and the codes of the readable ones.
     Scans { texts: Vec<String>, codes: Vec<String>, policy: Policy },
     /// The recall of a lot or product.
@@ -30,7 +30,7 @@ impl Subject {
         Ok(Self::Scans { texts: texts.to_vec(), codes, policy: policy(purpose, "online", [None; 3])? })
     }
 
-    pub(super) const fn scan(&self) -> Option<&Scanned> {
+    pub(super) const fn scan(&self) -> Option<&ScanLookup> {
         match self {
             Self::Scan(scan) => Some(scan),
             _ => None,
@@ -38,43 +38,43 @@ impl Subject {
     }
 
     /// Returns true if any node has to be queried.
-    pub(super) fn is_asked(&self) -> bool {
+    pub(super) fn needs_nodes(&self) -> bool {
         match self {
-            Self::Scan(scan) => scan.is_asked(),
+            Self::Scan(scan) => scan.needs_nodes(),
             Self::Scans { codes, .. } => !codes.is_empty(),
             Self::Recall { .. } => true,
         }
     }
 
     /// Returns true if the newest header is needed. Recall notices do not go stale.
-    pub(super) const fn is_about_now(&self) -> bool {
+    pub(super) const fn needs_newest_header(&self) -> bool {
         !matches!(self, Self::Recall { .. })
     }
 
     /// Returns true if the client's state may have changed and must be saved.
-    pub(super) fn is_learnt_from(&self) -> bool {
-        self.is_asked() || self.scan().is_some_and(Scanned::is_carried)
+    pub(super) fn may_change_client(&self) -> bool {
+        self.needs_nodes() || self.scan().is_some_and(ScanLookup::is_carried)
     }
 
     /// Returns the first query to send to a node, or `None` if the lookup mode allows none.
-    pub(super) fn first(&self, client: &Client) -> Option<Ask> {
+    pub(super) fn first_query(&self, client: &Client) -> Option<Query> {
         match self {
-            Self::Scan(scan) => scan.first(client),
-            Self::Scans { codes, .. } => Some(Ask::Proofs { codes: codes.clone() }),
-            Self::Recall { product, lot } => Some(Ask::Notice { product: product.clone(), lot: lot.clone() }),
+            Self::Scan(scan) => scan.first_query(client),
+            Self::Scans { codes, .. } => Some(Query::Proofs { codes: codes.clone() }),
+            Self::Recall { product, lot } => Some(Query::Notice { product: product.clone(), lot: lot.clone() }),
         }
     }
 
-    pub(super) fn judge(&self, client: &mut Client, ask: &Ask, answer: &[u8], now_ms: u64) -> Judged {
+    pub(super) fn judge(&self, client: &mut Client, query: &Query, response: &[u8], now_ms: u64) -> Evaluation {
         match self {
-            Self::Scan(scan) => scan.judge(client, ask, answer, now_ms),
-            Self::Scans { texts, policy, .. } => judge_many(client, texts, answer, now_ms, policy),
-            Self::Recall { product, lot } => match client.verify_notice(product, lot.as_deref(), answer, now_ms) {
+            Self::Scan(scan) => scan.judge(client, query, response, now_ms),
+            Self::Scans { texts, policy, .. } => judge_many(client, texts, response, now_ms, policy),
+            Self::Recall { product, lot } => match client.verify_notice(product, lot.as_deref(), response, now_ms) {
                 Ok(recalled) => {
                     let finding = Finding { recalled: Some(recalled), ..Finding::default() };
-                    Judged { rank: Rank::Newest, finding: Some(finding), doubt: None }
+                    Evaluation { rank: Rank::Newest, finding: Some(finding), doubt: None }
                 }
-                Err(problem) => Judged { rank: Rank::Refused, finding: None, doubt: Some(problem.code) },
+                Err(problem) => Evaluation { rank: Rank::Refused, finding: None, doubt: Some(problem.code) },
             },
         }
     }
@@ -93,10 +93,14 @@ impl Subject {
 }
 
 /// Evaluates a proof for several scans. Its rank is that of its worst verdict.
-fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> Judged {
+fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> Evaluation {
     let many = client.judge_many(scans, proof, now_ms, policy);
-    let asked = many.verdicts.iter().filter(|verdict| verdict.trust != Trust::NotChecked);
-    let worst = asked.min_by_key(|verdict| Rank::of(verdict));
+    let checked = many.verdicts.iter().filter(|verdict| verdict.trust != Trust::NotChecked);
+    let worst = checked.min_by_key(|verdict| Rank::of(verdict));
     let finding = Finding { many: Some(Many::from(&many)), lookup: Some("exact"), ..Finding::default() };
-    Judged { rank: worst.map_or(Rank::Newest, Rank::of), finding: Some(finding), doubt: worst.and_then(doubt) }
+    Evaluation {
+        rank: worst.map_or(Rank::Newest, Rank::of),
+        finding: Some(finding),
+        doubt: worst.and_then(retry_reason),
+    }
 }

@@ -1,8 +1,8 @@
 //! Tests that send engine requests to the application, backed by an in-memory chain.
 
 use super::*;
-use crate::memory::{Memory, key, now, set};
-use crate::{chain::Kept, engine::context::Vote, pace::Tips};
+use crate::memory::{MemoryChain, key, now, set};
+use crate::{chain::StoredProposal, engine::context::Vote, pace::PeerTips};
 use arc_malachitebft_app::types::core::{NilOrVal, VoteType};
 use arc_malachitebft_signing::Verifier;
 use ed25519_dalek::{Signer, SigningKey};
@@ -12,12 +12,12 @@ use tokio::sync::oneshot;
 const ROUND_0: EngineRound = EngineRound::ZERO;
 const ROUND_1: EngineRound = EngineRound::Some(1);
 
-struct Case {
-    app: App<Memory>,
-    chain: Arc<Memory>,
+struct Fixture {
+    app: App<MemoryChain>,
+    chain: Arc<MemoryChain>,
     /// The validator keys, in the order of the set.
     keys: Vec<SigningKey>,
-    _network: mpsc::Receiver<NetworkMsg<Ledger>>,
+    _network: mpsc::Receiver<NetworkMsg<LedgerContext>>,
 }
 
 fn public(key: &SigningKey) -> PublicKey {
@@ -25,36 +25,36 @@ fn public(key: &SigningKey) -> PublicKey {
 }
 
 /// Builds a follower at height 1 of a chain with four validators.
-async fn case() -> Case {
-    let chain = Memory::new(vec![(1, set([1, 2, 3, 4]))]);
+async fn case() -> Fixture {
+    let chain = MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]);
     let mut keys: Vec<_> = (1..=4).map(key).collect();
     keys.sort_by_key(public);
     let (network, _network) = mpsc::channel(64);
-    let witness = Arc::new(Mutex::new(Witness::default()));
+    let witness = Arc::new(Mutex::new(VerifiedVotes::default()));
     let next = chain.next().await.expect("a next height");
     let mut app = App {
         chain: Arc::clone(&chain),
         verifier: StrictVerifier::new(chain.chain_id(), Arc::clone(&witness)),
         witness,
         signer: None,
-        turns: Turns::default(),
+        absences: AbsenceTracker::default(),
         max_body_bytes: 1 << 20,
         network,
         events: TxEvent::new(),
-        tips: Arc::new(Tips::new(Duration::from_secs(10))),
+        tips: Arc::new(PeerTips::new(Duration::from_secs(10))),
         height: next.height.into(),
         validators: next.set.clone().into(),
         candidates: Candidates::default(),
         streams: Streams::new(1 << 20),
-        meter: Meter::new(),
+        gossip_limiter: GossipRateLimiter::new(),
         synced: false,
         pace: tokio::task::JoinSet::new(),
     };
     app.begin(next).await.expect("begins");
-    Case { app, chain, keys, _network }
+    Fixture { app, chain, keys, _network }
 }
 
-impl Case {
+impl Fixture {
     fn block(&self, time: UnixMillis) -> Block {
         self.chain.block(self.app.height.into(), Bytes::from_static(b"body"), time)
     }
@@ -66,7 +66,7 @@ impl Case {
     }
 
     /// Streams `block`, signed by the proposer of `round`, and returns the reply to the engine.
-    async fn stream(&mut self, block: &Block, round: EngineRound, lock_round: EngineRound) -> Answer {
+    async fn stream(&mut self, block: &Block, round: EngineRound, lock_round: EngineRound) -> ProposalReply {
         let proposer = *self.app.validators.proposer(self.app.height, round).key();
         let key = self.keys.iter().find(|key| public(key) == proposer).expect("in the set").clone();
         self.stream_by(&key, block, round, lock_round).await
@@ -78,16 +78,16 @@ impl Case {
         block: &Block,
         round: EngineRound,
         lock_round: EngineRound,
-    ) -> Answer {
+    ) -> ProposalReply {
         let lock = crate::engine::context::signed_round(lock_round);
         let signature = self.sign(key, VoteKind::Proposal, round, lock, block);
         let header = Bytes::copy_from_slice(block.header.raw());
-        let lead = Lead { height: self.app.height, round, lock_round, header, signature };
+        let head = ProposalHead { height: self.app.height, round, lock_round, header, signature };
         let mut answer = None;
-        for message in streams::cut(&streams::new_name(), lead, &block.body) {
+        for message in streams::split_block(&streams::new_stream_id(), head, &block.body) {
             let (reply, answered) = oneshot::channel();
-            let question = AppMsg::ReceivedProposalPart { from: peer(), published_by: None, part: message, reply };
-            self.app.answer(question).await.expect("answers");
+            let request = AppMsg::ReceivedProposalPart { from: peer(), published_by: None, part: message, reply };
+            self.app.handle(request).await.expect("answers");
             answer = answered.await.expect("an answer");
         }
         answer
@@ -105,8 +105,8 @@ impl Case {
         }
     }
 
-    async fn started(&mut self, round: EngineRound) -> Vec<ProposedValue<Ledger>> {
-        self.app.started(self.app.height, round).await.expect("starts")
+    async fn started(&mut self, round: EngineRound) -> Vec<ProposedValue<LedgerContext>> {
+        self.app.on_round_started(self.app.height, round).await.expect("starts")
     }
 
     fn origins(&self) -> Vec<Origin> {
@@ -114,7 +114,7 @@ impl Case {
     }
 }
 
-type Answer = Option<ProposedValue<Ledger>>;
+type ProposalReply = Option<ProposedValue<LedgerContext>>;
 
 fn peer() -> PeerId {
     PeerId::from_bytes(&[&[0, 36, 8, 1, 18, 32], &[5; 32][..]].concat()).expect("an id")
@@ -137,7 +137,7 @@ async fn a_lock_older_than_the_time_bound_is_voted_for() {
 }
 
 #[tokio::test]
-async fn a_claim_of_a_lock_without_a_quorum_of_prevotes_escapes_nothing() {
+async fn claimed_lock_without_prevote_quorum_does_not_skip_the_time_check() {
     let mut case = case().await;
     let block = case.block(long_ago());
     case.prevote(2, ROUND_0, &block).await;
@@ -162,7 +162,7 @@ async fn an_altered_body_does_not_taint_the_header() {
 }
 
 #[tokio::test]
-async fn only_the_proposer_of_the_round_is_heard() {
+async fn ignores_blocks_not_signed_by_the_proposer() {
     let mut case = case().await;
     let block = case.block(now());
     let proposer = *case.app.validators.proposer(case.app.height, ROUND_0).key();
@@ -175,7 +175,7 @@ async fn only_the_proposer_of_the_round_is_heard() {
 }
 
 #[tokio::test]
-async fn a_proposer_with_many_blocks_is_judged_a_few_times() {
+async fn limits_validations_per_round() {
     let mut case = case().await;
     for second in 0..40 {
         let block = case.block(UnixMillis(long_ago().0 + second));
@@ -186,7 +186,7 @@ async fn a_proposer_with_many_blocks_is_judged_a_few_times() {
 }
 
 #[tokio::test]
-async fn what_was_kept_before_a_restart_is_offered_again_and_not_checked_for_time() {
+async fn stored_block_is_offered_after_restart_without_a_time_check() {
     let mut case = case().await;
     let block = case.block(long_ago());
     case.chain.keep(case.app.height.into(), Round(0), &block).await.expect("keeps");
@@ -197,23 +197,23 @@ async fn what_was_kept_before_a_restart_is_offered_again_and_not_checked_for_tim
 }
 
 #[tokio::test]
-async fn a_block_from_a_peer_ahead_is_not_asked_for_its_time() {
+async fn synced_block_skips_the_time_check() {
     let mut case = case().await;
     let block = case.block(long_ago());
     let proposer = Address(*case.app.validators.proposer(case.app.height, ROUND_0).key());
     let bytes = encode(&block);
-    let outcome = case.app.synced(case.app.height, ROUND_0, proposer, &bytes).await.expect("answers");
+    let outcome = case.app.on_synced_value(case.app.height, ROUND_0, proposer, &bytes).await.expect("answers");
     assert!(matches!(outcome, SyncedValueOutcome::Verdict(value) if value.validity.is_valid()));
     assert_eq!(case.origins(), [Origin::Synced]);
     let altered = encode(&Block { body: Bytes::from_static(b"another"), ..case.block(now()) });
     for bytes in [&altered[..], b"no block"] {
-        let outcome = case.app.synced(case.app.height, ROUND_0, proposer, bytes).await.expect("answers");
+        let outcome = case.app.on_synced_value(case.app.height, ROUND_0, proposer, bytes).await.expect("answers");
         assert!(matches!(outcome, SyncedValueOutcome::PeerFault));
     }
 }
 
 #[tokio::test]
-async fn a_block_of_the_height_after_waits_for_it() {
+async fn block_for_the_next_height_is_buffered() {
     let mut case = case().await;
     let first = case.block(now());
     case.app.height = BlockHeight(2);
@@ -227,27 +227,33 @@ async fn a_block_of_the_height_after_waits_for_it() {
     let signature = case.sign(&key, VoteKind::Proposal, ROUND_0, -1, &next);
     case.app.height = BlockHeight(1);
     let header = Bytes::copy_from_slice(next.header.raw());
-    let lead = Lead { height: BlockHeight(2), round: ROUND_0, lock_round: EngineRound::Nil, header, signature };
-    for message in streams::cut(&streams::new_name(), lead, &next.body) {
-        assert_eq!(case.app.received(peer(), peer(), message).await.expect("answers"), None);
+    let head = ProposalHead { height: BlockHeight(2), round: ROUND_0, lock_round: EngineRound::Nil, header, signature };
+    for message in streams::split_block(&streams::new_stream_id(), head, &next.body) {
+        assert_eq!(case.app.on_proposal_part(peer(), peer(), message).await.expect("answers"), None);
     }
     assert_eq!(case.origins(), [], "what it builds on is not decided");
     let parent = case.stream(&first, ROUND_0, EngineRound::Nil).await;
     assert!(parent.is_some());
-    case.app.begin(Next { height: medproof_core::header::Height(2), set: set.set().clone() }).await.expect("begins");
+    case.app
+        .begin(NextHeight { height: medproof_core::header::Height(2), set: set.set().clone() })
+        .await
+        .expect("begins");
     case.origins();
     case.started(ROUND_0).await;
     assert_eq!(case.origins(), [Origin::First]);
 }
 
 #[tokio::test]
-async fn a_block_of_several_rounds_is_found_in_each_of_them_after_a_restart_too() {
+async fn block_proposed_in_several_rounds_is_found_in_each_after_restart() {
     let case = case().await;
     let block = case.block(now());
     let rounds = [Round(1), Round(3)];
     let (mut added, mut restarted) = (Candidates::default(), Candidates::default());
     rounds.iter().for_each(|round| added.add(*round, block.clone()));
-    restarted.begin(case.app.height, rounds.iter().map(|round| Kept { round: *round, block: block.clone() }).collect());
+    restarted.begin(
+        case.app.height,
+        rounds.iter().map(|round| StoredProposal { round: *round, block: block.clone() }).collect(),
+    );
     for candidates in [added, restarted] {
         // Proposing a different block in an already signed round would halt the node permanently.
         assert_eq!(rounds.map(|round| candidates.of_round(round)), [Some(&block); 2]);

@@ -1,7 +1,7 @@
 //! Conversion between the engine's certificates (addresses and signatures) and core's (a bitmap over the set).
 
-use super::context::{Address, BlockHeight, HeaderHash, Ledger, Validators, VoteSignature};
-use crate::chain::Decided;
+use super::context::{Address, BlockHeight, HeaderHash, LedgerContext, Validators, VoteSignature};
+use crate::chain::DecidedBlock;
 use arc_malachitebft_app::types::core::{
     CommitCertificate, CommitSignature, ExtendedCommitCertificate, ExtendedCommitSignature, Round,
 };
@@ -13,28 +13,28 @@ use medproof_core::{
 
 /// Converts an engine certificate to core's format and verifies it as a client would.
 pub(crate) fn core_certificate(
-    found: &CommitCertificate<Ledger>,
+    found: &CommitCertificate<LedgerContext>,
     header: &Header,
     validators: &Validators,
 ) -> Result<Certificate, CertificateError> {
     let set_len = validators.set().validators().len() as u16;
-    let place = |entry: &CommitSignature<Ledger>| {
-        Some((validators.place(&entry.address.0)? as u16, Signature::from(entry.signature)))
+    let index = |entry: &CommitSignature<LedgerContext>| {
+        Some((validators.index_of(&entry.address.0)? as u16, Signature::from(entry.signature)))
     };
-    let mut signatures: Vec<_> = found.commit_signatures.iter().filter_map(place).collect();
-    signatures.sort_by_key(|(place, _)| *place);
-    let twice = CertificateError::SetLength { expected: set_len, found: signatures.len() as u16 };
-    let signers = Signers::new(set_len, &signatures).map_err(|_| twice)?;
+    let mut signatures: Vec<_> = found.commit_signatures.iter().filter_map(index).collect();
+    signatures.sort_by_key(|(index, _)| *index);
+    let duplicate_signer = CertificateError::SetLength { expected: set_len, found: signatures.len() as u16 };
+    let signers = Signers::new(set_len, &signatures).map_err(|_| duplicate_signer)?;
     let round = found.round.as_u32().unwrap_or(0);
     let certificate = Certificate::new(found.height.into(), round, found.value_id.0, signers);
     certificate.verify(header, validators.set()).map(|()| certificate)
 }
 
 /// Converts a decided block's certificate to the engine's format.
-pub(crate) fn engine_certificate(decided: &Decided) -> ExtendedCommitCertificate<Ledger> {
+pub(crate) fn engine_certificate(decided: &DecidedBlock) -> ExtendedCommitCertificate<LedgerContext> {
     let validators = decided.set.validators();
-    let entry = |(place, signature): (u16, &Signature)| {
-        let key = validators.get(usize::from(place))?.key;
+    let entry = |(index, signature): (u16, &Signature)| {
+        let key = validators.get(usize::from(index))?.key;
         Some(ExtendedCommitSignature::new(Address(key), VoteSignature::from(*signature), None))
     };
     ExtendedCommitCertificate {

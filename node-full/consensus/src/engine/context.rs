@@ -15,7 +15,7 @@ use std::{fmt, sync::Arc};
 
 /// The engine context, which selects the concrete types of our chain.
 #[derive(Clone, Debug)]
-pub(crate) struct Ledger;
+pub(crate) struct LedgerContext;
 
 /// A block height that implements the engine's trait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -55,9 +55,9 @@ pub(crate) struct Proposal {
 
 /// One message of a streamed block, or a gossip message unrelated to blocks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Part {
+pub(crate) enum StreamPart {
     /// The first message, which identifies the block and its proposer.
-    Lead(Lead),
+    Head(ProposalHead),
     /// A piece of the body.
     Body(Bytes),
     /// A gossip message that is not part of a block.
@@ -66,7 +66,7 @@ pub(crate) enum Part {
 
 /// The head of a streamed block: the header, and the proposer's signature over the proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Lead {
+pub(crate) struct ProposalHead {
     pub(crate) height: BlockHeight,
     pub(crate) round: Round,
     pub(crate) lock_round: Round,
@@ -118,25 +118,25 @@ impl Validators {
 
     /// Returns true if `key` is in the set.
     pub(crate) fn contains(&self, key: &PublicKey) -> bool {
-        self.place(key).is_some()
+        self.index_of(key).is_some()
     }
 
     /// Returns the index of `key` in the set.
-    pub(crate) fn place(&self, key: &PublicKey) -> Option<usize> {
+    pub(crate) fn index_of(&self, key: &PublicKey) -> Option<usize> {
         self.entries.binary_search_by(|entry| entry.address.0.cmp(key)).ok()
     }
 
     /// Returns the voting power of `key`, or 0 if it is not in the set.
     pub(crate) fn power(&self, key: &PublicKey) -> u64 {
-        let entry = self.place(key).and_then(|place| self.entries.get(place));
+        let entry = self.index_of(key).and_then(|index| self.entries.get(index));
         entry.map_or(0, |entry| u64::from(entry.power))
     }
 
     /// Returns the proposer, chosen round-robin regardless of voting power.
     #[expect(clippy::indexing_slicing, reason = "a set has at least one validator, and the index is below its length")]
     pub(crate) fn proposer(&self, height: BlockHeight, round: Round) -> &Validator {
-        let turn = height.0.wrapping_add(u64::from(round.as_u32().unwrap_or(0)));
-        &self.entries[(turn % self.entries.len() as u64) as usize]
+        let slot = height.0.wrapping_add(u64::from(round.as_u32().unwrap_or(0)));
+        &self.entries[(slot % self.entries.len() as u64) as usize]
     }
 }
 
@@ -215,9 +215,9 @@ impl engine::Value for HeaderHash {
     }
 }
 
-impl engine::ProposalPart<Ledger> for Part {
+impl engine::ProposalPart<LedgerContext> for StreamPart {
     fn is_first(&self) -> bool {
-        matches!(self, Self::Lead(_))
+        matches!(self, Self::Head(_))
     }
 
     fn is_last(&self) -> bool {
@@ -225,7 +225,7 @@ impl engine::ProposalPart<Ledger> for Part {
     }
 }
 
-impl engine::Validator<Ledger> for Validator {
+impl engine::Validator<LedgerContext> for Validator {
     fn address(&self) -> &Address {
         &self.address
     }
@@ -239,7 +239,7 @@ impl engine::Validator<Ledger> for Validator {
     }
 }
 
-impl engine::ValidatorSet<Ledger> for Validators {
+impl engine::ValidatorSet<LedgerContext> for Validators {
     fn count(&self) -> usize {
         self.entries.len()
     }
@@ -249,7 +249,7 @@ impl engine::ValidatorSet<Ledger> for Validators {
     }
 
     fn get_by_address(&self, address: &Address) -> Option<&Validator> {
-        self.entries.get(self.place(&address.0)?)
+        self.entries.get(self.index_of(&address.0)?)
     }
 
     fn get_by_index(&self, index: usize) -> Option<&Validator> {
@@ -257,7 +257,7 @@ impl engine::ValidatorSet<Ledger> for Validators {
     }
 }
 
-impl engine::Vote<Ledger> for Vote {
+impl engine::Vote<LedgerContext> for Vote {
     fn height(&self) -> BlockHeight {
         self.height
     }
@@ -282,20 +282,20 @@ impl engine::Vote<Ledger> for Vote {
         &self.address
     }
 
-    fn extension(&self) -> Option<&engine::SignedExtension<Ledger>> {
+    fn extension(&self) -> Option<&engine::SignedExtension<LedgerContext>> {
         None
     }
 
-    fn take_extension(&mut self) -> Option<engine::SignedExtension<Ledger>> {
+    fn take_extension(&mut self) -> Option<engine::SignedExtension<LedgerContext>> {
         None
     }
 
-    fn extend(self, _extension: engine::SignedExtension<Ledger>) -> Self {
+    fn extend(self, _extension: engine::SignedExtension<LedgerContext>) -> Self {
         self
     }
 }
 
-impl engine::Proposal<Ledger> for Proposal {
+impl engine::Proposal<LedgerContext> for Proposal {
     fn height(&self) -> BlockHeight {
         self.height
     }
@@ -323,9 +323,9 @@ impl engine::Proposal<Ledger> for Proposal {
 
 /// Ed25519 with core's strict verification rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Strict;
+pub(crate) struct StrictEd25519;
 
-impl engine::SigningScheme for Strict {
+impl engine::SigningScheme for StrictEd25519 {
     type DecodingError = DecodeError;
     type Signature = VoteSignature;
     type PublicKey = PublicKey;
@@ -360,18 +360,18 @@ impl From<Signature> for VoteSignature {
     }
 }
 
-impl engine::Context for Ledger {
+impl engine::Context for LedgerContext {
     type Address = Address;
     type Height = BlockHeight;
-    type ProposalPart = Part;
+    type ProposalPart = StreamPart;
     type Proposal = Proposal;
     type Validator = Validator;
     type ValidatorSet = Validators;
-    type Timeouts = crate::turns::Timeouts;
+    type Timeouts = crate::absences::Timeouts;
     type Value = HeaderHash;
     type Vote = Vote;
     type Extension = ();
-    type SigningScheme = Strict;
+    type SigningScheme = StrictEd25519;
 
     fn select_proposer<'a>(&self, set: &'a Validators, height: BlockHeight, round: Round) -> &'a Validator {
         set.proposer(height, round)

@@ -1,9 +1,9 @@
 //! Signing and verification for the engine, using core's message format and strict rule, guarded by the signing state.
 
-use super::context::{Address, HeaderHash, Lead, Ledger, Proposal, Vote, VoteSignature, signed_round};
+use super::context::{Address, HeaderHash, LedgerContext, Proposal, ProposalHead, Vote, VoteSignature, signed_round};
 use crate::{
     signing::{Ballot, SignedVote, SigningError, SigningState},
-    witness::Witness,
+    witness::VerifiedVotes,
 };
 use arc_malachitebft_app::types::core::{NilOrVal, SignedMessage, ValidatorProof, VoteExtensionScope};
 use arc_malachitebft_signing::{Error, Signer, VerificationResult, Verifier};
@@ -22,9 +22,9 @@ use std::{
 
 /// The validator key, guarded by its signing state. There is one per node, shared by all clones.
 #[derive(Clone)]
-pub(crate) struct Guarded(Arc<Inner>);
+pub(crate) struct GuardedSigner(Arc<SignerInner>);
 
-struct Inner {
+struct SignerInner {
     chain_id: Digest,
     key: SigningKey,
     state: Mutex<SigningState>,
@@ -34,15 +34,15 @@ struct Inner {
     failure: Mutex<Option<SigningError>>,
 }
 
-impl std::fmt::Debug for Guarded {
+impl std::fmt::Debug for GuardedSigner {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "Guarded({})", Address(self.public_key()))
     }
 }
 
-impl Guarded {
+impl GuardedSigner {
     pub(crate) fn new(chain_id: Digest, key: SigningKey, state: SigningState, log: PathBuf) -> Self {
-        Self(Arc::new(Inner { chain_id, key, state: Mutex::new(state), log, failure: Mutex::new(None) }))
+        Self(Arc::new(SignerInner { chain_id, key, state: Mutex::new(state), log, failure: Mutex::new(None) }))
     }
 
     /// Returns the public key.
@@ -81,7 +81,7 @@ impl Guarded {
     }
 }
 
-impl Inner {
+impl SignerInner {
     fn sign_now(&self, ballot: &Ballot) -> Result<VoteSignature, SigningError> {
         // The engine flushes its log only after signing. A power cut in between would preserve the vote but lose the
         // log entries that led to it. The engine would then request a conflicting vote and be refused on every start.
@@ -119,33 +119,33 @@ impl From<&Proposal> for Ballot {
 #[derive(Clone, Debug)]
 pub(crate) struct StrictVerifier {
     chain_id: Digest,
-    pub(crate) witness: Arc<Mutex<Witness>>,
+    pub(crate) witness: Arc<Mutex<VerifiedVotes>>,
 }
 
 impl StrictVerifier {
-    pub(crate) fn new(chain_id: Digest, witness: Arc<Mutex<Witness>>) -> Self {
+    pub(crate) fn new(chain_id: Digest, witness: Arc<Mutex<VerifiedVotes>>) -> Self {
         Self { chain_id, witness }
     }
 
     /// Returns true if the head of a streamed block is signed by `proposer`.
-    pub(crate) fn verify_lead(&self, lead: &Lead, header_hash: Digest, proposer: &PublicKey) -> bool {
+    pub(crate) fn verify_head(&self, head: &ProposalHead, header_hash: Digest, proposer: &PublicKey) -> bool {
         let address = Address(*proposer);
-        let (height, round, lock_round) = (lead.height, lead.round, lead.lock_round);
+        let (height, round, lock_round) = (head.height, head.round, head.lock_round);
         let proposal = Proposal { height, round, value: HeaderHash(header_hash), lock_round, address };
-        self.verify(&Ballot::from(&proposal), lead.signature, proposer)
+        self.verify(&Ballot::from(&proposal), head.signature, proposer)
     }
 
     fn verify(&self, ballot: &Ballot, signature: VoteSignature, key: &PublicKey) -> bool {
         key.verify(&ballot.message(&self.chain_id), &Signature::from(signature))
     }
 
-    fn remember(&self, remember: impl FnOnce(&mut Witness)) {
+    fn remember(&self, remember: impl FnOnce(&mut VerifiedVotes)) {
         remember(&mut self.witness.lock().unwrap_or_else(PoisonError::into_inner));
     }
 }
 
 #[async_trait]
-impl Verifier<Ledger> for StrictVerifier {
+impl Verifier<LedgerContext> for StrictVerifier {
     async fn verify_signed_vote(
         &self,
         vote: &Vote,
@@ -174,7 +174,7 @@ impl Verifier<Ledger> for StrictVerifier {
 
     async fn verify_signed_vote_extension(
         &self,
-        _scope: &VoteExtensionScope<Ledger>,
+        _scope: &VoteExtensionScope<LedgerContext>,
         _extension: &(),
         _signature: &VoteSignature,
         _key: &PublicKey,
@@ -182,36 +182,40 @@ impl Verifier<Ledger> for StrictVerifier {
         Ok(VerificationResult::Invalid)
     }
 
-    async fn verify_validator_proof(&self, proof: &ValidatorProof<Ledger>) -> Result<VerificationResult, Error> {
+    async fn verify_validator_proof(&self, proof: &ValidatorProof<LedgerContext>) -> Result<VerificationResult, Error> {
         let key = proof.decoded_public_key().map_err(Error::from_source)?;
         Ok(VerificationResult::from_bool(key.verify(&proof.preimage(), &Signature::from(proof.signature))))
     }
 }
 
 #[async_trait]
-impl Signer<Ledger> for Guarded {
-    async fn sign_vote(&self, vote: Vote) -> Result<SignedMessage<Ledger, Vote>, Error> {
+impl Signer<LedgerContext> for GuardedSigner {
+    async fn sign_vote(&self, vote: Vote) -> Result<SignedMessage<LedgerContext, Vote>, Error> {
         let signature = self.sign_for_engine(Ballot::from(&vote)).await?;
         Ok(SignedMessage::new(vote, signature))
     }
 
-    async fn sign_proposal(&self, proposal: Proposal) -> Result<SignedMessage<Ledger, Proposal>, Error> {
+    async fn sign_proposal(&self, proposal: Proposal) -> Result<SignedMessage<LedgerContext, Proposal>, Error> {
         let signature = self.sign_for_engine(Ballot::from(&proposal)).await?;
         Ok(SignedMessage::new(proposal, signature))
     }
 
     async fn sign_vote_extension(
         &self,
-        _scope: VoteExtensionScope<Ledger>,
+        _scope: VoteExtensionScope<LedgerContext>,
         _extension: (),
-    ) -> Result<SignedMessage<Ledger, ()>, Error> {
+    ) -> Result<SignedMessage<LedgerContext, ()>, Error> {
         Err(Error::from_source("this chain has no vote extensions"))
     }
 
     /// Binds the node's network name to its validator key. The message starts with "PoV" and cannot collide with a core
     /// tag: read as a length prefix, "P" would mean an 80-byte tag.
-    async fn sign_validator_proof(&self, key: Vec<u8>, peer_id: Vec<u8>) -> Result<ValidatorProof<Ledger>, Error> {
-        let message = ValidatorProof::<Ledger>::signing_bytes(&key, &peer_id);
+    async fn sign_validator_proof(
+        &self,
+        key: Vec<u8>,
+        peer_id: Vec<u8>,
+    ) -> Result<ValidatorProof<LedgerContext>, Error> {
+        let message = ValidatorProof::<LedgerContext>::signing_bytes(&key, &peer_id);
         let signature = VoteSignature(self.0.key.sign(&message).to_bytes());
         Ok(ValidatorProof::new(key, peer_id, signature))
     }
@@ -226,16 +230,16 @@ mod tests {
 
     const CHAIN: Digest = Digest([3; 32]);
 
-    fn guarded(folder: &tempfile::TempDir) -> (Guarded, PublicKey) {
+    fn guarded(folder: &tempfile::TempDir) -> (GuardedSigner, PublicKey) {
         let key = SigningKey::from_bytes(&[1; 32]);
         let public = PublicKey(key.verifying_key().to_bytes());
         let state = SigningState::create(&folder.path().join("s"), &CHAIN, &public).unwrap();
         File::create(folder.path().join("log")).unwrap();
-        (Guarded::new(CHAIN, key, state, folder.path().join("log")), public)
+        (GuardedSigner::new(CHAIN, key, state, folder.path().join("log")), public)
     }
 
     #[tokio::test]
-    async fn no_vote_is_recorded_before_its_reasons_are_on_disk() {
+    async fn no_vote_is_recorded_before_the_log_is_synced() {
         let folder = tempfile::tempdir().unwrap();
         let ((guarded, public), log) = (guarded(&folder), folder.path().join("log"));
         // `/dev/null` can be opened but not synced.
@@ -252,7 +256,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_signed_is_cores_message() {
+    async fn signs_cores_vote_message() {
         let folder = tempfile::tempdir().unwrap();
         let (guarded, public) = guarded(&folder);
         let (height, round, address) = (BlockHeight(7), Round::new(2), Address(public));
@@ -272,7 +276,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_contradiction_is_refused_and_said_why() {
+    async fn rejects_a_conflicting_vote_and_records_the_error() {
         let folder = tempfile::tempdir().unwrap();
         let (guarded, public) = guarded(&folder);
         let vote = |value| Vote {
@@ -290,7 +294,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_proof_of_a_network_name_can_be_taken_for_nothing_else() {
+    async fn validator_proof_is_domain_separated() {
         let folder = tempfile::tempdir().unwrap();
         let (guarded, public) = guarded(&folder);
         let proof = guarded.sign_validator_proof(public.0.to_vec(), vec![9; 38]).await.unwrap();
@@ -299,7 +303,7 @@ mod tests {
         // Every core tag starts with its length, and no tag is as long as this message's first byte would imply.
         let length = proof.preimage()[0];
         assert!(medproof_core::hash::Tag::Vote.prefix().len() < usize::from(length));
-        let other = ValidatorProof::<Ledger>::new(proof.public_key, vec![8; 38], proof.signature);
+        let other = ValidatorProof::<LedgerContext>::new(proof.public_key, vec![8; 38], proof.signature);
         assert!(!verifier.verify_validator_proof(&other).await.unwrap().is_valid());
     }
 }

@@ -1,8 +1,10 @@
 //! The encodings of the engine's messages.
 
 use super::{
-    codec::{Encoded, get_bytes32, get_list, put_bytes32, put_list},
-    context::{Address, BlockHeight, HeaderHash, Lead, Ledger, Part, Proposal, Vote, VoteSignature},
+    codec::{EngineWire, get_bytes32, get_list, put_bytes32, put_list},
+    context::{
+        Address, BlockHeight, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart, Vote, VoteSignature,
+    },
 };
 use crate::chain::Block;
 use arc_malachitebft_app::{
@@ -35,7 +37,7 @@ const SIGNER_LEN_BYTES: usize = 32 + 64;
 const DECIDED_LEN_BYTES: usize = 4 + 8 + 4 + 32 + 2;
 const MAX_NAME_LEN_BYTES: usize = 64;
 
-impl Encoded for BlockHeight {
+impl EngineWire for BlockHeight {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0.to_be_bytes());
     }
@@ -46,7 +48,7 @@ impl Encoded for BlockHeight {
 }
 
 /// Encoded as an `i32` with −1 for none, matching core's signed messages.
-impl Encoded for Round {
+impl EngineWire for Round {
     fn put(&self, out: &mut Vec<u8>) {
         let round = self.as_u32().map_or(-1, |round| i32::try_from(round).unwrap_or(i32::MAX));
         out.extend_from_slice(&round.to_be_bytes());
@@ -60,7 +62,7 @@ impl Encoded for Round {
     }
 }
 
-impl Encoded for Address {
+impl EngineWire for Address {
     fn put(&self, out: &mut Vec<u8>) {
         self.0.put(out);
     }
@@ -70,7 +72,7 @@ impl Encoded for Address {
     }
 }
 
-impl Encoded for HeaderHash {
+impl EngineWire for HeaderHash {
     fn put(&self, out: &mut Vec<u8>) {
         self.0.put(out);
     }
@@ -80,7 +82,7 @@ impl Encoded for HeaderHash {
     }
 }
 
-impl Encoded for VoteSignature {
+impl EngineWire for VoteSignature {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0);
     }
@@ -90,7 +92,7 @@ impl Encoded for VoteSignature {
     }
 }
 
-impl Encoded for NilOrVal<HeaderHash> {
+impl EngineWire for NilOrVal<HeaderHash> {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(u8::from(self.is_val()));
         if let Self::Val(hash) = self {
@@ -103,7 +105,7 @@ impl Encoded for NilOrVal<HeaderHash> {
     }
 }
 
-impl Encoded for VoteType {
+impl EngineWire for VoteType {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(match self {
             Self::Prevote => 1,
@@ -120,7 +122,7 @@ impl Encoded for VoteType {
     }
 }
 
-impl Encoded for Vote {
+impl EngineWire for Vote {
     fn put(&self, out: &mut Vec<u8>) {
         self.kind.put(out);
         self.height.put(out);
@@ -131,16 +133,16 @@ impl Encoded for Vote {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            kind: Encoded::get(reader)?,
-            height: Encoded::get(reader)?,
-            round: some_round(reader)?,
-            value: Encoded::get(reader)?,
-            address: Encoded::get(reader)?,
+            kind: EngineWire::get(reader)?,
+            height: EngineWire::get(reader)?,
+            round: get_defined_round(reader)?,
+            value: EngineWire::get(reader)?,
+            address: EngineWire::get(reader)?,
         })
     }
 }
 
-impl Encoded for Proposal {
+impl EngineWire for Proposal {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -151,22 +153,22 @@ impl Encoded for Proposal {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: Encoded::get(reader)?,
-            round: some_round(reader)?,
-            value: Encoded::get(reader)?,
-            lock_round: Encoded::get(reader)?,
-            address: Encoded::get(reader)?,
+            height: EngineWire::get(reader)?,
+            round: get_defined_round(reader)?,
+            value: EngineWire::get(reader)?,
+            lock_round: EngineWire::get(reader)?,
+            address: EngineWire::get(reader)?,
         })
     }
 }
 
 /// Reads a round and rejects nil, on which the engine's timeouts would panic.
-fn some_round(reader: &mut Reader<'_>) -> Result<Round, DecodeError> {
+fn get_defined_round(reader: &mut Reader<'_>) -> Result<Round, DecodeError> {
     let round = Round::get(reader)?;
     if round.is_defined() { Ok(round) } else { Err(DecodeError::Value) }
 }
 
-impl<M: Encoded> Encoded for SignedMessage<Ledger, M> {
+impl<M: EngineWire> EngineWire for SignedMessage<LedgerContext, M> {
     fn put(&self, out: &mut Vec<u8>) {
         self.message.put(out);
         self.signature.put(out);
@@ -174,11 +176,11 @@ impl<M: Encoded> Encoded for SignedMessage<Ledger, M> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let message = M::get(reader)?;
-        Ok(Self { message, signature: Encoded::get(reader)? })
+        Ok(Self { message, signature: EngineWire::get(reader)? })
     }
 }
 
-impl Encoded for SignedConsensusMsg<Ledger> {
+impl EngineWire for SignedConsensusMsg<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::Vote(vote) => put_tagged(1, vote, out),
@@ -188,14 +190,14 @@ impl Encoded for SignedConsensusMsg<Ledger> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         match reader.u8()? {
-            1 => Encoded::get(reader).map(Self::Vote),
-            2 => Encoded::get(reader).map(Self::Proposal),
+            1 => EngineWire::get(reader).map(Self::Vote),
+            2 => EngineWire::get(reader).map(Self::Proposal),
             _ => Err(DecodeError::Value),
         }
     }
 }
 
-impl Encoded for LivenessMsg<Ledger> {
+impl EngineWire for LivenessMsg<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::Vote(vote) => put_tagged(1, vote, out),
@@ -206,31 +208,31 @@ impl Encoded for LivenessMsg<Ledger> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         match reader.u8()? {
-            1 => Encoded::get(reader).map(Self::Vote),
-            2 => Encoded::get(reader).map(Self::PolkaCertificate),
-            3 => Encoded::get(reader).map(Self::SkipRoundCertificate),
+            1 => EngineWire::get(reader).map(Self::Vote),
+            2 => EngineWire::get(reader).map(Self::PolkaCertificate),
+            3 => EngineWire::get(reader).map(Self::SkipRoundCertificate),
             _ => Err(DecodeError::Value),
         }
     }
 }
 
-fn put_tagged(tag: u8, value: &impl Encoded, out: &mut Vec<u8>) {
+fn put_tagged(tag: u8, value: &impl EngineWire, out: &mut Vec<u8>) {
     out.push(tag);
     value.put(out);
 }
 
-impl Encoded for PolkaSignature<Ledger> {
+impl EngineWire for PolkaSignature<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.address.put(out);
         self.signature.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self { address: Encoded::get(reader)?, signature: Encoded::get(reader)? })
+        Ok(Self { address: EngineWire::get(reader)?, signature: EngineWire::get(reader)? })
     }
 }
 
-impl Encoded for PolkaCertificate<Ledger> {
+impl EngineWire for PolkaCertificate<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -240,15 +242,15 @@ impl Encoded for PolkaCertificate<Ledger> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: Encoded::get(reader)?,
-            round: some_round(reader)?,
-            value_id: Encoded::get(reader)?,
+            height: EngineWire::get(reader)?,
+            round: get_defined_round(reader)?,
+            value_id: EngineWire::get(reader)?,
             polka_signatures: get_list(reader, MAX_VALIDATORS, SIGNER_LEN_BYTES)?,
         })
     }
 }
 
-impl Encoded for RoundSignature<Ledger> {
+impl EngineWire for RoundSignature<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.vote_type.put(out);
         self.value_id.put(out);
@@ -258,15 +260,15 @@ impl Encoded for RoundSignature<Ledger> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            vote_type: Encoded::get(reader)?,
-            value_id: Encoded::get(reader)?,
-            address: Encoded::get(reader)?,
-            signature: Encoded::get(reader)?,
+            vote_type: EngineWire::get(reader)?,
+            value_id: EngineWire::get(reader)?,
+            address: EngineWire::get(reader)?,
+            signature: EngineWire::get(reader)?,
         })
     }
 }
 
-impl Encoded for RoundCertificate<Ledger> {
+impl EngineWire for RoundCertificate<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -275,7 +277,7 @@ impl Encoded for RoundCertificate<Ledger> {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (height, round) = (Encoded::get(reader)?, some_round(reader)?);
+        let (height, round) = (EngineWire::get(reader)?, get_defined_round(reader)?);
         let cert_type = if reader.flag()? { RoundCertificateType::Precommit } else { RoundCertificateType::Skip };
         // A validator may appear twice, once for each kind of vote.
         let round_signatures = get_list(reader, 2 * MAX_VALIDATORS, SIGNER_LEN_BYTES)?;
@@ -283,18 +285,18 @@ impl Encoded for RoundCertificate<Ledger> {
     }
 }
 
-impl Encoded for ExtendedCommitSignature<Ledger> {
+impl EngineWire for ExtendedCommitSignature<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.address.put(out);
         self.signature.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self { address: Encoded::get(reader)?, signature: Encoded::get(reader)?, extension: None })
+        Ok(Self { address: EngineWire::get(reader)?, signature: EngineWire::get(reader)?, extension: None })
     }
 }
 
-impl Encoded for ExtendedCommitCertificate<Ledger> {
+impl EngineWire for ExtendedCommitCertificate<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -304,15 +306,15 @@ impl Encoded for ExtendedCommitCertificate<Ledger> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: Encoded::get(reader)?,
-            round: some_round(reader)?,
-            value_id: Encoded::get(reader)?,
+            height: EngineWire::get(reader)?,
+            round: get_defined_round(reader)?,
+            value_id: EngineWire::get(reader)?,
             commit_signatures: get_list(reader, MAX_VALIDATORS, SIGNER_LEN_BYTES)?,
         })
     }
 }
 
-impl Encoded for Lead {
+impl EngineWire for ProposalHead {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -323,19 +325,19 @@ impl Encoded for Lead {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: Encoded::get(reader)?,
-            round: some_round(reader)?,
-            lock_round: Encoded::get(reader)?,
+            height: EngineWire::get(reader)?,
+            round: get_defined_round(reader)?,
+            lock_round: EngineWire::get(reader)?,
             header: Bytes::copy_from_slice(reader.bytes16(0..=HEADER_MAX_BYTES)?),
-            signature: Encoded::get(reader)?,
+            signature: EngineWire::get(reader)?,
         })
     }
 }
 
-impl Encoded for Part {
+impl EngineWire for StreamPart {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
-            Self::Lead(lead) => put_tagged(1, lead, out),
+            Self::Head(head) => put_tagged(1, head, out),
             Self::Body(bytes) => {
                 out.push(2);
                 put_bytes32(out, bytes);
@@ -349,7 +351,7 @@ impl Encoded for Part {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         match reader.u8()? {
-            1 => Encoded::get(reader).map(Self::Lead),
+            1 => EngineWire::get(reader).map(Self::Head),
             2 => get_bytes32(reader).map(Self::Body),
             3 => get_bytes32(reader).map(Self::Gossip),
             _ => Err(DecodeError::Value),
@@ -357,7 +359,7 @@ impl Encoded for Part {
     }
 }
 
-impl Encoded for StreamMessage<Part> {
+impl EngineWire for StreamMessage<StreamPart> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes8(out, &self.stream_id.to_bytes());
         out.extend_from_slice(&self.sequence.to_be_bytes());
@@ -370,12 +372,12 @@ impl Encoded for StreamMessage<Part> {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let stream_id = StreamId::new(Bytes::copy_from_slice(reader.bytes8(0..=MAX_NAME_LEN_BYTES)?));
         let sequence = reader.u64()?;
-        let content = if reader.flag()? { StreamContent::Data(Part::get(reader)?) } else { StreamContent::Fin };
+        let content = if reader.flag()? { StreamContent::Data(StreamPart::get(reader)?) } else { StreamContent::Fin };
         Ok(Self { stream_id, sequence, content })
     }
 }
 
-impl Encoded for ValidatorProof<Ledger> {
+impl EngineWire for ValidatorProof<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes8(out, &self.public_key);
         put_bytes8(out, &self.peer_id);
@@ -386,12 +388,12 @@ impl Encoded for ValidatorProof<Ledger> {
         Ok(Self {
             public_key: reader.bytes8(0..=MAX_NAME_LEN_BYTES)?.to_vec(),
             peer_id: reader.bytes8(0..=MAX_NAME_LEN_BYTES)?.to_vec(),
-            signature: Encoded::get(reader)?,
+            signature: EngineWire::get(reader)?,
         })
     }
 }
 
-impl Encoded for Status<Ledger> {
+impl EngineWire for Status<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes8(out, &self.peer_id.to_bytes());
         self.tip_height.put(out);
@@ -400,7 +402,7 @@ impl Encoded for Status<Ledger> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let peer_id = PeerId::from_bytes(reader.bytes8(1..=MAX_NAME_LEN_BYTES)?).map_err(|_| DecodeError::Value)?;
-        Ok(Self { peer_id, tip_height: Encoded::get(reader)?, history_min_height: Encoded::get(reader)? })
+        Ok(Self { peer_id, tip_height: EngineWire::get(reader)?, history_min_height: EngineWire::get(reader)? })
     }
 
     fn claimed_tip(&self) -> Option<BlockHeight> {
@@ -408,7 +410,7 @@ impl Encoded for Status<Ledger> {
     }
 }
 
-impl Encoded for Request<Ledger> {
+impl EngineWire for Request<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         let Self::ValueRequest(request) = self;
         request.range.start().put(out);
@@ -416,23 +418,23 @@ impl Encoded for Request<Ledger> {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (start, end) = (Encoded::get(reader)?, Encoded::get(reader)?);
+        let (start, end) = (EngineWire::get(reader)?, EngineWire::get(reader)?);
         Ok(Self::ValueRequest(ValueRequest::new(start..=end)))
     }
 }
 
-impl Encoded for RawDecidedValue<Ledger> {
+impl EngineWire for RawDecidedValue<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes32(out, &self.value_bytes);
         self.certificate.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self { value_bytes: get_bytes32(reader)?, certificate: Encoded::get(reader)? })
+        Ok(Self { value_bytes: get_bytes32(reader)?, certificate: EngineWire::get(reader)? })
     }
 }
 
-impl Encoded for Response<Ledger> {
+impl EngineWire for Response<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         let Self::ValueResponse(response) = self;
         response.start_height.put(out);
@@ -440,13 +442,13 @@ impl Encoded for Response<Ledger> {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let start_height = Encoded::get(reader)?;
+        let start_height = EngineWire::get(reader)?;
         let values = get_list(reader, MAX_BATCH, DECIDED_LEN_BYTES)?;
         Ok(Self::ValueResponse(ValueResponse::new(start_height, values)))
     }
 }
 
-impl Encoded for ProposedValue<Ledger> {
+impl EngineWire for ProposedValue<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -458,18 +460,18 @@ impl Encoded for ProposedValue<Ledger> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: Encoded::get(reader)?,
-            round: some_round(reader)?,
-            valid_round: Encoded::get(reader)?,
-            proposer: Encoded::get(reader)?,
-            value: Encoded::get(reader)?,
+            height: EngineWire::get(reader)?,
+            round: get_defined_round(reader)?,
+            valid_round: EngineWire::get(reader)?,
+            proposer: EngineWire::get(reader)?,
+            value: EngineWire::get(reader)?,
             validity: Validity::from_bool(reader.flag()?),
         })
     }
 }
 
 /// The encoding of a block in sync responses.
-impl Encoded for Block {
+impl EngineWire for Block {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes16(out, self.header.raw());
         put_bytes32(out, &self.body);

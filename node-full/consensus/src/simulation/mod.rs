@@ -32,14 +32,14 @@ async fn no_height_gets_two_certificates() {
         let counts = [1, world.height() as usize, world.crashes, world.lost, world.double_votes(true)];
         sums.iter_mut().zip(counts).for_each(|((_, sum), count)| *sum += count);
     }
-    for (what, sum) in sums {
-        println!("fault\tsimulation\t{what}\t{sum}");
-        assert!(sum > 0 || seeds().count() < 50, "no {what}");
+    for (subject, sum) in sums {
+        println!("fault\tsimulation\t{subject}\t{sum}");
+        assert!(sum > 0 || seeds().count() < 50, "no {subject}");
     }
 }
 
 #[tokio::test]
-async fn a_seed_repeats() {
+async fn simulation_is_deterministic() {
     let signed = async |seed| World::run(seed, 1).await.votes;
     let first = signed(7).await;
     assert!(first == signed(7).await && first != signed(8).await);

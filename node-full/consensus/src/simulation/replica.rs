@@ -2,17 +2,17 @@
 
 use crate::{
     Chain, Error,
-    app::{App, Shared},
+    absences::Timeouts,
+    app::{App, SharedState},
     candidates::HEIGHTS_AHEAD,
     engine::{
-        context::{Address, BlockHeight, Ledger, Part, Vote},
+        context::{Address, BlockHeight, LedgerContext, StreamPart, Vote},
         crypto::StrictVerifier,
     },
-    memory::{Memory, Node, set},
-    pace::Tips,
-    role::{choose, wal_path},
-    start::standing,
-    turns::Timeouts,
+    memory::{MemoryChain, Node, set},
+    pace::PeerTips,
+    role::{choose_role, wal_path},
+    start::chain_status,
 };
 use arc_malachitebft_app::{
     consensus::{
@@ -36,28 +36,28 @@ use tokio::sync::{mpsc, oneshot};
 
 #[derive(Clone)]
 pub(super) enum Message {
-    Input(Box<Input<Ledger>>),
-    Part(StreamMessage<Part>),
+    Input(Box<Input<LedgerContext>>),
+    Part(StreamMessage<StreamPart>),
 }
 
 pub(super) struct Replica {
     node: Node,
     is_twin: bool,
     /// The write-ahead log, and how many of its entries survive a crash.
-    log: Vec<(BlockHeight, Input<Ledger>)>,
+    log: Vec<(BlockHeight, Input<LedgerContext>)>,
     flushed: usize,
     /// Number of effects left before the replica crashes.
-    fuse: Option<u64>,
+    effects_until_crash: Option<u64>,
     signed: Vec<Vote>,
     sent: Vec<Message>,
-    running: Option<(State<Ledger>, Running)>,
+    running: Option<(State<LedgerContext>, VolatileState)>,
 }
 
 /// The state that is lost in a crash, apart from the state machine.
-struct Running {
-    app: App<Memory>,
-    parts: mpsc::Receiver<NetworkMsg<Ledger>>,
-    inbox: VecDeque<Input<Ledger>>,
+struct VolatileState {
+    app: App<MemoryChain>,
+    parts: mpsc::Receiver<NetworkMsg<LedgerContext>>,
+    inbox: VecDeque<Input<LedgerContext>>,
     timeouts: Timeouts,
     timers: Vec<(u64, Timeout)>,
     now_ms: u64,
@@ -68,21 +68,21 @@ struct Running {
 struct Crash;
 
 impl Replica {
-    pub(super) fn new(place: u64, key: u8, is_twin: bool) -> Self {
+    pub(super) fn new(index: u64, key: u8, is_twin: bool) -> Self {
         // Use a RAM disk if possible, because syncing to a real disk would dominate the run time.
         let folder = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).unwrap();
-        let node = Node::in_folder(key, Memory::new(vec![(1, set(1..=4))]), folder);
+        let node = Node::in_folder(key, MemoryChain::new(vec![(1, set(1..=4))]), folder);
         // Twins propose different blocks.
         node.chain.time.set(UnixMillis(1)).unwrap();
-        node.chain.proposed.store(1_000 * place as usize, std::sync::atomic::Ordering::SeqCst);
-        crate::private_folder(&node.config.folder).unwrap();
+        node.chain.proposed.store(1_000 * index as usize, std::sync::atomic::Ordering::SeqCst);
+        crate::create_private_folder(&node.config.folder).unwrap();
         std::fs::write(wal_path(&node.config, true), "").unwrap();
         Self {
             node,
             is_twin,
             log: Vec::new(),
             flushed: 0,
-            fuse: None,
+            effects_until_crash: None,
             signed: Vec::new(),
             sent: Vec::new(),
             running: None,
@@ -98,7 +98,7 @@ impl Replica {
     }
 
     pub(super) fn crash_after(&mut self, effects: u64) {
-        self.fuse = Some(effects);
+        self.effects_until_crash = Some(effects);
     }
 
     pub(super) fn take_output(&mut self) -> (Vec<Vote>, Vec<Message>) {
@@ -114,11 +114,16 @@ impl Replica {
             crate::enrol(&config.folder, validator, &chain.chain_id()).unwrap();
             self.flushed = 0;
         }
-        let (role, signer) = choose(config, &standing(&**chain).await.unwrap()).unwrap();
+        let (role, signer) = choose_role(config, &chain_status(&**chain).await.unwrap()).unwrap();
         let address = Address(signer.as_ref().unwrap_or_else(|| panic!("{role:?} after a crash")).public_key());
         let ((network, parts), verifier) = (mpsc::channel(64), StrictVerifier::new(chain.chain_id(), Arc::default()));
-        let shared =
-            Shared { signer, verifier, tips: Arc::new(Tips::new(Duration::MAX)), network, events: TxEvent::new() };
+        let shared = SharedState {
+            signer,
+            verifier,
+            tips: Arc::new(PeerTips::new(Duration::MAX)),
+            network,
+            events: TxEvent::new(),
+        };
         let app = App::new(Arc::clone(chain), config, shared).await.unwrap();
         let params = Params {
             address,
@@ -126,8 +131,8 @@ impl Replica {
             value_payload: ValuePayload::ProposalAndParts,
             enabled: true,
         };
-        let mut state = State::new(Ledger, app.height, app.validators.clone(), params, HEIGHTS_AHEAD, 500);
-        let mut running = Running {
+        let mut state = State::new(LedgerContext, app.height, app.validators.clone(), params, HEIGHTS_AHEAD, 500);
+        let mut running = VolatileState {
             app,
             parts,
             inbox: VecDeque::new(),
@@ -141,8 +146,8 @@ impl Replica {
         }
     }
 
-    async fn recover(&mut self, state: &mut State<Ledger>, running: &mut Running) -> Result<(), Crash> {
-        let (height, params) = running.ask(|reply| AppMsg::ConsensusReady { reply }).await.unwrap();
+    async fn recover(&mut self, state: &mut State<LedgerContext>, running: &mut VolatileState) -> Result<(), Crash> {
+        let (height, params) = running.request(|reply| AppMsg::ConsensusReady { reply }).await.unwrap();
         self.log.truncate(self.flushed);
         let entries: Vec<_> = self.log.iter().filter(|(at, _)| *at == height).map(|(_, input)| input.clone()).collect();
         let start = running.begin(height, params);
@@ -163,7 +168,7 @@ impl Replica {
             Message::Input(input) => Some(*input),
             Message::Part(part) => {
                 let value = running
-                    .ask(|reply| AppMsg::ReceivedProposalPart { from: peer(from), published_by: None, part, reply })
+                    .request(|reply| AppMsg::ReceivedProposalPart { from: peer(from), published_by: None, part, reply })
                     .await;
                 value.flatten().map(|value| Input::ProposedValue(value, ValueOrigin::Consensus))
             }
@@ -186,16 +191,16 @@ impl Replica {
     pub(super) async fn blocks_after(&mut self, height: u64) -> Vec<Message> {
         let Some((_, running)) = &mut self.running else { return Vec::new() };
         let range = BlockHeight(height + 1)..=BlockHeight(height + 4);
-        let values = running.ask(|reply| AppMsg::GetDecidedValues { range, reply }).await.unwrap().into_iter();
+        let values = running.request(|reply| AppMsg::GetDecidedValues { range, reply }).await.unwrap().into_iter();
         let responses = values.map(|value| ValueResponse::new(peer(0), value.value_bytes, value.certificate));
         responses.map(|response| Message::Input(Box::new(Input::SyncValueResponse(response)))).collect()
     }
 
     async fn process(
         &mut self,
-        state: &mut State<Ledger>,
-        running: &mut Running,
-        input: Input<Ledger>,
+        state: &mut State<LedgerContext>,
+        running: &mut VolatileState,
+        input: Input<LedgerContext>,
     ) -> Result<(), Crash> {
         static METRICS: std::sync::LazyLock<Metrics> = std::sync::LazyLock::new(Metrics::new);
         let (mut machine, mut resume) = (Gen::new(|co| engine::handle(co, state, &METRICS, input)), Resume::Start);
@@ -204,7 +209,8 @@ impl Replica {
                 CoResult::Yielded(effect) => effect,
                 CoResult::Complete(ended) => return ended.map_err(|error| self.failed(&error)),
             };
-            self.fuse = self.fuse.take().map(|left| left.checked_sub(1).ok_or(Crash)).transpose()?;
+            self.effects_until_crash =
+                self.effects_until_crash.take().map(|left| left.checked_sub(1).ok_or(Crash)).transpose()?;
             resume = self.perform(running, effect).await?;
             while let Ok(NetworkMsg::PublishProposalPart(part)) = running.parts.try_recv() {
                 self.sent.push(Message::Part(part));
@@ -213,7 +219,11 @@ impl Replica {
     }
 
     /// Performs the effects that involve the key, the log or the network.
-    async fn perform(&mut self, running: &mut Running, effect: Effect<Ledger>) -> Result<Resume<Ledger>, Crash> {
+    async fn perform(
+        &mut self,
+        running: &mut VolatileState,
+        effect: Effect<LedgerContext>,
+    ) -> Result<Resume<LedgerContext>, Crash> {
         // The signer or the engine flushes the log on these effects.
         if matches!(
             effect,
@@ -253,7 +263,7 @@ impl Replica {
             Effect::Decide(certificate, extensions, _) => {
                 // A twin continues even when it sees the other twin's signature.
                 running.app.signer.take_if(|_| self.is_twin);
-                running.ask(|reply| AppMsg::Decided { certificate, extensions, reply }).await;
+                running.request(|reply| AppMsg::Decided { certificate, extensions, reply }).await;
                 running.app.signer = Some(signer);
                 return Ok(Resume::Continue);
             }
@@ -269,31 +279,34 @@ impl Replica {
     }
 }
 
-impl Running {
-    fn next(&mut self) -> Option<Input<Ledger>> {
+impl VolatileState {
+    fn next(&mut self) -> Option<Input<LedgerContext>> {
         self.inbox.pop_front().or_else(|| {
             let due = self.timers.iter().position(|(at, _)| *at <= self.now_ms)?;
             Some(Input::TimeoutElapsed(self.timers.remove(due).1))
         })
     }
 
-    fn begin(&mut self, height: BlockHeight, params: HeightParams<Ledger>) -> Input<Ledger> {
+    fn begin(&mut self, height: BlockHeight, params: HeightParams<LedgerContext>) -> Input<LedgerContext> {
         self.timeouts = params.timeouts;
         Input::StartHeight(height, params.validator_set, false, params.target_time, params.vote_extension_policy)
     }
 
-    async fn ask<T>(&mut self, question: impl FnOnce(Reply<T>) -> AppMsg<Ledger>) -> Option<T> {
-        self.try_ask(question).await.unwrap()
+    async fn request<T>(&mut self, request: impl FnOnce(Reply<T>) -> AppMsg<LedgerContext>) -> Option<T> {
+        self.try_request(request).await.unwrap()
     }
 
-    async fn try_ask<T>(&mut self, question: impl FnOnce(Reply<T>) -> AppMsg<Ledger>) -> Result<Option<T>, Error> {
+    async fn try_request<T>(
+        &mut self,
+        request: impl FnOnce(Reply<T>) -> AppMsg<LedgerContext>,
+    ) -> Result<Option<T>, Error> {
         let (reply, answer) = oneshot::channel();
-        self.app.answer(question(reply)).await?;
+        self.app.handle(request(reply)).await?;
         Ok(answer.await.ok())
     }
 
     /// Manages timers and forwards requests to the application.
-    async fn perform(&mut self, effect: Effect<Ledger>) -> Result<Resume<Ledger>, Error> {
+    async fn perform(&mut self, effect: Effect<LedgerContext>) -> Result<Resume<LedgerContext>, Error> {
         match effect {
             Effect::CancelAllTimeouts(_) => self.timers.clear(),
             Effect::CancelTimeout(timeout, _) => self.timers.retain(|(_, other)| *other != timeout),
@@ -302,31 +315,33 @@ impl Running {
                 self.timers.push((self.now_ms + self.timeouts.duration_for(timeout).as_millis() as u64, timeout));
             }
             Effect::StartRound(height, round, proposer, role, _) => {
-                let values =
-                    self.ask(|reply_value| AppMsg::StartedRound { height, round, proposer, role, reply_value }).await;
+                let values = self
+                    .request(|reply_value| AppMsg::StartedRound { height, round, proposer, role, reply_value })
+                    .await;
                 self.inbox.extend(
                     values.unwrap().into_iter().map(|value| Input::ProposedValue(value, ValueOrigin::Consensus)),
                 );
             }
             Effect::GetValue(height, round, ..) => {
                 let value =
-                    self.try_ask(|reply| AppMsg::GetValue { height, round, timeout: Duration::MAX, reply }).await?;
+                    self.try_request(|reply| AppMsg::GetValue { height, round, timeout: Duration::MAX, reply }).await?;
                 self.inbox.extend(value.map(Input::Propose));
             }
             Effect::RestreamProposal(height, round, valid_round, address, value_id, _) => {
-                self.app.answer(AppMsg::RestreamProposal { height, round, valid_round, address, value_id }).await?;
+                self.app.handle(AppMsg::RestreamProposal { height, round, valid_round, address, value_id }).await?;
             }
             Effect::CertVerifiedSyncValue(ValueResponse { certificate, value_bytes, .. }, proposer, _) => {
                 let (height, round) = (certificate.height, certificate.round);
-                let outcome =
-                    self.ask(|reply| AppMsg::ProcessSyncedValue { height, round, proposer, value_bytes, reply }).await;
+                let outcome = self
+                    .request(|reply| AppMsg::ProcessSyncedValue { height, round, proposer, value_bytes, reply })
+                    .await;
                 if let Some(SyncedValueOutcome::Verdict(value)) = outcome {
                     self.inbox.push_back(Input::ProposedValue(value, ValueOrigin::Sync));
                 }
             }
             Effect::CertRejectedSyncValue(..) => {}
             Effect::Finalize(certificate, extensions, evidence, _) => {
-                let next = self.ask(|reply| AppMsg::Finalized { certificate, extensions, evidence, reply }).await;
+                let next = self.request(|reply| AppMsg::Finalized { certificate, extensions, evidence, reply }).await;
                 let Some(Next::Start(height, params)) = next else { panic!("no next height") };
                 let start = self.begin(height, params);
                 self.inbox.push_back(start);
@@ -338,7 +353,7 @@ impl Running {
     }
 }
 
-async fn verify(verifier: &StrictVerifier, effect: Effect<Ledger>) -> Resume<Ledger> {
+async fn verify(verifier: &StrictVerifier, effect: Effect<LedgerContext>) -> Resume<LedgerContext> {
     Resume::CertificateValidity(match effect {
         Effect::VerifySignature(signed, key, _) => {
             let result = match &signed.message {
@@ -350,21 +365,21 @@ async fn verify(verifier: &StrictVerifier, effect: Effect<Ledger>) -> Resume<Led
             return Resume::SignatureValidity(result.unwrap().is_valid());
         }
         Effect::VerifyCommitCertificate(it, set, bounds, _) => {
-            verifier.verify_commit_certificate(&Ledger, &it, &set, bounds).await
+            verifier.verify_commit_certificate(&LedgerContext, &it, &set, bounds).await
         }
         Effect::VerifyExtendedCommitCertificate(it, set, bounds, policy, _) => {
-            verifier.verify_extended_commit_certificate(&Ledger, &it, &set, bounds, policy).await
+            verifier.verify_extended_commit_certificate(&LedgerContext, &it, &set, bounds, policy).await
         }
         Effect::VerifyPolkaCertificate(it, set, bounds, _) => {
-            verifier.verify_polka_certificate(&Ledger, &it, &set, bounds).await
+            verifier.verify_polka_certificate(&LedgerContext, &it, &set, bounds).await
         }
         Effect::VerifyRoundCertificate(it, set, bounds, _) => {
-            verifier.verify_round_certificate(&Ledger, &it, &set, bounds).await
+            verifier.verify_round_certificate(&LedgerContext, &it, &set, bounds).await
         }
         effect => panic!("not simulated: {effect:?}"),
     })
 }
 
-fn peer(place: usize) -> PeerId {
-    PeerId::from_bytes(&[0, 1, place as u8]).unwrap()
+fn peer(index: usize) -> PeerId {
+    PeerId::from_bytes(&[0, 1, index as u8]).unwrap()
 }

@@ -22,7 +22,7 @@ pub(super) struct World {
     sides: Vec<bool>,
     loss_percent: u64,
     /// Sender, receiver and message, ordered by arrival time and then by send order.
-    flying: BTreeMap<(u64, u64), (usize, usize, Message)>,
+    in_flight: BTreeMap<(u64, u64), (usize, usize, Message)>,
     /// The highest block height when fault injection ended.
     healed_at: Option<u64>,
     pub(super) votes: Vec<Vote>,
@@ -35,7 +35,7 @@ impl World {
     pub(super) async fn run(seed: u64, twins: usize) -> Self {
         let keys = (1..=4).chain((1..=4).take(twins));
         let replicas: Vec<_> =
-            keys.zip(0..).map(|(key, place)| Replica::new(place, key, usize::from(key) <= twins)).collect();
+            keys.zip(0..).map(|(key, index)| Replica::new(index, key, usize::from(key) <= twins)).collect();
         let mut world = Self {
             seed,
             draws: 0,
@@ -44,14 +44,14 @@ impl World {
             replicas,
             twins,
             loss_percent: 0,
-            flying: BTreeMap::new(),
+            in_flight: BTreeMap::new(),
             healed_at: None,
             votes: Vec::new(),
             crashes: 0,
             lost: 0,
         };
         while !world.has_recovered() && world.now_ms < END_MS && world.forks() == 0 {
-            world.second().await;
+            world.run_one_second().await;
         }
         world
     }
@@ -92,30 +92,30 @@ impl World {
         steps.values().filter(|hashes| hashes.len() > 1).count()
     }
 
-    async fn second(&mut self) {
+    async fn run_one_second(&mut self) {
         if self.now_ms < FAULTS_MS {
-            self.harm();
+            self.inject_faults();
         } else if self.healed_at.is_none() {
             (self.healed_at, self.loss_percent) = (Some(self.height()), 0);
             self.sides.fill(false);
         }
-        for place in 0..self.replicas.len() {
-            self.wake(place).await;
+        for index in 0..self.replicas.len() {
+            self.wake(index).await;
         }
         for _ in 0..1_000 / STEP_MS {
             self.now_ms += STEP_MS;
-            while let Some(due) = self.flying.first_entry().filter(|first| first.key().0 <= self.now_ms) {
+            while let Some(due) = self.in_flight.first_entry().filter(|first| first.key().0 <= self.now_ms) {
                 let (from, to, message) = due.remove();
                 self.replicas[to].receive(from, message, self.now_ms).await;
             }
-            for place in 0..self.replicas.len() {
-                self.replicas[place].pass_time(self.now_ms).await;
-                self.collect(place);
+            for index in 0..self.replicas.len() {
+                self.replicas[index].pass_time(self.now_ms).await;
+                self.collect(index);
             }
         }
     }
 
-    fn harm(&mut self) {
+    fn inject_faults(&mut self) {
         if self.draw(4) == 0 {
             let is_split = self.draw(3) > 0;
             self.sides = (0..4).map(|_| self.draw(2) == 0 && is_split).collect();
@@ -123,20 +123,20 @@ impl World {
             self.loss_percent = self.draw(25);
         }
         if self.draw(3) == 0 {
-            let (place, effects) = (self.draw(self.replicas.len() as u64) as usize, self.draw(40));
-            self.replicas[place].crash_after(effects);
+            let (index, effects) = (self.draw(self.replicas.len() as u64) as usize, self.draw(40));
+            self.replicas[index].crash_after(effects);
         }
     }
 
     /// Restarts a replica if it is down, and sends it the next blocks from another replica.
-    async fn wake(&mut self, place: usize) {
-        if self.replicas[place].is_down() {
+    async fn wake(&mut self, index: usize) {
+        if self.replicas[index].is_down() {
             self.crashes += usize::from(self.now_ms > 0);
-            self.replicas[place].start(self.now_ms).await;
+            self.replicas[index].start(self.now_ms).await;
         }
-        let (from, height) = (self.draw(self.replicas.len() as u64) as usize, self.replicas[place].height());
+        let (from, height) = (self.draw(self.replicas.len() as u64) as usize, self.replicas[index].height());
         for message in self.replicas[from].blocks_after(height).await {
-            self.send(from, place, &message);
+            self.send(from, index, &message);
         }
     }
 
@@ -154,9 +154,9 @@ impl World {
             return;
         }
         for _ in 0..=u8::from(self.draw(20) == 0) {
-            let most_ms = if self.healed_at.is_none() && self.draw(10) == 0 { 4_000 } else { 300 };
-            let arrival = self.now_ms + self.draw(most_ms);
-            self.flying.insert((arrival, self.draws), (from, to, message.clone()));
+            let max_delay_ms = if self.healed_at.is_none() && self.draw(10) == 0 { 4_000 } else { 300 };
+            let arrival = self.now_ms + self.draw(max_delay_ms);
+            self.in_flight.insert((arrival, self.draws), (from, to, message.clone()));
         }
     }
 

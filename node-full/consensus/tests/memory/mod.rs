@@ -5,8 +5,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use ed25519_dalek::SigningKey;
 use medproof_consensus::{
-    Block, Chain, ChainError, Config, Decided, Handle, Judgement, Kept, Next, Origin, Patience, Peer, Round,
-    ValidatorKey, start,
+    Block, BlockValidity, Chain, ChainError, Config, DecidedBlock, Handle, NextHeight, Origin, Peer, Round,
+    StoredProposal, TimeoutConfig, ValidatorKey, start,
 };
 use medproof_core::{
     certificate::Certificate,
@@ -31,10 +31,10 @@ use tokio::sync::Notify;
 /// Validator sets with the heights at which they take effect, in ascending order starting at 1.
 pub(crate) type Schedule = Vec<(u64, ValidatorSet)>;
 
-pub(crate) struct Memory {
+pub(crate) struct MemoryChain {
     schedule: Schedule,
-    pub(crate) blocks: Mutex<Vec<Decided>>,
-    pub(crate) kept: Mutex<Vec<(Height, Kept)>>,
+    pub(crate) blocks: Mutex<Vec<DecidedBlock>>,
+    pub(crate) stored: Mutex<Vec<(Height, StoredProposal)>>,
     pub(crate) proposed: AtomicUsize,
     pub(crate) checks: Mutex<Vec<(Height, Origin)>>,
     pub(crate) gossip: Mutex<Vec<Bytes>>,
@@ -49,7 +49,7 @@ pub(crate) struct Memory {
     pub(crate) time: OnceLock<UnixMillis>,
 }
 
-impl Memory {
+impl MemoryChain {
     pub(crate) fn new(schedule: Schedule) -> Arc<Self> {
         Self::with_bodies(schedule, 16)
     }
@@ -58,7 +58,7 @@ impl Memory {
         Arc::new(Self {
             schedule,
             blocks: Mutex::default(),
-            kept: Mutex::default(),
+            stored: Mutex::default(),
             proposed: AtomicUsize::new(0),
             checks: Mutex::default(),
             gossip: Mutex::default(),
@@ -146,14 +146,14 @@ pub(crate) fn now() -> UnixMillis {
 }
 
 #[async_trait]
-impl Chain for Memory {
+impl Chain for MemoryChain {
     fn chain_id(&self) -> Digest {
         sha256(b"a chain in memory")
     }
 
-    async fn next(&self) -> Result<Next, ChainError> {
+    async fn next(&self) -> Result<NextHeight, ChainError> {
         let height = self.height() + 1;
-        Ok(Next { height: Height(height), set: self.set_at(height) })
+        Ok(NextHeight { height: Height(height), set: self.set_at(height) })
     }
 
     async fn first_height(&self) -> Result<Height, ChainError> {
@@ -175,42 +175,42 @@ impl Chain for Memory {
         Ok(self.block(height, body.into(), self.now()))
     }
 
-    async fn check(&self, block: &Block, origin: Origin) -> Result<Judgement, ChainError> {
+    async fn check(&self, block: &Block, origin: Origin) -> Result<BlockValidity, ChainError> {
         self.checks.lock().unwrap().push((block.header.height(), origin));
         let (parent, time) = self.parent();
         let fields = block.header.fields().expect("of this version");
         if origin == Origin::First && fields.time.0.abs_diff(self.now().0) > 10_000 {
-            return Ok(Judgement::Invalid);
+            return Ok(BlockValidity::Invalid);
         }
         let follows = fields.parent_hash == parent && fields.time > time;
         let executed = fields.state_root == NodeHash::from_bytes(sha256(&block.body).0);
-        Ok(if follows && executed { Judgement::Valid } else { Judgement::Invalid })
+        Ok(if follows && executed { BlockValidity::Valid } else { BlockValidity::Invalid })
     }
 
     async fn keep(&self, height: Height, round: Round, block: &Block) -> Result<(), ChainError> {
         if self.broken.load(Ordering::SeqCst) {
             return Err("the disk has failed".into());
         }
-        self.kept.lock().unwrap().push((height, Kept { round, block: block.clone() }));
+        self.stored.lock().unwrap().push((height, StoredProposal { round, block: block.clone() }));
         Ok(())
     }
 
-    async fn kept(&self, height: Height) -> Result<Vec<Kept>, ChainError> {
-        let kept = self.kept.lock().unwrap();
-        Ok(kept.iter().filter(|(at, _)| *at == height).map(|(_, kept)| kept.clone()).collect())
+    async fn kept(&self, height: Height) -> Result<Vec<StoredProposal>, ChainError> {
+        let stored = self.stored.lock().unwrap();
+        Ok(stored.iter().filter(|(at, _)| *at == height).map(|(_, stored)| stored.clone()).collect())
     }
 
-    async fn decided(&self, block: Block, certificate: Certificate) -> Result<Next, ChainError> {
+    async fn decided(&self, block: Block, certificate: Certificate) -> Result<NextHeight, ChainError> {
         let height = block.header.height();
         let set = self.set_at(height.0);
         assert_eq!(certificate.verify(&block.header, &set), Ok(()), "verified before it is handed over");
         assert_eq!(height.0, self.height() + 1, "one block after another");
-        self.blocks.lock().unwrap().push(Decided { block, certificate, set });
-        self.kept.lock().unwrap().retain(|(at, _)| *at > height);
+        self.blocks.lock().unwrap().push(DecidedBlock { block, certificate, set });
+        self.stored.lock().unwrap().retain(|(at, _)| *at > height);
         self.next().await
     }
 
-    async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<Decided>, ChainError> {
+    async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<DecidedBlock>, ChainError> {
         let blocks = self.blocks.lock().unwrap();
         let range = blocks.iter().skip((from.0 - 1) as usize).take((to.0 + 1 - from.0) as usize);
         Ok(range.cloned().collect())
@@ -229,7 +229,7 @@ impl Chain for Memory {
 pub(crate) struct Node {
     pub(crate) key: SigningKey,
     pub(crate) config: Config,
-    pub(crate) chain: Arc<Memory>,
+    pub(crate) chain: Arc<MemoryChain>,
     pub(crate) folder: TempDir,
 }
 
@@ -245,16 +245,16 @@ pub(crate) fn set(keys: impl IntoIterator<Item = u8>) -> ValidatorSet {
 }
 
 impl Node {
-    pub(crate) fn new(number: u8, chain: Arc<Memory>) -> Self {
+    pub(crate) fn new(number: u8, chain: Arc<MemoryChain>) -> Self {
         Self::in_folder(number, chain, tempfile::tempdir().unwrap())
     }
 
-    pub(crate) fn in_folder(number: u8, chain: Arc<Memory>, folder: TempDir) -> Self {
+    pub(crate) fn in_folder(number: u8, chain: Arc<MemoryChain>, folder: TempDir) -> Self {
         let key = key(number);
         let validator = ValidatorKey { key: key.clone(), used_marker: folder.path().join("used") };
         let mut config = Config::alone(validator, [number + 100; 32], folder.path().join("consensus"));
         let ms = Duration::from_millis;
-        config.patience = Patience { propose: ms(1_500), vote: ms(500), step: ms(250), status: ms(500) };
+        config.patience = TimeoutConfig { propose: ms(1_500), vote: ms(500), step: ms(250), status: ms(500) };
         Self { key, config, chain, folder }
     }
 
@@ -275,15 +275,15 @@ impl Node {
 /// Builds nodes that are all peers of each other. The first `validators` of them have validator keys.
 pub(crate) fn network(validators: u8, followers: u8, schedule: &Schedule) -> Vec<Node> {
     let total = validators + followers;
-    let mut nodes: Vec<_> = (1..=total).map(|number| Node::new(number, Memory::new(schedule.clone()))).collect();
+    let mut nodes: Vec<_> = (1..=total).map(|number| Node::new(number, MemoryChain::new(schedule.clone()))).collect();
     // Hold all listeners open at once so that the ports are distinct.
     let listeners: Vec<_> = nodes.iter().map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
-    let places: Vec<SocketAddr> = listeners.iter().map(|listener| listener.local_addr().unwrap()).collect();
+    let addresses: Vec<SocketAddr> = listeners.iter().map(|listener| listener.local_addr().unwrap()).collect();
     let names: Vec<_> = nodes.iter().map(|node| node.config.node_name()).collect();
     for (at, node) in nodes.iter_mut().enumerate() {
-        node.config.listen = places[at];
+        node.config.listen = addresses[at];
         let others = (0..names.len()).filter(|other| *other != at);
-        node.config.peers = others.map(|other| peer(&names[other].to_string(), places[other])).collect();
+        node.config.peers = others.map(|other| peer(&names[other].to_string(), addresses[other])).collect();
         if at >= usize::from(validators) {
             node.config.validator = None;
         }
@@ -291,6 +291,6 @@ pub(crate) fn network(validators: u8, followers: u8, schedule: &Schedule) -> Vec
     nodes
 }
 
-pub(crate) fn peer(name: &str, place: SocketAddr) -> Peer {
-    format!("{name}@{place}").parse().unwrap()
+pub(crate) fn peer(name: &str, address: SocketAddr) -> Peer {
+    format!("{name}@{address}").parse().unwrap()
 }

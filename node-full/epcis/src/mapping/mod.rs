@@ -3,20 +3,22 @@
 //! The result is a list of intents, which the rules still have to accept. If they refuse one, the event is only stored,
 //! together with the refusal code.
 
+mod intent;
 mod readings;
 mod registry;
 mod table;
-mod wish;
 
-pub use registry::{LotStanding, PackStanding, Place, ProductStanding, Registry, UnitStanding};
-pub use wish::{Detail, Items, Kind, Reading, Reason, StoredOnly, Wish};
+#[doc(hidden)]
+pub use crate::compat::in_mapping::*;
+pub use intent::{Intent, IntentDetail, Items, Kind, Reading, Reason, StoredOnly};
+pub use registry::{LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, Place, Registry};
 
 use crate::{
     case_number::case_number,
     event::{Event, EventType, Quantity},
-    identifier::{Identifier, Named},
+    identifier::{Identifier, IdentifierTarget},
     lot_data::{LotData, MASTER_DATA},
-    pointer::Trail,
+    pointer::JsonPath,
 };
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, num::NonZeroU16};
@@ -25,9 +27,9 @@ use table::{Effect, TABLE};
 /// The result of mapping an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Answer {
+pub struct MappingResult {
     /// The ledger events to submit, in order. Empty if the event is only stored.
-    pub wishes: Vec<Wish>,
+    pub wishes: Vec<Intent>,
     /// The event's site: its business location, or else its read point.
     pub site: Option<u64>,
     /// The reason that all or part of the event causes no state change.
@@ -35,41 +37,42 @@ pub struct Answer {
 }
 
 /// Maps `event` to ledger events.
-pub fn map<R: Registry>(event: &Event<'_>, registry: &R) -> Result<Answer, R::Error> {
+pub fn map<R: Registry>(event: &Event<'_>, registry: &R) -> Result<MappingResult, R::Error> {
     let mapper = Mapper { event, registry };
     let site = mapper.site()?;
-    let (mut wishes, mut stored_only) = match mapper.wishes() {
-        Ok(wishes) => {
-            let left_out = mapper.left_out(&wishes);
-            (wishes, left_out)
+    let (mut intents, mut stored_only) = match mapper.intents() {
+        Ok(intents) => {
+            let left_out = mapper.unmapped_class(&intents);
+            (intents, left_out)
         }
-        Err(Stop::StoredOnly(why)) => (Vec::new(), Some(why)),
-        Err(Stop::Unreadable(error)) => return Err(error),
+        Err(MappingError::StoredOnly(stored_only_reason)) => (Vec::new(), Some(stored_only_reason)),
+        Err(MappingError::Registry(error)) => return Err(error),
     };
     if event.error.is_none() {
         match mapper.readings() {
             Ok(readings) => {
                 // For a pure sensor event, the readings are its complete mapping.
-                stored_only = stored_only.filter(|why| readings.is_empty() || why.reason != Reason::NoKind);
-                wishes.extend(readings);
+                stored_only = stored_only
+                    .filter(|stored_only_reason| readings.is_empty() || stored_only_reason.reason != Reason::NoKind);
+                intents.extend(readings);
             }
             // The event's own stored-only reason already covers this.
-            Err(Stop::StoredOnly(_)) => {}
-            Err(Stop::Unreadable(error)) => return Err(error),
+            Err(MappingError::StoredOnly(_)) => {}
+            Err(MappingError::Registry(error)) => return Err(error),
         }
     }
-    Ok(Answer { wishes, site, stored_only })
+    Ok(MappingResult { wishes: intents, site, stored_only })
 }
 
 /// The reason that mapping stops early.
-enum Stop<E> {
+enum MappingError<E> {
     StoredOnly(StoredOnly),
-    Unreadable(E),
+    Registry(E),
 }
 
-impl<E> From<StoredOnly> for Stop<E> {
-    fn from(why: StoredOnly) -> Self {
-        Self::StoredOnly(why)
+impl<E> From<StoredOnly> for MappingError<E> {
+    fn from(stored_only_reason: StoredOnly) -> Self {
+        Self::StoredOnly(stored_only_reason)
     }
 }
 
@@ -79,7 +82,7 @@ struct Mapper<'m, 'a, R> {
 }
 
 /// An event's items, resolved against the ledger.
-struct Found {
+struct ResolvedItems {
     items: Items,
     is_all_held: bool,
     is_all_quarantined: bool,
@@ -87,154 +90,164 @@ struct Found {
 }
 
 impl<'a, R: Registry> Mapper<'_, 'a, R> {
-    fn wishes(&self) -> Result<Vec<Wish>, Stop<R::Error>> {
+    fn intents(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
         if self.event.error.is_some() {
-            return Err(self.declared_wrong().into());
+            return Err(self.error_declaration().into());
         }
-        for row in TABLE.iter().filter(|row| row.fits(self.event)) {
-            if row.needs_registered(self.event) && matches!(self.whole(), Err(Stop::StoredOnly(_))) {
+        for row in TABLE.iter().filter(|row| row.matches(self.event)) {
+            if row.needs_registered(self.event) && matches!(self.resolve_objects(), Err(MappingError::StoredOnly(_))) {
                 continue;
             }
             return self.effect(row.effect);
         }
-        Err(Reason::NoKind.alone().into())
+        Err(Reason::NoKind.without_identifier().into())
     }
 
-    fn declared_wrong(&self) -> StoredOnly {
+    fn error_declaration(&self) -> StoredOnly {
         let take_back = match self.event.biz_step.as_ref().map(|step| step.as_str()) {
             Some("shipping") => Some(Kind::ShipCancel),
             Some("dispensing" | "retail_selling" | "sampling" | "decommissioning") => Some(Kind::Undo),
             _ => None,
         };
-        StoredOnly { take_back, ..Reason::ErrorDeclaration.alone() }
+        StoredOnly { take_back, ..Reason::ErrorDeclaration.without_identifier() }
     }
 
-    fn effect(&self, effect: Effect) -> Result<Vec<Wish>, Stop<R::Error>> {
-        let simple = |kind, detail| Ok(vec![Wish { kind, items: self.whole()?.items, detail }]);
+    fn effect(&self, effect: Effect) -> Result<Vec<Intent>, MappingError<R::Error>> {
+        let simple = |kind, detail| Ok(vec![Intent { kind, items: self.resolve_objects()?.items, detail }]);
         match effect {
             Effect::Register => self.register(),
             Effect::Aggregate(kind) => self.aggregate(kind),
             Effect::Trade => self.trade(),
-            Effect::Ship => simple(Kind::Ship, Detail::Consignee(self.consignee()?)),
+            Effect::Ship => simple(Kind::Ship, IntentDetail::Consignee(self.consignee()?)),
             Effect::Return => {
                 let reason = self.return_reason();
-                simple(Kind::Return, Detail::Return { consignee: self.consignee()?, reason })
+                simple(Kind::Return, IntentDetail::Return { consignee: self.consignee()?, reason })
             }
             Effect::Receive => {
-                let found = self.whole()?;
+                let found = self.resolve_objects()?;
                 let kind = if found.is_all_held { Kind::PutAway } else { Kind::Receive };
-                Ok(vec![Wish { kind, items: found.items, detail: Detail::None }])
+                Ok(vec![Intent { kind, items: found.items, detail: IntentDetail::None }])
             }
-            Effect::WardIssue if !self.registry.sender_dispenses() => Err(Reason::NotDispenser.alone().into()),
-            Effect::WardIssue => simple(Kind::WardIssue, Detail::None),
-            Effect::Dispense => simple(Kind::Dispense, Detail::None),
+            Effect::WardIssue if !self.registry.sender_dispenses() => {
+                Err(Reason::NotDispenser.without_identifier().into())
+            }
+            Effect::WardIssue => simple(Kind::WardIssue, IntentDetail::None),
+            Effect::Dispense => simple(Kind::Dispense, IntentDetail::None),
             Effect::DispensePartly => self.dispense_partly(),
-            Effect::Export => simple(Kind::Export, Detail::Country(self.country()?)),
-            Effect::Destroy => simple(Kind::Destroy, Detail::Reason(self.destroy_reason())),
-            Effect::Items(kind) => simple(kind, Detail::None),
-            Effect::Quarantine => simple(Kind::Quarantine, Detail::Reason(self.quarantine_reason())),
+            Effect::Export => simple(Kind::Export, IntentDetail::Country(self.country()?)),
+            Effect::Destroy => simple(Kind::Destroy, IntentDetail::Reason(self.destroy_reason())),
+            Effect::Items(kind) => simple(kind, IntentDetail::None),
+            Effect::Quarantine => simple(Kind::Quarantine, IntentDetail::Reason(self.quarantine_reason())),
             Effect::Release => {
-                let found = self.whole()?;
+                let found = self.resolve_objects()?;
                 if !found.is_all_quarantined {
-                    return Err(Reason::NotQuarantined.alone().into());
+                    return Err(Reason::NotQuarantined.without_identifier().into());
                 }
-                Ok(vec![Wish { kind: Kind::Release, items: found.items, detail: Detail::None }])
+                Ok(vec![Intent { kind: Kind::Release, items: found.items, detail: IntentDetail::None }])
             }
             Effect::Lots(kind) => self.lots(kind),
         }
     }
 
     /// Resolves the objects that the event acts on: the parent if there is one, otherwise the EPC list.
-    fn whole(&self) -> Result<Found, Stop<R::Error>> {
+    fn resolve_objects(&self) -> Result<ResolvedItems, MappingError<R::Error>> {
         match (&self.event.parent, self.event.kind) {
-            (Some(parent), EventType::Aggregation | EventType::Transaction) => self.found(std::slice::from_ref(parent)),
-            _ => self.found(&self.event.epcs),
+            (Some(parent), EventType::Aggregation | EventType::Transaction) => {
+                self.resolve(std::slice::from_ref(parent))
+            }
+            _ => self.resolve(&self.event.epcs),
         }
     }
 
     /// Resolves `identifiers` against the ledger. All of them must be registered.
-    fn found(&self, identifiers: &[Identifier<'a>]) -> Result<Found, Stop<R::Error>> {
+    fn resolve(&self, identifiers: &[Identifier<'a>]) -> Result<ResolvedItems, MappingError<R::Error>> {
         if identifiers.is_empty() {
             let reason = if self.event.quantities.is_empty() { Reason::NotOnLedger } else { Reason::NoSerial };
-            return Err(reason.alone().into());
+            return Err(reason.without_identifier().into());
         }
         if identifiers.len() > MAX_ITEMS {
-            return Err(Reason::TooManyItems.alone().into());
+            return Err(Reason::TooManyItems.without_identifier().into());
         }
-        let mut found =
-            Found { items: Items::default(), is_all_held: true, is_all_quarantined: true, topmost: Items::default() };
+        let mut found = ResolvedItems {
+            items: Items::default(),
+            is_all_held: true,
+            is_all_quarantined: true,
+            topmost: Items::default(),
+        };
         for identifier in identifiers {
             self.add(&mut found, identifier)?;
         }
-        found.items.arrange();
-        found.topmost.arrange();
+        found.items.sort_and_dedup();
+        found.topmost.sort_and_dedup();
         Ok(found)
     }
 
-    fn add(&self, found: &mut Found, identifier: &Identifier<'_>) -> Result<(), Stop<R::Error>> {
+    fn add(&self, found: &mut ResolvedItems, identifier: &Identifier<'_>) -> Result<(), MappingError<R::Error>> {
         match &identifier.named {
-            Named::Pack(pack) => {
-                let Some(standing) = self.registry.pack(pack).map_err(Stop::Unreadable)? else {
+            IdentifierTarget::Pack(pack) => {
+                let Some(entry) = self.registry.pack(pack).map_err(MappingError::Registry)? else {
                     return self.add_case(found, pack, &identifier.text);
                 };
-                agrees(identifier, &standing)?;
-                found.is_all_held &= standing.is_held;
-                found.is_all_quarantined &= standing.is_quarantined;
-                match standing.topmost {
+                check_lot_and_expiry(identifier, &entry)?;
+                found.is_all_held &= entry.is_held;
+                found.is_all_quarantined &= entry.is_quarantined;
+                match entry.topmost {
                     Some(unit) => found.topmost.units.push(unit),
-                    None => found.topmost.packs.push(standing.pack.clone()),
+                    None => found.topmost.packs.push(entry.pack.clone()),
                 }
-                found.items.packs.push(standing.pack);
+                found.items.packs.push(entry.pack);
             }
-            Named::Unit(unit) => {
-                let standing = self.registry.unit(*unit).map_err(Stop::Unreadable)?;
-                found.add_unit(*unit, &standing.ok_or_else(|| Reason::UnitAbsent.about(&identifier.text))?);
+            IdentifierTarget::Unit(unit) => {
+                let entry = self.registry.unit(*unit).map_err(MappingError::Registry)?;
+                found.add_unit(*unit, &entry.ok_or_else(|| Reason::UnitAbsent.with_identifier(&identifier.text))?);
             }
-            Named::Lot(..) | Named::Product(_) => return Err(Reason::NoSerial.about(&identifier.text).into()),
-            Named::Other => return Err(Reason::NotOnLedger.about(&identifier.text).into()),
+            IdentifierTarget::Lot(..) | IdentifierTarget::Product(_) => {
+                return Err(Reason::NoSerial.with_identifier(&identifier.text).into());
+            }
+            IdentifierTarget::Other => return Err(Reason::NotOnLedger.with_identifier(&identifier.text).into()),
         }
         Ok(())
     }
 
     /// Adds a case identified by an SGTIN, using the unit number derived when it was packed.
-    fn add_case(&self, found: &mut Found, case: &PackId, text: &str) -> Result<(), Stop<R::Error>> {
-        let unit = case_number(case).ok_or_else(|| Reason::PackAbsent.about(text))?;
-        let standing = self.registry.unit(unit).map_err(Stop::Unreadable)?;
-        found.add_unit(unit, &standing.ok_or_else(|| Reason::PackAbsent.about(text))?);
+    fn add_case(&self, found: &mut ResolvedItems, case: &PackId, text: &str) -> Result<(), MappingError<R::Error>> {
+        let unit = case_number(case).ok_or_else(|| Reason::PackAbsent.with_identifier(text))?;
+        let entry = self.registry.unit(unit).map_err(MappingError::Registry)?;
+        found.add_unit(unit, &entry.ok_or_else(|| Reason::PackAbsent.with_identifier(text))?);
         Ok(())
     }
 
     /// Returns the parent's unit number: its SSCC, or a derived number if it is an SGTIN of an unregistered product.
-    fn unit(&self, parent: &Identifier<'_>) -> Result<Option<Sscc>, Stop<R::Error>> {
+    fn unit(&self, parent: &Identifier<'_>) -> Result<Option<Sscc>, MappingError<R::Error>> {
         match &parent.named {
-            Named::Unit(unit) => Ok(Some(*unit)),
-            Named::Pack(case) => {
-                let product = self.registry.product(&case.product).map_err(Stop::Unreadable)?;
+            IdentifierTarget::Unit(unit) => Ok(Some(*unit)),
+            IdentifierTarget::Pack(case) => {
+                let product = self.registry.product(&case.product).map_err(MappingError::Registry)?;
                 Ok(if product.is_none() { case_number(case) } else { None })
             }
             _ => Ok(None),
         }
     }
 
-    fn register(&self) -> Result<Vec<Wish>, Stop<R::Error>> {
+    fn register(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
         // Invalid lot data is rejected on intake, so it only occurs in events accepted by an earlier version.
-        let LotData { lot: ilmd_lot, expiry } = LotData::read(self.event, &Trail::Root("")).unwrap_or_default();
+        let LotData { lot: ilmd_lot, expiry } = LotData::read(self.event, &JsonPath::Root("")).unwrap_or_default();
         let mut groups: BTreeMap<(&ProductCode, &Lot), Vec<Serial>> = BTreeMap::new();
         for identifier in &self.event.epcs {
-            let Named::Pack(pack) = &identifier.named else { continue };
+            let IdentifierTarget::Pack(pack) = &identifier.named else { continue };
             let lot = ilmd_lot.as_ref().or(identifier.lot.as_ref());
-            let lot = lot.ok_or_else(|| Reason::NoLot.about(&identifier.text))?;
+            let lot = lot.ok_or_else(|| Reason::NoLot.with_identifier(&identifier.text))?;
             groups.entry((&pack.product, lot)).or_default().push(pack.serial.clone());
         }
         if groups.is_empty() {
             let reason = if self.event.epcs.is_empty() { Reason::NoSerial } else { Reason::NotOnLedger };
-            return Err(reason.alone().into());
+            return Err(reason.without_identifier().into());
         }
-        let mut wishes = Vec::new();
+        let mut intents = Vec::new();
         for ((product, lot), serials) in groups {
-            self.register_lot(product, lot, serials, expiry, &mut wishes)?;
+            self.register_lot(product, lot, serials, expiry, &mut intents)?;
         }
-        Ok(wishes)
+        Ok(intents)
     }
 
     fn register_lot(
@@ -243,33 +256,33 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         lot: &Lot,
         mut serials: Vec<Serial>,
         expiry: Option<Day>,
-        wishes: &mut Vec<Wish>,
-    ) -> Result<(), Stop<R::Error>> {
-        let registered = self.registry.product(product).map_err(Stop::Unreadable)?;
-        let registered = registered.ok_or_else(|| Reason::ProductAbsent.about(product.code()))?;
-        let released = self.registry.lot(&registered.product, lot).map_err(Stop::Unreadable)?;
+        intents: &mut Vec<Intent>,
+    ) -> Result<(), MappingError<R::Error>> {
+        let registered = self.registry.product(product).map_err(MappingError::Registry)?;
+        let registered = registered.ok_or_else(|| Reason::ProductAbsent.with_identifier(product.code()))?;
+        let released = self.registry.lot(&registered.product, lot).map_err(MappingError::Registry)?;
         let product = registered.product;
         match (released, expiry) {
             (Some(released), Some(expiry)) if released.expiry != expiry => {
-                return Err(Reason::ExpiryMismatch.about(lot.as_str()).into());
+                return Err(Reason::ExpiryMismatch.with_identifier(lot.as_str()).into());
             }
             (Some(_), _) => {}
-            (None, Some(expiry)) if registered.is_issuer => wishes.push(Wish {
+            (None, Some(expiry)) if registered.is_issuer => intents.push(Intent {
                 kind: Kind::LotRelease,
                 items: Items::default(),
-                detail: Detail::Release { product: product.clone(), lot: lot.clone(), expiry },
+                detail: IntentDetail::Release { product: product.clone(), lot: lot.clone(), expiry },
             }),
-            (None, _) => return Err(Reason::LotAbsent.about(lot.as_str()).into()),
+            (None, _) => return Err(Reason::LotAbsent.with_identifier(lot.as_str()).into()),
         }
         let pieces =
             self.class_quantity(&product, is_counted)?.map(|quantity| quantity.quantity.and_then(whole_amount));
-        let quantity = pieces.unwrap_or(Some(NonZeroU16::MIN)).ok_or_else(|| Reason::NoAmount.alone())?;
+        let quantity = pieces.unwrap_or(Some(NonZeroU16::MIN)).ok_or_else(|| Reason::NoAmount.without_identifier())?;
         serials.sort_by(|one, other| by_length(one.as_str(), other.as_str()));
         serials.dedup();
-        wishes.extend(serials.chunks(MAX_ITEMS).map(|serials| Wish {
+        intents.extend(serials.chunks(MAX_ITEMS).map(|serials| Intent {
             kind: Kind::PackRegister,
             items: Items::default(),
-            detail: Detail::Register {
+            detail: IntentDetail::Register {
                 product: product.clone(),
                 lot: lot.clone(),
                 quantity,
@@ -279,58 +292,59 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Ok(())
     }
 
-    fn aggregate(&self, kind: Kind) -> Result<Vec<Wish>, Stop<R::Error>> {
-        let parent = self.event.parent.as_ref().ok_or_else(|| Reason::NoUnit.alone())?;
-        let unit = self.unit(parent)?.ok_or_else(|| Reason::NoUnit.about(&parent.text))?;
-        if kind != Kind::Aggregate && self.registry.unit(unit).map_err(Stop::Unreadable)?.is_none() {
-            return Err(Reason::UnitAbsent.about(&parent.text).into());
+    fn aggregate(&self, kind: Kind) -> Result<Vec<Intent>, MappingError<R::Error>> {
+        let parent = self.event.parent.as_ref().ok_or_else(|| Reason::NoUnit.without_identifier())?;
+        let unit = self.unit(parent)?.ok_or_else(|| Reason::NoUnit.with_identifier(&parent.text))?;
+        if kind != Kind::Aggregate && self.registry.unit(unit).map_err(MappingError::Registry)?.is_none() {
+            return Err(Reason::UnitAbsent.with_identifier(&parent.text).into());
         }
-        let items = if kind == Kind::Dissolve { Items::default() } else { self.found(&self.event.epcs)?.items };
-        Ok(vec![Wish { kind, items, detail: Detail::Unit(unit) }])
+        let items = if kind == Kind::Dissolve { Items::default() } else { self.resolve(&self.event.epcs)?.items };
+        Ok(vec![Intent { kind, items, detail: IntentDetail::Unit(unit) }])
     }
 
     /// Maps the most advanced business transaction, since a despatch advice also references its order.
-    fn trade(&self) -> Result<Vec<Wish>, Stop<R::Error>> {
+    fn trade(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
         let of_type = |(word, kind): &(&str, Kind)| {
-            let is_it =
-                |typed: &&crate::event::Typed<'_>| typed.kind.as_ref().is_some_and(|known| known.as_str() == *word);
-            self.event.transactions.iter().find(is_it).map(|typed| (*kind, typed.id.as_ref().to_owned()))
+            let is_match =
+                |typed: &&crate::event::TypedId<'_>| typed.kind.as_ref().is_some_and(|known| known.as_str() == *word);
+            self.event.transactions.iter().find(is_match).map(|typed| (*kind, typed.id.as_ref().to_owned()))
         };
-        let (kind, document) = TRADES.iter().find_map(of_type).ok_or_else(|| Reason::NoTrade.alone())?;
+        let (kind, document) = TRADES.iter().find_map(of_type).ok_or_else(|| Reason::NoTrade.without_identifier())?;
         let counterparty = self.counterparty()?;
-        Ok(vec![Wish { kind, items: Items::default(), detail: Detail::Trade { counterparty, document } }])
+        Ok(vec![Intent { kind, items: Items::default(), detail: IntentDetail::Trade { counterparty, document } }])
     }
 
-    fn counterparty(&self) -> Result<MemberId, Stop<R::Error>> {
+    fn counterparty(&self) -> Result<MemberId, MappingError<R::Error>> {
         let mut others = Vec::new();
         for typed in self.event.sources.iter().chain(&self.event.destinations) {
-            let member = self.registry.member(&Place::read(&typed.id)).map_err(Stop::Unreadable)?;
+            let member = self.registry.member(&Place::read(&typed.id)).map_err(MappingError::Registry)?;
             others.extend(member.filter(|member| *member != self.registry.sender()));
         }
         others.sort_unstable();
         others.dedup();
         match *others.as_slice() {
             [one] => Ok(one),
-            _ => Err(Reason::NoCounterparty.alone().into()),
+            _ => Err(Reason::NoCounterparty.without_identifier().into()),
         }
     }
 
-    fn consignee(&self) -> Result<MemberId, Stop<R::Error>> {
+    fn consignee(&self) -> Result<MemberId, MappingError<R::Error>> {
         let types = ["possessing_party", "owning_party"];
-        let party = Place::of_type(&self.event.destinations, &types).ok_or_else(|| Reason::NoConsignee.alone())?;
-        let member = self.registry.member(&party).map_err(Stop::Unreadable)?;
-        member.ok_or_else(|| Reason::NoConsignee.about(&party.id).into())
+        let party =
+            Place::of_type(&self.event.destinations, &types).ok_or_else(|| Reason::NoConsignee.without_identifier())?;
+        let member = self.registry.member(&party).map_err(MappingError::Registry)?;
+        member.ok_or_else(|| Reason::NoConsignee.with_identifier(&party.id).into())
     }
 
-    fn dispense_partly(&self) -> Result<Vec<Wish>, Stop<R::Error>> {
-        let items = self.whole()?.items;
+    fn dispense_partly(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
+        let items = self.resolve_objects()?.items;
         let mut amounts = Vec::with_capacity(items.packs.len());
         for pack in &items.packs {
             let own = self.class_quantity(&pack.product, |_| true)?;
             let amount = own.and_then(|quantity| quantity.quantity).and_then(whole_amount);
-            amounts.push(amount.ok_or_else(|| Reason::NoAmount.alone())?.get());
+            amounts.push(amount.ok_or_else(|| Reason::NoAmount.without_identifier())?.get());
         }
-        Ok(vec![Wish { kind: Kind::DispensePartly, items, detail: Detail::Amounts(amounts) }])
+        Ok(vec![Intent { kind: Kind::DispensePartly, items, detail: IntentDetail::Amounts(amounts) }])
     }
 
     /// Returns the first quantity that passes `fits` and belongs to `product`, a canonical code.
@@ -338,10 +352,12 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         &self,
         product: &ProductCode,
         fits: impl Fn(&Quantity<'_>) -> bool,
-    ) -> Result<Option<&Quantity<'a>>, Stop<R::Error>> {
+    ) -> Result<Option<&Quantity<'a>>, MappingError<R::Error>> {
         for quantity in self.event.quantities.iter().filter(|quantity| fits(quantity)) {
-            let (Named::Lot(named, _) | Named::Product(named)) = &quantity.class.named else { continue };
-            let known = self.registry.product(named).map_err(Stop::Unreadable)?;
+            let (IdentifierTarget::Lot(named, _) | IdentifierTarget::Product(named)) = &quantity.class.named else {
+                continue;
+            };
+            let known = self.registry.product(named).map_err(MappingError::Registry)?;
             if known.is_some_and(|known| known.product == *product) {
                 return Ok(Some(quantity));
             }
@@ -350,50 +366,50 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
     }
 
     /// Reports the first quantity class that is listed with the serials but not used by any intent.
-    fn left_out(&self, wishes: &[Wish]) -> Option<StoredOnly> {
-        let is_used = |quantity: &Quantity<'_>, wish: &Wish| match wish.kind {
+    fn unmapped_class(&self, intents: &[Intent]) -> Option<StoredOnly> {
+        let is_used = |quantity: &Quantity<'_>, intent: &Intent| match intent.kind {
             Kind::DispensePartly => true,
             Kind::PackRegister => is_counted(quantity),
-            _ => wish.items.is_empty(),
+            _ => intent.items.is_empty(),
         };
         let mut classes = self.event.quantities.iter();
-        let left = classes.find(|quantity| !wishes.iter().all(|wish| is_used(quantity, wish)))?;
-        Some(Reason::NoSerial.about(&left.class.text))
+        let left = classes.find(|quantity| !intents.iter().all(|intent| is_used(quantity, intent)))?;
+        Some(Reason::NoSerial.with_identifier(&left.class.text))
     }
 
-    fn country(&self) -> Result<[u8; 2], Stop<R::Error>> {
+    fn country(&self) -> Result<[u8; 2], MappingError<R::Error>> {
         let code = self.master_data("countryCode").map(|code| code.as_bytes());
         match code {
             Some([one @ b'A'..=b'Z', other @ b'A'..=b'Z']) => Ok([*one, *other]),
-            _ => Err(Reason::NoCountry.alone().into()),
+            _ => Err(Reason::NoCountry.without_identifier().into()),
         }
     }
 
-    fn lots(&self, kind: Kind) -> Result<Vec<Wish>, Stop<R::Error>> {
+    fn lots(&self, kind: Kind) -> Result<Vec<Intent>, MappingError<R::Error>> {
         let classes = self.event.quantities.iter().map(|quantity| &quantity.class).chain(&self.event.epcs);
-        let mut wishes = Vec::new();
+        let mut intents = Vec::new();
         for identifier in classes {
-            let Named::Lot(product, lot) = &identifier.named else { continue };
-            let standing = self.registry.lot(product, lot).map_err(Stop::Unreadable)?;
-            let standing = standing.ok_or_else(|| Reason::LotAbsent.about(&identifier.text))?;
-            let detail = Detail::Lot { product: standing.product, lot: lot.clone() };
-            wishes.push(Wish { kind, items: Items::default(), detail });
+            let IdentifierTarget::Lot(product, lot) = &identifier.named else { continue };
+            let entry = self.registry.lot(product, lot).map_err(MappingError::Registry)?;
+            let entry = entry.ok_or_else(|| Reason::LotAbsent.with_identifier(&identifier.text))?;
+            let detail = IntentDetail::Lot { product: entry.product, lot: lot.clone() };
+            intents.push(Intent { kind, items: Items::default(), detail });
         }
-        Ok(wishes)
+        Ok(intents)
     }
 
-    fn readings(&self) -> Result<Vec<Wish>, Stop<R::Error>> {
+    fn readings(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
         let readings = readings::readings(self.event);
         if readings.is_empty() {
             return Ok(Vec::new());
         }
-        let items = self.whole()?.topmost;
-        let wish = |readings: &[Reading]| Wish {
+        let items = self.resolve_objects()?.topmost;
+        let intent = |readings: &[Reading]| Intent {
             kind: Kind::Reading,
             items: items.clone(),
-            detail: Detail::Readings(readings.to_vec()),
+            detail: IntentDetail::Readings(readings.to_vec()),
         };
-        Ok(readings.chunks(MAX_READINGS).map(wish).collect())
+        Ok(readings.chunks(MAX_READINGS).map(intent).collect())
     }
 
     fn site(&self) -> Result<Option<u64>, R::Error> {
@@ -446,11 +462,11 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
     }
 }
 
-impl Found {
-    fn add_unit(&mut self, unit: Sscc, standing: &UnitStanding) {
-        self.is_all_held &= standing.is_held;
-        self.is_all_quarantined &= standing.is_quarantined;
-        self.topmost.units.push(standing.topmost.unwrap_or(unit));
+impl ResolvedItems {
+    fn add_unit(&mut self, unit: Sscc, entry: &LedgerUnit) {
+        self.is_all_held &= entry.is_held;
+        self.is_all_quarantined &= entry.is_quarantined;
+        self.topmost.units.push(entry.topmost.unwrap_or(unit));
         self.items.units.push(unit);
     }
 }
@@ -460,7 +476,7 @@ impl Items {
         self.units.is_empty() && self.packs.is_empty()
     }
 
-    fn arrange(&mut self) {
+    fn sort_and_dedup(&mut self) {
         self.units.sort_unstable();
         self.units.dedup();
         self.packs.sort_by(in_body_order);
@@ -469,12 +485,12 @@ impl Items {
 }
 
 /// Checks that the lot and expiry date in an identifier match the ledger.
-fn agrees(identifier: &Identifier<'_>, standing: &PackStanding) -> Result<(), StoredOnly> {
-    if identifier.lot.as_ref().is_some_and(|lot| *lot != standing.lot) {
-        return Err(Reason::LotMismatch.about(&identifier.text));
+fn check_lot_and_expiry(identifier: &Identifier<'_>, entry: &LedgerPack) -> Result<(), StoredOnly> {
+    if identifier.lot.as_ref().is_some_and(|lot| *lot != entry.lot) {
+        return Err(Reason::LotMismatch.with_identifier(&identifier.text));
     }
-    if identifier.expiry.is_some_and(|expiry| expiry != standing.expiry) {
-        return Err(Reason::ExpiryMismatch.about(&identifier.text));
+    if identifier.expiry.is_some_and(|expiry| expiry != entry.expiry) {
+        return Err(Reason::ExpiryMismatch.with_identifier(&identifier.text));
     }
     Ok(())
 }

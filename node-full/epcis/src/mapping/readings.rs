@@ -4,7 +4,7 @@
 //! that covers both temperatures, so an excursion is never understated. A single point-in-time report counts as one
 //! millisecond.
 
-use super::wish::Reading;
+use super::intent::Reading;
 use crate::{
     event::Event,
     sensor::{SensorElement, SensorReport},
@@ -30,9 +30,9 @@ pub(crate) fn readings(event: &Event<'_>) -> Vec<Reading> {
 }
 
 /// The lowest and highest temperature, in °C.
-type Range = (f64, f64);
+type TemperatureRange = (f64, f64);
 
-fn temperature(report: &SensorReport<'_>) -> Option<Range> {
+fn temperature(report: &SensorReport<'_>) -> Option<TemperatureRange> {
     if report.kind.as_ref().is_none_or(|kind| kind.as_str() != "Temperature") {
         return None;
     }
@@ -53,11 +53,11 @@ fn span(element: &SensorElement<'_>, report: &SensorReport<'_>) -> Option<(Momen
     (report.time.is_none() && start < end).then_some((start, end))
 }
 
-fn reading(start: Moment, end: Moment, range: Range) -> Reading {
+fn reading(start: Moment, end: Moment, range: TemperatureRange) -> Reading {
     between(start.unix_millis(), end.unix_millis(), range)
 }
 
-fn between(start_ms: u64, end_ms: u64, (low, high): Range) -> Reading {
+fn between(start_ms: u64, end_ms: u64, (low, high): TemperatureRange) -> Reading {
     let end_ms = end_ms.max(start_ms.saturating_add(1));
     Reading {
         start_ms,
@@ -76,7 +76,7 @@ fn tenths(celsius: f64, outwards: fn(f64) -> f64) -> i16 {
     rounded as i16
 }
 
-fn joined(mut moments: Vec<(u64, Range)>) -> Vec<Reading> {
+fn joined(mut moments: Vec<(u64, TemperatureRange)>) -> Vec<Reading> {
     moments.sort_by_key(|(time, _)| *time);
     if let [(time, range)] = *moments.as_slice() {
         return vec![between(time, time, range)];

@@ -1,6 +1,6 @@
 //! The ledger lookups needed for mapping, defined as a trait to keep this crate pure.
 
-use crate::{epc::canonical, event::Typed};
+use crate::{epc::canonical, event::TypedId};
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc};
 use std::borrow::Cow;
 
@@ -16,16 +16,16 @@ pub trait Registry {
     fn sender_dispenses(&self) -> bool;
 
     /// Looks up a pack, resolving aliases.
-    fn pack(&self, pack: &PackId) -> Result<Option<PackStanding>, Self::Error>;
+    fn pack(&self, pack: &PackId) -> Result<Option<LedgerPack>, Self::Error>;
 
     /// Looks up the current generation of a logistic unit.
-    fn unit(&self, unit: Sscc) -> Result<Option<UnitStanding>, Self::Error>;
+    fn unit(&self, unit: Sscc) -> Result<Option<LedgerUnit>, Self::Error>;
 
     /// Looks up a lot, resolving product aliases.
-    fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<LotStanding>, Self::Error>;
+    fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<LedgerLot>, Self::Error>;
 
     /// Looks up a product, resolving aliases.
-    fn product(&self, product: &ProductCode) -> Result<Option<ProductStanding>, Self::Error>;
+    fn product(&self, product: &ProductCode) -> Result<Option<LedgerProduct>, Self::Error>;
 
     /// Looks up the member for a party.
     fn member(&self, party: &Place) -> Result<Option<MemberId>, Self::Error>;
@@ -39,7 +39,7 @@ pub trait Registry {
 /// A pack on the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
-pub struct PackStanding {
+pub struct LedgerPack {
     /// Its canonical identity.
     pub pack: PackId,
     /// Its lot.
@@ -57,7 +57,7 @@ pub struct PackStanding {
 /// A logistic unit on the ledger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
-pub struct UnitStanding {
+pub struct LedgerUnit {
     /// Whether the sender holds the unit, directly or through its parent, and it is not in transit.
     pub is_held: bool,
     /// Whether it is in quarantine (state 8).
@@ -69,7 +69,7 @@ pub struct UnitStanding {
 /// A lot on the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
-pub struct LotStanding {
+pub struct LedgerLot {
     /// The canonical code of its product.
     pub product: ProductCode,
     /// The lot's expiry date.
@@ -79,7 +79,7 @@ pub struct LotStanding {
 /// A product on the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
-pub struct ProductStanding {
+pub struct LedgerProduct {
     /// Its canonical code.
     pub product: ProductCode,
     /// Whether the sender is its issuer.
@@ -105,7 +105,7 @@ impl Place {
     }
 
     /// Returns the party in `list` that matches the earliest of `types`.
-    pub(crate) fn of_type(list: &[Typed<'_>], types: &[&str]) -> Option<Self> {
+    pub(crate) fn of_type(list: &[TypedId<'_>], types: &[&str]) -> Option<Self> {
         let with =
             |wanted: &&str| list.iter().find(|typed| typed.kind.as_ref().is_some_and(|kind| kind.as_str() == *wanted));
         types.iter().find_map(with).map(|typed| Self::read(&typed.id))

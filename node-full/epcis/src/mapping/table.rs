@@ -2,30 +2,30 @@
 //!
 //! The first matching row applies. An event that matches no row is only stored.
 
-use super::wish::Kind;
+use super::intent::Kind;
 use crate::event::{
     Action::{self, Add, Delete, Observe},
     Event,
     EventType::{self, Aggregation, Object, Transaction},
 };
-use crate::identifier::Named;
+use crate::identifier::IdentifierTarget;
 
 /// One row of the table.
 #[derive(Debug)]
-pub(crate) struct Row {
+pub(crate) struct MappingRow {
     pub(crate) types: &'static [EventType],
     /// The matching actions. An empty list matches any.
     pub(crate) actions: &'static [Action],
     /// The matching business steps. An empty list matches any.
     pub(crate) steps: &'static [&'static str],
-    pub(crate) state: State,
-    pub(crate) on: On,
+    pub(crate) disposition: DispositionCondition,
+    pub(crate) objects: ObjectCondition,
     pub(crate) effect: Effect,
 }
 
 /// A row's condition on the event's dispositions.
 #[derive(Debug)]
-pub(crate) enum State {
+pub(crate) enum DispositionCondition {
     Any,
     OneOf(&'static [&'static str]),
     OneOfOrNone(&'static [&'static str]),
@@ -38,9 +38,9 @@ pub(crate) enum State {
 
 /// A row's condition on the event's objects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum On {
+pub(crate) enum ObjectCondition {
     /// Any objects, or the parent if the event has one.
-    Whole,
+    Any,
     Lots,
     Serials,
     Children,
@@ -69,15 +69,15 @@ pub(crate) enum Effect {
     Lots(Kind),
 }
 
-impl Row {
+impl MappingRow {
     /// Returns true if `event` matches the row.
-    pub(crate) fn fits(&self, event: &Event<'_>) -> bool {
+    pub(crate) fn matches(&self, event: &Event<'_>) -> bool {
         let step = event.biz_step.as_ref().map(|step| step.as_str());
         self.types.contains(&event.kind)
             && (self.actions.is_empty() || event.action.is_some_and(|action| self.actions.contains(&action)))
             && (self.steps.is_empty() || step.is_some_and(|step| self.steps.contains(&step)))
-            && self.state.fits(event)
-            && self.on.fits(event)
+            && self.disposition.matches(event)
+            && self.objects.matches(event)
     }
 
     /// Returns true if the row only matches this transaction event when its items are registered.
@@ -86,8 +86,8 @@ impl Row {
     }
 }
 
-impl State {
-    fn fits(&self, event: &Event<'_>) -> bool {
+impl DispositionCondition {
+    fn matches(&self, event: &Event<'_>) -> bool {
         let disposition = event.disposition.as_ref().map(|word| word.as_str());
         match self {
             Self::Any => true,
@@ -100,12 +100,12 @@ impl State {
     }
 }
 
-impl On {
-    fn fits(self, event: &Event<'_>) -> bool {
-        let is_lot = |named: &Named| matches!(named, Named::Lot(..));
+impl ObjectCondition {
+    fn matches(self, event: &Event<'_>) -> bool {
+        let is_lot = |named: &IdentifierTarget| matches!(named, IdentifierTarget::Lot(..));
         let has_children = !event.epcs.is_empty() || !event.quantities.is_empty();
         match self {
-            Self::Whole => true,
+            Self::Any => true,
             Self::Lots => {
                 event.quantities.iter().any(|quantity| is_lot(&quantity.class.named))
                     || event.epcs.iter().any(|epc| is_lot(&epc.named))
@@ -121,82 +121,173 @@ const fn row(
     types: &'static [EventType],
     actions: &'static [Action],
     steps: &'static [&'static str],
-    state: State,
-    on: On,
+    state: DispositionCondition,
+    on: ObjectCondition,
     effect: Effect,
-) -> Row {
-    Row { types, actions, steps, state, on, effect }
+) -> MappingRow {
+    MappingRow { types, actions, steps, disposition: state, objects: on, effect }
 }
 
 const MOVED: &[EventType] = &[Object, Aggregation, Transaction];
 
 /// The mapping table, in priority order.
-pub(crate) static TABLE: &[Row] = &[
-    row(&[Object], &[], &[], State::Marked("stolen"), On::Serials, Effect::Items(Kind::Stolen)),
-    row(&[Object], &[], &[], State::Unmarked("recalled"), On::Lots, Effect::Lots(Kind::LotLift)),
-    row(&[Object], &[Add], &["commissioning"], State::Any, On::Whole, Effect::Register),
-    row(MOVED, &[Observe, Add], &["shipping"], State::OneOf(&["returned", "recalled"]), On::Whole, Effect::Return),
-    row(MOVED, &[Observe, Add], &["shipping"], State::AnyBut(&["returned", "recalled"]), On::Whole, Effect::Ship),
-    row(&[Object], &[], &["void_shipping"], State::Any, On::Whole, Effect::Items(Kind::ShipCancel)),
-    row(MOVED, &[Observe, Add], &["receiving", "accepting"], State::Any, On::Whole, Effect::Receive),
+pub(crate) static TABLE: &[MappingRow] = &[
+    row(
+        &[Object],
+        &[],
+        &[],
+        DispositionCondition::Marked("stolen"),
+        ObjectCondition::Serials,
+        Effect::Items(Kind::Stolen),
+    ),
+    row(
+        &[Object],
+        &[],
+        &[],
+        DispositionCondition::Unmarked("recalled"),
+        ObjectCondition::Lots,
+        Effect::Lots(Kind::LotLift),
+    ),
+    row(&[Object], &[Add], &["commissioning"], DispositionCondition::Any, ObjectCondition::Any, Effect::Register),
+    row(
+        MOVED,
+        &[Observe, Add],
+        &["shipping"],
+        DispositionCondition::OneOf(&["returned", "recalled"]),
+        ObjectCondition::Any,
+        Effect::Return,
+    ),
+    row(
+        MOVED,
+        &[Observe, Add],
+        &["shipping"],
+        DispositionCondition::AnyBut(&["returned", "recalled"]),
+        ObjectCondition::Any,
+        Effect::Ship,
+    ),
+    row(
+        &[Object],
+        &[],
+        &["void_shipping"],
+        DispositionCondition::Any,
+        ObjectCondition::Any,
+        Effect::Items(Kind::ShipCancel),
+    ),
+    row(
+        MOVED,
+        &[Observe, Add],
+        &["receiving", "accepting"],
+        DispositionCondition::Any,
+        ObjectCondition::Any,
+        Effect::Receive,
+    ),
     row(
         &[Object, Aggregation],
         &[Observe],
         &["storing", "stocking"],
-        State::Any,
-        On::Whole,
+        DispositionCondition::Any,
+        ObjectCondition::Any,
         Effect::Items(Kind::PutAway),
     ),
-    row(&[Object], &[Observe], &["picking"], State::Any, On::Whole, Effect::WardIssue),
-    row(&[Aggregation], &[Add], &[], State::Any, On::Children, Effect::Aggregate(Kind::Aggregate)),
-    row(&[Aggregation], &[Delete], &[], State::Any, On::Children, Effect::Aggregate(Kind::Disaggregate)),
-    row(&[Aggregation], &[Delete], &[], State::Any, On::NoChildren, Effect::Aggregate(Kind::Dissolve)),
+    row(&[Object], &[Observe], &["picking"], DispositionCondition::Any, ObjectCondition::Any, Effect::WardIssue),
+    row(
+        &[Aggregation],
+        &[Add],
+        &[],
+        DispositionCondition::Any,
+        ObjectCondition::Children,
+        Effect::Aggregate(Kind::Aggregate),
+    ),
+    row(
+        &[Aggregation],
+        &[Delete],
+        &[],
+        DispositionCondition::Any,
+        ObjectCondition::Children,
+        Effect::Aggregate(Kind::Disaggregate),
+    ),
+    row(
+        &[Aggregation],
+        &[Delete],
+        &[],
+        DispositionCondition::Any,
+        ObjectCondition::NoChildren,
+        Effect::Aggregate(Kind::Dissolve),
+    ),
     row(
         &[Object],
         &[Observe, Delete],
         &["dispensing"],
-        State::OneOfOrNone(&["dispensed"]),
-        On::Whole,
+        DispositionCondition::OneOfOrNone(&["dispensed"]),
+        ObjectCondition::Any,
         Effect::Dispense,
     ),
     row(
         &[Object],
         &[Observe],
         &["dispensing"],
-        State::OneOf(&["partially_dispensed"]),
-        On::Whole,
+        DispositionCondition::OneOf(&["partially_dispensed"]),
+        ObjectCondition::Any,
         Effect::DispensePartly,
     ),
     row(
         &[Object],
         &[Observe, Delete],
         &["retail_selling"],
-        State::OneOfOrNone(&["retail_sold"]),
-        On::Whole,
+        DispositionCondition::OneOfOrNone(&["retail_sold"]),
+        ObjectCondition::Any,
         Effect::Dispense,
     ),
-    row(&[Object], &[], &["sampling"], State::Any, On::Whole, Effect::Items(Kind::Sample)),
-    row(&[Object], &[Observe, Delete], &["decommissioning"], State::OneOf(&["inactive"]), On::Whole, Effect::Export),
+    row(&[Object], &[], &["sampling"], DispositionCondition::Any, ObjectCondition::Any, Effect::Items(Kind::Sample)),
+    row(
+        &[Object],
+        &[Observe, Delete],
+        &["decommissioning"],
+        DispositionCondition::OneOf(&["inactive"]),
+        ObjectCondition::Any,
+        Effect::Export,
+    ),
     row(
         &[Object],
         &[Observe, Delete],
         &["destroying"],
-        State::OneOfOrNone(&["destroyed", "disposed"]),
-        On::Whole,
+        DispositionCondition::OneOfOrNone(&["destroyed", "disposed"]),
+        ObjectCondition::Any,
         Effect::Destroy,
     ),
-    row(&[Object], &[Observe], &["holding"], State::Marked("recalled"), On::Lots, Effect::Lots(Kind::LotRecall)),
-    row(&[Object], &[Observe], &["holding"], State::Marked("recalled"), On::Serials, Effect::Quarantine),
-    row(&[Object], &[Observe], &["holding"], State::OneOf(HELD), On::Whole, Effect::Quarantine),
+    row(
+        &[Object],
+        &[Observe],
+        &["holding"],
+        DispositionCondition::Marked("recalled"),
+        ObjectCondition::Lots,
+        Effect::Lots(Kind::LotRecall),
+    ),
+    row(
+        &[Object],
+        &[Observe],
+        &["holding"],
+        DispositionCondition::Marked("recalled"),
+        ObjectCondition::Serials,
+        Effect::Quarantine,
+    ),
+    row(
+        &[Object],
+        &[Observe],
+        &["holding"],
+        DispositionCondition::OneOf(HELD),
+        ObjectCondition::Any,
+        Effect::Quarantine,
+    ),
     row(
         &[Object],
         &[Observe],
         &["inspecting"],
-        State::OneOf(&["conformant", "sellable_accessible"]),
-        On::Whole,
+        DispositionCondition::OneOf(&["conformant", "sellable_accessible"]),
+        ObjectCondition::Any,
         Effect::Release,
     ),
-    row(&[Transaction], &[Add], &[], State::Any, On::Whole, Effect::Trade),
+    row(&[Transaction], &[Add], &[], DispositionCondition::Any, ObjectCondition::Any, Effect::Trade),
 ];
 
 const HELD: &[&str] = &[
@@ -220,7 +311,7 @@ mod tests {
     }
 
     /// Formats a row like the first four columns of the documented table.
-    fn written(row: &Row) -> String {
+    fn format_row(row: &MappingRow) -> String {
         let is_moved = !matches!(row.effect, Effect::Aggregate(_));
         let types = joined(row.types.iter().map(|kind| {
             let name = kind.name().trim_end_matches("Event").to_owned();
@@ -229,20 +320,20 @@ mod tests {
         let actions = joined(row.actions.iter().map(|action| action.name().into()));
         let steps = joined(row.steps.iter().map(|step| (*step).into()));
         let list = |words: &[&str]| words.join(", ");
-        let state = match &row.state {
-            State::Any => "*".into(),
-            State::OneOf(words) => list(words),
-            State::OneOfOrNone(words) => list(words) + ", none",
-            State::AnyBut(words) => "* but ".to_owned() + &list(words),
-            State::Marked(word) => format!("{word} (also `persistentDisposition.set`)"),
-            State::Unmarked(word) => format!("`persistentDisposition.unset` {word}"),
+        let state = match &row.disposition {
+            DispositionCondition::Any => "*".into(),
+            DispositionCondition::OneOf(words) => list(words),
+            DispositionCondition::OneOfOrNone(words) => list(words) + ", none",
+            DispositionCondition::AnyBut(words) => "* but ".to_owned() + &list(words),
+            DispositionCondition::Marked(word) => format!("{word} (also `persistentDisposition.set`)"),
+            DispositionCondition::Unmarked(word) => format!("`persistentDisposition.unset` {word}"),
         };
-        let on = match row.on {
-            On::Whole => "",
-            On::Lots => ", on a lot class",
-            On::Serials => ", on serials",
-            On::Children => ", with children",
-            On::NoChildren => ", without children",
+        let on = match row.objects {
+            ObjectCondition::Any => "",
+            ObjectCondition::Lots => ", on a lot class",
+            ObjectCondition::Serials => ", on serials",
+            ObjectCondition::Children => ", with children",
+            ObjectCondition::NoChildren => ", without children",
         };
         format!("| {types} | {actions} | {steps} | {state}{on} |")
     }
@@ -266,13 +357,13 @@ mod tests {
     }
 
     #[test]
-    fn the_table_is_that_of_the_page() {
+    fn table_matches_the_documentation() {
         let page = include_str!("../../../../docs/EVENTS.md");
         let section = page.split("\n## 10. ").nth(1).and_then(|rest| rest.split("\n## ").next()).unwrap_or_default();
         let mut lines = section.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
         for row in TABLE {
             let line = lines.next().unwrap_or_default();
-            let start = written(row);
+            let start = format_row(row);
             assert!(line.starts_with(&start), "\npage: {line}\ncode: {start}");
             let rest = line.get(start.len()..).unwrap_or_default();
             let words = rest.split(|c: char| !c.is_ascii_digit());

@@ -1,13 +1,13 @@
 //! Query conditions and their evaluation against events.
 
 use super::{
-    Recorded,
-    index::{all_classes, all_epcs, uniform},
+    RecordedEvent,
+    index::{all_classes, all_epcs, normalize_id},
     master_data::MasterDataField,
     pattern::Pattern,
 };
 use crate::{
-    event::{Action, EventType, Quantity, Typed},
+    event::{Action, EventType, Quantity, TypedId},
     identifier::Identifier,
     time::Moment,
 };
@@ -18,14 +18,14 @@ pub(crate) enum Filter {
     EventType(Vec<EventType>),
     Action(Vec<Action>),
     /// A lower or upper bound on a timestamp.
-    Time(TimeField, Bound, Moment),
+    Time(TimeField, TimeBound, Moment),
     Word(WordField, Vec<String>),
     /// A list of locations, optionally including their sub-locations.
-    Place(PlaceField, Vec<String>, Parts),
+    Place(PlaceField, Vec<String>, SubLocations),
     Text(TextField, Vec<String>),
     Typed(TypedField, String, Vec<String>),
     Match(MatchField, Vec<Pattern>),
-    Quantity(Compare, f64),
+    Quantity(Comparison, f64),
     HasError,
     MasterData(MasterDataField, Vec<String>),
 }
@@ -38,7 +38,7 @@ pub(crate) enum TimeField {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Bound {
+pub(crate) enum TimeBound {
     From,
     Before,
 }
@@ -60,9 +60,9 @@ pub(crate) enum PlaceField {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Parts {
-    Without,
-    With,
+pub(crate) enum SubLocations {
+    Excluded,
+    Included,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,7 +94,7 @@ pub(crate) enum MatchField {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Compare {
+pub(crate) enum Comparison {
     Equal,
     Greater,
     GreaterOrEqual,
@@ -104,19 +104,19 @@ pub(crate) enum Compare {
 
 impl Filter {
     /// Returns true if `recorded` meets the condition.
-    pub(crate) fn fits(&self, recorded: &Recorded<'_, '_>) -> bool {
+    pub(crate) fn matches(&self, recorded: &RecordedEvent<'_, '_>) -> bool {
         let event = recorded.event;
         match self {
             Self::EventType(kinds) => kinds.contains(&event.kind),
             Self::Action(actions) => event.action.is_some_and(|action| actions.contains(&action)),
-            Self::Time(field, bound, moment) => field.of(recorded).is_some_and(|time| bound.fits(time, *moment)),
+            Self::Time(field, bound, moment) => field.value(recorded).is_some_and(|time| bound.matches(time, *moment)),
             Self::Word(field, words) => field.any(recorded, |word| words.iter().any(|wanted| wanted == word)),
             Self::Place(field, places, parts) => {
                 let place = match field {
                     PlaceField::ReadPoint => event.read_point.as_deref(),
                     PlaceField::BizLocation => event.biz_location.as_deref(),
                 };
-                place.map(uniform).is_some_and(|place| places.iter().any(|wanted| parts.fit(&place, wanted)))
+                place.map(normalize_id).is_some_and(|place| places.iter().any(|wanted| parts.matches(&place, wanted)))
             }
             Self::Text(field, texts) => field.any(recorded, |text| texts.iter().any(|wanted| wanted == text)),
             Self::Typed(field, kind, ids) => {
@@ -125,11 +125,11 @@ impl Filter {
                     TypedField::Source => &event.sources,
                     TypedField::Destination => &event.destinations,
                 };
-                list.iter().any(|typed| has_kind(typed, kind) && ids.contains(&uniform(&typed.id)))
+                list.iter().any(|typed| has_kind(typed, kind) && ids.contains(&normalize_id(&typed.id)))
             }
             Self::Match(field, patterns) => field.any(recorded, patterns),
             Self::Quantity(compare, number) => {
-                all_classes(event).filter_map(|quantity| quantity.quantity).any(|found| compare.fits(found, *number))
+                all_classes(event).filter_map(|quantity| quantity.quantity).any(|found| compare.matches(found, *number))
             }
             Self::HasError => event.error.is_some(),
             Self::MasterData(field, values) => field.any(event, |found| values.iter().any(|value| value == found)),
@@ -137,12 +137,12 @@ impl Filter {
     }
 }
 
-fn has_kind(typed: &Typed<'_>, kind: &str) -> bool {
+fn has_kind(typed: &TypedId<'_>, kind: &str) -> bool {
     typed.kind.as_ref().map_or("", |kind| kind.as_str()) == kind
 }
 
 impl TimeField {
-    fn of(self, recorded: &Recorded<'_, '_>) -> Option<Moment> {
+    fn value(self, recorded: &RecordedEvent<'_, '_>) -> Option<Moment> {
         match self {
             Self::Event => Some(recorded.event.event_time),
             Self::Record => Some(recorded.record_time),
@@ -151,8 +151,8 @@ impl TimeField {
     }
 }
 
-impl Bound {
-    fn fits(self, time: Moment, bound: Moment) -> bool {
+impl TimeBound {
+    fn matches(self, time: Moment, bound: Moment) -> bool {
         match self {
             Self::From => time >= bound,
             Self::Before => time < bound,
@@ -161,7 +161,7 @@ impl Bound {
 }
 
 impl WordField {
-    fn any(self, recorded: &Recorded<'_, '_>, test: impl Fn(&str) -> bool) -> bool {
+    fn any(self, recorded: &RecordedEvent<'_, '_>, test: impl Fn(&str) -> bool) -> bool {
         let event = recorded.event;
         match self {
             Self::BizStep => event.biz_step.iter().any(|word| test(word.as_str())),
@@ -179,29 +179,29 @@ impl WordField {
     }
 }
 
-impl Parts {
+impl SubLocations {
     /// Matches a location. A sub-location has the same GLN plus an extension.
-    fn fit(self, place: &str, wanted: &str) -> bool {
+    fn matches(self, place: &str, wanted: &str) -> bool {
         let rest = place.strip_prefix(wanted);
-        rest.is_some_and(|rest| rest.is_empty() || (self == Self::With && rest.starts_with("/254/")))
+        rest.is_some_and(|rest| rest.is_empty() || (self == Self::Included && rest.starts_with("/254/")))
     }
 }
 
 impl TextField {
-    fn any(self, recorded: &Recorded<'_, '_>, test: impl Fn(&str) -> bool) -> bool {
+    fn any(self, recorded: &RecordedEvent<'_, '_>, test: impl Fn(&str) -> bool) -> bool {
         let event = recorded.event;
         match self {
             Self::EventId => test(recorded.event_id),
-            Self::Transformation => event.transformation_id.iter().any(|id| test(&uniform(id))),
+            Self::Transformation => event.transformation_id.iter().any(|id| test(&normalize_id(id))),
             Self::CorrectiveEventId => {
                 event.error.iter().flat_map(|error| &error.corrective_event_ids).any(|id| test(id))
             }
             Self::Device => {
                 let of_reports = |report: &crate::sensor::SensorReport<'_>| {
-                    report.device.as_ref().is_some_and(|device| test(&uniform(device)))
+                    report.device.as_ref().is_some_and(|device| test(&normalize_id(device)))
                 };
                 event.sensors.iter().any(|element| {
-                    element.device.as_ref().is_some_and(|device| test(&uniform(device)))
+                    element.device.as_ref().is_some_and(|device| test(&normalize_id(device)))
                         || element.reports.iter().any(of_reports)
                 })
             }
@@ -210,11 +210,11 @@ impl TextField {
 }
 
 impl MatchField {
-    fn any(self, recorded: &Recorded<'_, '_>, patterns: &[Pattern]) -> bool {
+    fn any(self, recorded: &RecordedEvent<'_, '_>, patterns: &[Pattern]) -> bool {
         let event = recorded.event;
         let fits = |epc: &Identifier<'_>| {
             let id = epc.canonical();
-            patterns.iter().any(|pattern| pattern.fits(&id))
+            patterns.iter().any(|pattern| pattern.matches(&id))
         };
         let class_fits = |quantity: &Quantity<'_>| fits(&quantity.class);
         match self {
@@ -231,8 +231,8 @@ impl MatchField {
     }
 }
 
-impl Compare {
-    fn fits(self, found: f64, wanted: f64) -> bool {
+impl Comparison {
+    fn matches(self, found: f64, wanted: f64) -> bool {
         match self {
             Self::Equal => found == wanted,
             Self::Greater => found > wanted,

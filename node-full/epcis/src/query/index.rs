@@ -41,8 +41,8 @@ pub fn index_keys(event: &Event<'_>, event_id: &str) -> Vec<(IndexField, String)
     keys.insert((IndexField::EventType, event.kind.name().to_owned()));
     keys.extend(all_epcs(event).map(|epc| (IndexField::Epc, epc.canonical().into_owned())));
     keys.extend(all_classes(event).map(|quantity| (IndexField::Class, quantity.class.canonical().into_owned())));
-    keys.extend(event.transactions.iter().map(|typed| (IndexField::Transaction, uniform(&typed.id))));
-    let mut one = |field, text: Option<&str>| keys.extend(text.map(|text| (field, uniform(text))));
+    keys.extend(event.transactions.iter().map(|typed| (IndexField::Transaction, normalize_id(&typed.id))));
+    let mut one = |field, text: Option<&str>| keys.extend(text.map(|text| (field, normalize_id(text))));
     one(IndexField::Transformation, event.transformation_id.as_deref());
     one(IndexField::BizLocation, event.biz_location.as_deref());
     one(IndexField::ReadPoint, event.read_point.as_deref());
@@ -62,6 +62,6 @@ pub(super) fn all_classes<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = 
 }
 
 /// Returns the canonical form of an identifier, or the text itself if it has none.
-pub(super) fn uniform(text: &str) -> String {
+pub(super) fn normalize_id(text: &str) -> String {
     canonical(text).unwrap_or_else(|| text.into())
 }

@@ -11,6 +11,8 @@ mod master_data;
 mod parameter;
 mod pattern;
 
+#[doc(hidden)]
+pub use crate::compat::in_query::*;
 pub use index::{IndexField, index_keys};
 
 use crate::{event::Event, problem::Problem, time::Moment};
@@ -49,7 +51,7 @@ pub enum OrderBy {
 /// An event with the metadata recorded by the node.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
-pub struct Recorded<'e, 'a> {
+pub struct RecordedEvent<'e, 'a> {
     /// The event.
     pub event: &'e Event<'a>,
     /// Its identifier.
@@ -73,7 +75,7 @@ pub struct QueryError {
 /// A set of index keys. Every matching event has at least one of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Lookup {
+pub struct IndexLookup {
     /// The indexed field.
     pub field: IndexField,
     /// The keys.
@@ -103,12 +105,12 @@ impl Query {
     }
 
     /// Returns true if the event matches the query.
-    pub fn matches(&self, recorded: &Recorded<'_, '_>) -> bool {
-        self.filters.iter().all(|filter| filter.fits(recorded))
+    pub fn matches(&self, recorded: &RecordedEvent<'_, '_>) -> bool {
+        self.filters.iter().all(|filter| filter.matches(recorded))
     }
 
     /// Returns the most selective index lookup that covers all results, or `None` if a full scan is needed.
-    pub fn lookup(&self) -> Option<Lookup> {
+    pub fn lookup(&self) -> Option<IndexLookup> {
         let lookups = self.filters.iter().filter_map(lookup_of);
         lookups.min_by_key(|lookup| lookup.field)
     }
@@ -125,7 +127,7 @@ impl Query {
                 _ => None,
             })
         };
-        (bound(filter::Bound::From).max(), bound(filter::Bound::Before).min())
+        (bound(filter::TimeBound::From).max(), bound(filter::TimeBound::Before).min())
     }
 }
 
@@ -158,7 +160,7 @@ impl fmt::Display for QueryError {
 
 impl std::error::Error for QueryError {}
 
-fn lookup_of(filter: &Filter) -> Option<Lookup> {
+fn lookup_of(filter: &Filter) -> Option<IndexLookup> {
     let (field, keys) = match filter {
         Filter::Text(TextField::EventId, ids) => (IndexField::EventId, ids.clone()),
         Filter::Text(TextField::Transformation, ids) => (IndexField::Transformation, ids.clone()),
@@ -171,7 +173,7 @@ fn lookup_of(filter: &Filter) -> Option<Lookup> {
             );
             (if is_class { IndexField::Class } else { IndexField::Epc }, keys?)
         }
-        Filter::Place(field, places, filter::Parts::Without) => match field {
+        Filter::Place(field, places, filter::SubLocations::Excluded) => match field {
             PlaceField::BizLocation => (IndexField::BizLocation, places.clone()),
             PlaceField::ReadPoint => (IndexField::ReadPoint, places.clone()),
         },
@@ -180,5 +182,5 @@ fn lookup_of(filter: &Filter) -> Option<Lookup> {
         Filter::EventType(kinds) => (IndexField::EventType, kinds.iter().map(|kind| kind.name().into()).collect()),
         _ => return None,
     };
-    Some(Lookup { field, keys })
+    Some(IndexLookup { field, keys })
 }

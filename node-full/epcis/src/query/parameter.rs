@@ -2,8 +2,11 @@
 
 use super::{
     OrderBy, Query, QueryError,
-    filter::{Bound, Compare, Filter, MatchField, Parts, PlaceField, TextField, TimeField, TypedField, WordField},
-    index::uniform,
+    filter::{
+        Comparison, Filter, MatchField, PlaceField, SubLocations, TextField, TimeBound, TimeField, TypedField,
+        WordField,
+    },
+    index::normalize_id,
     master_data::MasterDataField,
     pattern::Pattern,
 };
@@ -45,22 +48,22 @@ fn filter_of(name: &str, value: &str) -> Result<Filter, QueryError> {
     match name {
         "eventType" => Ok(Filter::EventType(listed(name, value, EventType::of_name, "a type of event")?)),
         "EQ_action" => Ok(Filter::Action(listed(name, value, Action::of_name, "ADD, OBSERVE or DELETE")?)),
-        "GE_eventTime" => time(TimeField::Event, Bound::From),
-        "LT_eventTime" => time(TimeField::Event, Bound::Before),
-        "GE_recordTime" => time(TimeField::Record, Bound::From),
-        "LT_recordTime" => time(TimeField::Record, Bound::Before),
-        "GE_errorDeclarationTime" => time(TimeField::ErrorDeclaration, Bound::From),
-        "LT_errorDeclarationTime" => time(TimeField::ErrorDeclaration, Bound::Before),
+        "GE_eventTime" => time(TimeField::Event, TimeBound::From),
+        "LT_eventTime" => time(TimeField::Event, TimeBound::Before),
+        "GE_recordTime" => time(TimeField::Record, TimeBound::From),
+        "LT_recordTime" => time(TimeField::Record, TimeBound::Before),
+        "GE_errorDeclarationTime" => time(TimeField::ErrorDeclaration, TimeBound::From),
+        "LT_errorDeclarationTime" => time(TimeField::ErrorDeclaration, TimeBound::Before),
         "EQ_bizStep" => word(WordField::BizStep, &BIZ_STEP),
         "EQ_disposition" => word(WordField::Disposition, &DISPOSITION),
         "EQ_persistentDisposition_set" => word(WordField::PersistentSet, &DISPOSITION),
         "EQ_persistentDisposition_unset" => word(WordField::PersistentUnset, &DISPOSITION),
         "EQ_errorReason" => word(WordField::ErrorReason, &ERROR_REASON),
         "EQ_type" => word(WordField::Measurement, &MEASUREMENT),
-        "EQ_readPoint" => place(PlaceField::ReadPoint, Parts::Without),
-        "WD_readPoint" => place(PlaceField::ReadPoint, Parts::With),
-        "EQ_bizLocation" => place(PlaceField::BizLocation, Parts::Without),
-        "WD_bizLocation" => place(PlaceField::BizLocation, Parts::With),
+        "EQ_readPoint" => place(PlaceField::ReadPoint, SubLocations::Excluded),
+        "WD_readPoint" => place(PlaceField::ReadPoint, SubLocations::Included),
+        "EQ_bizLocation" => place(PlaceField::BizLocation, SubLocations::Excluded),
+        "WD_bizLocation" => place(PlaceField::BizLocation, SubLocations::Included),
         "EQ_transformationID" => Ok(Filter::Text(TextField::Transformation, ids(name, value)?)),
         "EQ_deviceID" => Ok(Filter::Text(TextField::Device, ids(name, value)?)),
         "EQ_eventID" => Ok(Filter::Text(TextField::EventId, plain(name, value)?)),
@@ -76,8 +79,8 @@ fn filter_of(name: &str, value: &str) -> Result<Filter, QueryError> {
         "MATCH_anyEPCClass" => matching(MatchField::AnyClass),
         "EXISTS_errorDeclaration" if value == "true" => Ok(Filter::HasError),
         "EXISTS_errorDeclaration" => Err(QueryError::new(name, "true or false")),
-        _ => compared(name, value)
-            .or_else(|| typed(name, value))
+        _ => quantity_filter(name, value)
+            .or_else(|| typed_filter(name, value))
             .or_else(|| master_data(name, value))
             .unwrap_or_else(|| Err(unknown(name))),
     }
@@ -88,13 +91,13 @@ fn unknown(name: &str) -> QueryError {
 }
 
 /// Parses `EQ_quantity`, `GT_quantity` and the other quantity comparisons.
-fn compared(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
+fn quantity_filter(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
     let compare = match name.strip_suffix("_quantity")? {
-        "EQ" => Compare::Equal,
-        "GT" => Compare::Greater,
-        "GE" => Compare::GreaterOrEqual,
-        "LT" => Compare::Less,
-        "LE" => Compare::LessOrEqual,
+        "EQ" => Comparison::Equal,
+        "GT" => Comparison::Greater,
+        "GE" => Comparison::GreaterOrEqual,
+        "LT" => Comparison::Less,
+        "LE" => Comparison::LessOrEqual,
         _ => return None,
     };
     let number = value.parse().ok().filter(|number: &f64| number.is_finite());
@@ -102,7 +105,7 @@ fn compared(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
 }
 
 /// Parses `EQ_bizTransaction_<type>`, `EQ_source_<type>` and `EQ_destination_<type>`.
-fn typed(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
+fn typed_filter(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
     let lists: [(&str, TypedField, &Vocabulary); 3] = [
         ("EQ_bizTransaction_", TypedField::Transaction, &TRANSACTION_TYPE),
         ("EQ_source_", TypedField::Source, &PARTY_TYPE),
@@ -183,7 +186,7 @@ fn uris<'v>(name: &str, value: &'v str) -> Result<Vec<&'v str>, QueryError> {
 }
 
 fn ids(name: &str, value: &str) -> Result<Vec<String>, QueryError> {
-    Ok(uris(name, value)?.into_iter().map(uniform).collect())
+    Ok(uris(name, value)?.into_iter().map(normalize_id).collect())
 }
 
 fn plain(name: &str, value: &str) -> Result<Vec<String>, QueryError> {

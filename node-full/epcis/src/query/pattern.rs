@@ -25,7 +25,7 @@ impl Pattern {
     }
 
     /// Returns true if the canonical identifier `id` matches.
-    pub(crate) fn fits(&self, id: &str) -> bool {
+    pub(crate) fn matches(&self, id: &str) -> bool {
         match self {
             Self::Exact(exact) => id == exact,
             Self::Start(start) => id.starts_with(start.as_str()),
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn patterns_fit_what_they_name() {
+    fn patterns_match_the_expected_identifiers() {
         let id = canonical("urn:epc:id:sgtin:0614141.107346.2017").unwrap_or_default();
         for (pattern, fits) in [
             ("urn:epc:id:sgtin:0614141.107346.2017", true),
@@ -78,7 +78,7 @@ mod tests {
             ("urn:epc:idpat:sscc:0614141.*", false),
             ("https://id.gs1.org/01/10614141073464", false),
         ] {
-            assert_eq!(Pattern::read(pattern).fits(&id), fits, "{pattern}");
+            assert_eq!(Pattern::read(pattern).matches(&id), fits, "{pattern}");
         }
     }
 }

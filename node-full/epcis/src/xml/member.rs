@@ -17,7 +17,7 @@ type Value = Json<'static>;
 
 /// Converts an event element, adding its type.
 pub(super) fn event(element: Element) -> Vec<(Cow<'static, str>, Value)> {
-    let mut members = Members::default();
+    let mut members = ObjectBuilder::default();
     members.add("type".into(), text(element.key));
     // A standalone event also carries document attributes, which are dropped here.
     let own = element.attributes.into_iter().filter(|(key, _)| key.contains(':'));
@@ -39,7 +39,7 @@ pub(super) fn standard(element: Element) -> Value {
     if element.attributes.is_empty() && element.children.is_empty() && !is_typed && !OBJECTS.contains(&key) {
         return scalar(key, element.text);
     }
-    let mut members = Members::default();
+    let mut members = ObjectBuilder::default();
     for (key, value) in element.attributes {
         let value = if key.contains(':') { text(value) } else { scalar(&key, value) };
         members.add(key, value);
@@ -54,28 +54,28 @@ pub(super) fn standard(element: Element) -> Value {
 }
 
 /// Converts an extension element.
-pub(super) fn own(element: Element) -> Value {
+pub(super) fn custom(element: Element) -> Value {
     if element.attributes.is_empty() && element.children.is_empty() {
         return text(element.text);
     }
-    let mut members = Members::default();
+    let mut members = ObjectBuilder::default();
     element.attributes.into_iter().for_each(|(key, value)| members.add(key, text(value)));
     if !element.text.is_empty() {
         members.add(TEXT.into(), text(element.text));
     }
-    element.children.into_iter().for_each(|child| members.add(child.key.clone(), own(child)));
+    element.children.into_iter().for_each(|child| members.add(child.key.clone(), custom(child)));
     Json::Object(members.list)
 }
 
 /// The members of an object. Repeated members are collected into a list.
 #[derive(Default)]
-pub(super) struct Members {
+pub(super) struct ObjectBuilder {
     pub(super) list: Vec<(Cow<'static, str>, Value)>,
     /// Each member's index, and whether it has been turned into a list.
-    places: HashMap<String, (usize, bool)>,
+    positions: HashMap<String, (usize, bool)>,
 }
 
-impl Members {
+impl ObjectBuilder {
     /// Adds standard and custom elements, flattening `extension` wrappers.
     pub(super) fn add_all(&mut self, elements: Vec<Element>) {
         for element in elements {
@@ -85,7 +85,7 @@ impl Members {
                 "ilmd" if element.children.is_empty() && element.text.is_empty() => {}
                 key => {
                     let name = RENAMED.iter().find(|(old, _)| *old == key).map_or(key, |(_, new)| new).to_owned();
-                    let value = if key.contains(':') { own(element) } else { standard(element) };
+                    let value = if key.contains(':') { custom(element) } else { standard(element) };
                     self.add(name, value);
                 }
             }
@@ -93,10 +93,10 @@ impl Members {
     }
 
     pub(super) fn add(&mut self, key: String, value: Value) {
-        let Some((place, is_list)) = self.places.get_mut(&key) else {
+        let Some((place, is_list)) = self.positions.get_mut(&key) else {
             let is_list = ALWAYS_LISTS.contains(&key.as_str());
             let value = if is_list { Json::List(vec![value]) } else { value };
-            self.places.insert(key.clone(), (self.list.len(), is_list));
+            self.positions.insert(key.clone(), (self.list.len(), is_list));
             self.list.push((key.into(), value));
             return;
         };

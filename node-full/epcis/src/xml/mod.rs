@@ -14,21 +14,26 @@ mod tree;
 
 use crate::{
     document::Limits,
+    error::{DocumentError, Rule},
     event::EventType,
-    fault::{Fault, Rule},
     json::Json,
-    pointer::Trail,
+    pointer::JsonPath,
 };
-use member::Members;
+use member::ObjectBuilder;
 use std::{borrow::Cow, fmt::Write};
 use tree::{EVENT_LIST, Element};
 
 /// Converts the XML document `text` to JSON.
-pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, Fault> {
+pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, DocumentError> {
     let (mut events, mut count) = (String::new(), 0_usize);
     let mut add = |event: Element| {
         if count == limits.events {
-            return Err(Fault::new(&Trail::Root(EVENTS), Rule::Count, format!("at most {count} events"), ""));
+            return Err(DocumentError::new(
+                &JsonPath::Root(EVENTS),
+                Rule::Count,
+                format!("at most {count} events"),
+                "",
+            ));
         }
         let comma = if count == 0 { "" } else { "," };
         count += 1;
@@ -36,7 +41,7 @@ pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, Fault> {
         write!(events, "{comma}{}", Json::Object(member::event(event))).unwrap_or_default();
         if events.len() > limits.bytes {
             let expected = format!("at most {} bytes when converted to JSON", limits.bytes);
-            return Err(Fault::new(&Trail::Root(EVENTS), Rule::Size, expected, "more"));
+            return Err(DocumentError::new(&JsonPath::Root(EVENTS), Rule::Size, expected, "more"));
         }
         Ok(())
     };
@@ -58,19 +63,19 @@ fn document(root: Element, context: (Cow<'static, str>, Json<'static>), events: 
         }
         (true, _) => format!("{{\"eventList\":[{events}]}}"),
     };
-    let mut frame = Members::default();
-    frame.add("type".into(), Json::Text(root.key.into()));
-    root.attributes.into_iter().for_each(|(key, value)| frame.add(key, Json::Text(value.into())));
+    let mut envelope = ObjectBuilder::default();
+    envelope.add("type".into(), Json::Text(root.key.into()));
+    root.attributes.into_iter().for_each(|(key, value)| envelope.add(key, Json::Text(value.into())));
     for child in root.children {
         match child.key.as_str() {
-            "EPCISHeader" => frame.add("epcisHeader".into(), member::standard(child)),
-            key if key.contains(':') => frame.add(key.to_owned(), member::own(child)),
+            "EPCISHeader" => envelope.add("epcisHeader".into(), member::standard(child)),
+            key if key.contains(':') => envelope.add(key.to_owned(), member::custom(child)),
             key if BODY.contains(&key) => {}
-            key => frame.add(key.to_owned(), member::standard(child)),
+            key => envelope.add(key.to_owned(), member::standard(child)),
         }
     }
-    frame.list.insert(0, context);
-    let mut out = Json::Object(frame.list).to_string();
+    envelope.list.insert(0, context);
+    let mut out = Json::Object(envelope.list).to_string();
     out.pop();
     out.extend([",\"epcisBody\":", &body, "}"]);
     out

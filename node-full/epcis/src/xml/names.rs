@@ -8,11 +8,11 @@ use quick_xml::name::{Namespace, QName, ResolveResult};
 use std::{borrow::Cow, collections::HashSet};
 
 /// The namespaces of a document.
-pub(super) struct Names<'x> {
+pub(super) struct Namespaces<'x> {
     /// The prefixes that values start with, up to a colon.
     schemes: HashSet<&'x str>,
     /// Prefix and URI.
-    spaces: Vec<(String, String)>,
+    declared: Vec<(String, String)>,
     edition: Option<Edition>,
 }
 
@@ -27,9 +27,9 @@ pub(super) enum NameError {
     TooLong(usize),
 }
 
-impl<'x> Names<'x> {
+impl<'x> Namespaces<'x> {
     pub(super) fn new(text: &'x str) -> Self {
-        Self { schemes: schemes(text), spaces: Vec::new(), edition: None }
+        Self { schemes: schemes(text), declared: Vec::new(), edition: None }
     }
 
     /// Returns the JSON key of an element or attribute in the namespace `space`, or `None` for XML's own names.
@@ -64,27 +64,27 @@ impl<'x> Names<'x> {
         // XML up to the first edition has only one meaning for `gs1:`.
         let edition = self.edition.unwrap_or(Edition::V2_0_0);
         let prefixes = self
-            .spaces
+            .declared
             .iter()
             .map(|(prefix, uri)| Json::Object(vec![(Cow::Owned(prefix.clone()), Json::Text(Cow::Owned(uri.clone())))]));
         Json::List(std::iter::once(Json::Text(Cow::Borrowed(edition.url()))).chain(prefixes).collect())
     }
 
     fn prefix(&mut self, uri: &str, wanted: &str) -> Result<&str, NameError> {
-        let place = match self.spaces.iter().position(|(_, known)| known == uri) {
-            Some(place) => place,
-            None if self.spaces.len() == MOST_SPACES => return Err(NameError::TooMany),
+        let index = match self.declared.iter().position(|(_, known)| known == uri) {
+            Some(index) => index,
+            None if self.declared.len() == MAX_NAMESPACES => return Err(NameError::TooMany),
             None => {
-                self.spaces.push((self.free_prefix(wanted), uri.into()));
-                self.spaces.len() - 1
+                self.declared.push((self.free_prefix(wanted), uri.into()));
+                self.declared.len() - 1
             }
         };
-        self.spaces.get(place).map(|(prefix, _)| prefix.as_str()).ok_or(NameError::TooMany)
+        self.declared.get(index).map(|(prefix, _)| prefix.as_str()).ok_or(NameError::TooMany)
     }
 
     fn free_prefix(&self, wanted: &str) -> String {
         let is_free = |prefix: &String| {
-            !self.schemes.contains(prefix.as_str()) && self.spaces.iter().all(|(taken, _)| taken != prefix)
+            !self.schemes.contains(prefix.as_str()) && self.declared.iter().all(|(taken, _)| taken != prefix)
         };
         let numbered = (1_u64..).map(|number| format!("{wanted}{number}"));
         std::iter::once(wanted.to_owned()).chain(numbered).find(is_free).unwrap_or_default()
@@ -108,7 +108,7 @@ fn schemes(text: &str) -> HashSet<&str> {
 }
 
 /// Maximum number of non-standard namespaces in a document.
-const MOST_SPACES: usize = 100;
+const MAX_NAMESPACES: usize = 100;
 
 const MAX_PREFIX_BYTES: usize = 128;
 
@@ -117,15 +117,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_tell_which_prefixes_are_taken() {
+    fn finds_prefixes_used_by_values() {
         let found = schemes("<a:b xmlns:a='urn:x' c:d=\"e:f\" g:h='i'>\n j:k <l:m/></a:b>");
         assert_eq!(found, HashSet::from(["urn", "e", "j"]));
     }
 
     #[test]
     fn a_prefix_that_a_value_begins_with_is_not_declared() {
-        let mut names = Names::new("<x a='ext:1' b='ext1:2'/>");
-        let key = |names: &mut Names<'_>, name, uri| names.key(QName(name), ResolveResult::Bound(Namespace(uri)));
+        let mut names = Namespaces::new("<x a='ext:1' b='ext1:2'/>");
+        let key = |names: &mut Namespaces<'_>, name, uri| names.key(QName(name), ResolveResult::Bound(Namespace(uri)));
         assert_eq!(key(&mut names, "ext:a", "https://one/"), Ok(Some("ext2:a".into())));
         assert_eq!(key(&mut names, "other:a", "https://one/"), Ok(Some("ext2:a".into())));
         assert_eq!(key(&mut names, "a", "https://two/"), Ok(Some("ns:a".into())));

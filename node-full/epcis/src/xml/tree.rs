@@ -4,11 +4,11 @@
 //! predefined entities are allowed. Each event is passed to a callback as soon as it ends, so only one is in memory at
 //! a time.
 
-use super::names::{NameError, Names};
+use super::names::{NameError, Namespaces};
 use crate::{
     document::Limits,
-    fault::{Fault, Rule},
-    pointer::Trail,
+    error::{DocumentError, Rule},
+    pointer::JsonPath,
 };
 use quick_xml::{
     NsReader, XmlVersion,
@@ -34,71 +34,76 @@ pub(super) struct Element {
 }
 
 /// A callback that receives each event element.
-pub(super) type OnEvent<'s> = &'s mut dyn FnMut(Element) -> Result<(), Fault>;
+pub(super) type EventCallback<'s> = &'s mut dyn FnMut(Element) -> Result<(), DocumentError>;
 
 /// Parses a document and returns its root element, without the events, and its namespaces.
-pub(super) fn read<'x>(text: &'x str, limits: &Limits, on_event: OnEvent<'_>) -> Result<(Element, Names<'x>), Fault> {
-    let most = limits.elements.saturating_mul(NODES_PER_ELEMENT);
-    let mut tree = Tree { names: Names::new(text), open: Vec::new(), root: None, left: most, on_event };
+pub(super) fn read<'x>(
+    text: &'x str,
+    limits: &Limits,
+    on_event: EventCallback<'_>,
+) -> Result<(Element, Namespaces<'x>), DocumentError> {
+    let max_nodes = limits.elements.saturating_mul(NODES_PER_ELEMENT);
+    let mut tree =
+        TreeBuilder { names: Namespaces::new(text), open: Vec::new(), root: None, left: max_nodes, on_event };
     let mut reader = NsReader::from_str(text);
     loop {
         let read = reader.read_event();
         let done = match read {
             Ok(Event::Eof) => break,
-            Ok(event) => tree.take(&reader, &event),
-            Err(error) => Err(tree.refuse(Rule::Syntax, WELL_FORMED, &error.to_string())),
+            Ok(event) => tree.handle(&reader, &event),
+            Err(error) => Err(tree.error(Rule::Syntax, WELL_FORMED, &error.to_string())),
         };
-        done.map_err(|fault| placed(fault, text, reader.buffer_position()))?;
+        done.map_err(|error| with_line_number(error, text, reader.buffer_position()))?;
     }
     let root = tree.root.take().filter(|_| tree.open.is_empty());
-    let root = root.ok_or_else(|| tree.refuse(Rule::Syntax, WELL_FORMED, "the end of the text"))?;
+    let root = root.ok_or_else(|| tree.error(Rule::Syntax, WELL_FORMED, "the end of the text"))?;
     Ok((root, tree.names))
 }
 
-struct Tree<'x, 's> {
-    names: Names<'x>,
+struct TreeBuilder<'x, 's> {
+    names: Namespaces<'x>,
     open: Vec<Element>,
     root: Option<Element>,
     /// Number of further elements and attributes that may be held in memory. An event's share is released when it ends.
     left: usize,
-    on_event: OnEvent<'s>,
+    on_event: EventCallback<'s>,
 }
 
-impl Tree<'_, '_> {
-    fn take(&mut self, reader: &NsReader<&[u8]>, event: &Event<'_>) -> Result<(), Fault> {
+impl TreeBuilder<'_, '_> {
+    fn handle(&mut self, reader: &NsReader<&[u8]>, event: &Event<'_>) -> Result<(), DocumentError> {
         match event {
             Event::Start(tag) => self.begin(reader, tag),
             Event::Empty(tag) => self.begin(reader, tag).and_then(|()| self.end()),
             Event::End(_) => self.end(),
             Event::Text(text) => self.add(&text.xml10_content()),
             Event::CData(text) => self.add(&text.xml10_content()),
-            Event::GeneralRef(name) => self.refer(name),
-            Event::DocType(_) => Err(self.refuse(Rule::Syntax, "XML without a document type", "<!DOCTYPE")),
+            Event::GeneralRef(name) => self.add_reference(name),
+            Event::DocType(_) => Err(self.error(Rule::Syntax, "XML without a document type", "<!DOCTYPE")),
             _ => Ok(()),
         }
     }
 
-    fn begin(&mut self, reader: &NsReader<&[u8]>, tag: &BytesStart<'_>) -> Result<(), Fault> {
+    fn begin(&mut self, reader: &NsReader<&[u8]>, tag: &BytesStart<'_>) -> Result<(), DocumentError> {
         if self.open.len() == MAX_DEPTH {
-            return Err(self.refuse(Rule::Depth, "fewer levels", tag.name().0));
+            return Err(self.error(Rule::Depth, "fewer levels", tag.name().0));
         }
         let nodes_left = self.left;
         self.count()?;
         let space = reader.resolver().resolve_element(tag.name()).0;
-        let key = self.names.key(tag.name(), space).map_err(|error| self.unnamed(&error))?;
+        let key = self.names.key(tag.name(), space).map_err(|error| self.name_error(&error))?;
         let key = key.unwrap_or_else(|| tag.local_name().into_inner().into());
         let mut element = Element { key, nodes_left, ..Element::default() };
         for attribute in tag.attributes() {
             self.count()?;
-            let attribute = attribute.map_err(|error| self.refuse(Rule::Syntax, WELL_FORMED, &error.to_string()))?;
+            let attribute = attribute.map_err(|error| self.error(Rule::Syntax, WELL_FORMED, &error.to_string()))?;
             let value = attribute.normalized_value(XmlVersion::Implicit1_0);
-            let value = value.map_err(|error| self.refuse(Rule::Syntax, WELL_FORMED, &error.to_string()))?;
+            let value = value.map_err(|error| self.error(Rule::Syntax, WELL_FORMED, &error.to_string()))?;
             if attribute.key.as_namespace_binding().is_some() {
                 self.names.declare(&value);
                 continue;
             }
             let space = reader.resolver().resolve_attribute(attribute.key).0;
-            let key = self.names.key(attribute.key, space).map_err(|error| self.unnamed(&error))?;
+            let key = self.names.key(attribute.key, space).map_err(|error| self.name_error(&error))?;
             let is_nil = key.is_none() && attribute.key.local_name().into_inner() == "nil";
             element.is_nil |= is_nil && matches!(value.as_ref(), "true" | "1");
             element.attributes.extend(key.map(|key| (key, value.into_owned())));
@@ -107,7 +112,7 @@ impl Tree<'_, '_> {
         Ok(())
     }
 
-    fn end(&mut self) -> Result<(), Fault> {
+    fn end(&mut self) -> Result<(), DocumentError> {
         let Some(mut element) = self.open.pop() else { return Ok(()) };
         element.text.truncate(element.text.trim_end().len());
         if self.is_event(&element) {
@@ -118,7 +123,7 @@ impl Tree<'_, '_> {
             Some(_) if element.is_nil => {}
             Some(parent) => parent.children.push(element),
             None if self.root.is_none() => self.root = Some(element),
-            None => return Err(self.refuse(Rule::Syntax, "one root element", &element.key)),
+            None => return Err(self.error(Rule::Syntax, "one root element", &element.key)),
         }
         Ok(())
     }
@@ -129,52 +134,52 @@ impl Tree<'_, '_> {
         element.key != EXTENSION && list.is_some_and(|list| list.key == EVENT_LIST)
     }
 
-    fn add(&mut self, text: &str) -> Result<(), Fault> {
+    fn add(&mut self, text: &str) -> Result<(), DocumentError> {
         match self.open.last_mut() {
             Some(element) if element.text.is_empty() => element.text.push_str(text.trim_start()),
             Some(element) => element.text.push_str(text),
             None if text.trim().is_empty() => {}
-            None => return Err(self.refuse(Rule::Syntax, WELL_FORMED, text.trim())),
+            None => return Err(self.error(Rule::Syntax, WELL_FORMED, text.trim())),
         }
         Ok(())
     }
 
-    fn refer(&mut self, name: &BytesRef<'_>) -> Result<(), Fault> {
+    fn add_reference(&mut self, name: &BytesRef<'_>) -> Result<(), DocumentError> {
         match (name.resolve_char_ref(), resolve_predefined_entity(name)) {
             (Ok(Some(character)), _) => self.add(character.encode_utf8(&mut [0; 4])),
             (Ok(None), Some(text)) => self.add(text),
-            _ => Err(self.refuse(Rule::Syntax, "one of the five entities of XML", name)),
+            _ => Err(self.error(Rule::Syntax, "one of the five entities of XML", name)),
         }
     }
 
-    fn count(&mut self) -> Result<(), Fault> {
+    fn count(&mut self) -> Result<(), DocumentError> {
         let left = self.left.checked_sub(1);
-        self.left = left.ok_or_else(|| self.refuse(Rule::Elements, "fewer elements in an event", ""))?;
+        self.left = left.ok_or_else(|| self.error(Rule::Elements, "fewer elements in an event", ""))?;
         Ok(())
     }
 
-    fn unnamed(&self, error: &NameError) -> Fault {
+    fn name_error(&self, error: &NameError) -> DocumentError {
         match error {
-            NameError::Undeclared(prefix) => self.refuse(Rule::Prefix, "a prefix that `xmlns` declares", prefix),
-            NameError::TooMany => self.refuse(Rule::Elements, "fewer namespaces", ""),
+            NameError::Undeclared(prefix) => self.error(Rule::Prefix, "a prefix that `xmlns` declares", prefix),
+            NameError::TooMany => self.error(Rule::Elements, "fewer namespaces", ""),
             NameError::TooLong(max) => {
-                self.refuse(Rule::Expansion, &format!("at most {max} bytes in a prefix or namespace"), "more")
+                self.error(Rule::Expansion, &format!("at most {max} bytes in a prefix or namespace"), "more")
             }
         }
     }
 
-    fn refuse(&self, rule: Rule, expected: &str, found: &str) -> Fault {
+    fn error(&self, rule: Rule, expected: &str, found: &str) -> DocumentError {
         let path: String = self.open.iter().flat_map(|element| ["/", &element.key]).collect();
-        Fault::new(&Trail::Root(&path), rule, expected, found)
+        DocumentError::new(&JsonPath::Root(&path), rule, expected, found)
     }
 }
 
 /// Adds the line number at which parsing stopped to an error.
-fn placed(mut fault: Fault, text: &str, position: u64) -> Fault {
+fn with_line_number(mut error: DocumentError, text: &str, position: u64) -> DocumentError {
     let end = usize::try_from(position).unwrap_or(usize::MAX).min(text.len());
     let lines = text.bytes().take(end).filter(|byte| *byte == b'\n').count() + 1;
-    fault.found = format!("{} in line {lines}", fault.found).trim_start().into();
-    fault
+    error.found = format!("{} in line {lines}", error.found).trim_start().into();
+    error
 }
 
 /// The element in which EPCIS 1.x wraps fields that were added after version 1.0.

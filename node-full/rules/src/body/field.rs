@@ -202,7 +202,7 @@ impl<T: Field> Field for Option<T> {
 }
 
 /// An entry in a sorted, duplicate-free list in a body.
-pub(crate) trait Entry: Field {
+pub(crate) trait ListEntry: Field {
     /// Minimum encoded size of an entry.
     const MIN_LEN_BYTES: usize;
     /// Maximum number of entries in a list.
@@ -216,7 +216,7 @@ pub(crate) trait Entry: Field {
 pub(crate) const MAX_ITEMS: usize = 10_000;
 
 /// Encoded as count u16 (1..=max) ‖ entries, strictly ascending. Entries are sorted when written.
-impl<T: Entry> Field for Vec<T> {
+impl<T: ListEntry> Field for Vec<T> {
     fn put(&self, out: &mut Vec<u8>) {
         put_count16(out, self.len());
         let mut entries: Vec<&T> = self.iter().collect();
@@ -235,7 +235,7 @@ impl<T: Entry> Field for Vec<T> {
 }
 
 /// Serials are ordered by their encoding: length first, then characters.
-impl Entry for Serial {
+impl ListEntry for Serial {
     const MIN_LEN_BYTES: usize = 2;
 
     fn before(&self, other: &Self) -> bool {
@@ -243,7 +243,7 @@ impl Entry for Serial {
     }
 }
 
-impl Entry for Digest {
+impl ListEntry for Digest {
     const MIN_LEN_BYTES: usize = 32;
 
     fn before(&self, other: &Self) -> bool {

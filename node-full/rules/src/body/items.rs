@@ -140,7 +140,7 @@ impl Items {
         put_packs(&sorted.packs, salts, out);
     }
 
-    fn get_with(reader: &mut Reader<'_>, table: &mut Salts) -> Result<Self, DecodeError> {
+    fn get_with(reader: &mut Reader<'_>, table: &mut SaltTable) -> Result<Self, DecodeError> {
         let capacity = Capacity::get(reader)?;
         table.read(reader)?;
         let count = reader.count16(0..=MAX_ITEMS, 14)?;
@@ -170,7 +170,7 @@ impl Field for Items {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let mut table = Salts::default();
+        let mut table = SaltTable::default();
         let items = Self::get_with(reader, &mut table)?;
         items.check_salts(items.capacity.has_salts())?;
         table.check_used()?;
@@ -180,12 +180,12 @@ impl Field for Items {
 
 /// Items together with the unit that they join or leave: unit ref ‖ salt index u16 ‖ items.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Contents<const SALTED: bool> {
+pub(crate) struct UnitContents<const SALTED: bool> {
     pub(crate) unit: UnitItem,
     pub(crate) items: Items,
 }
 
-impl<const SALTED: bool> Field for Contents<SALTED> {
+impl<const SALTED: bool> Field for UnitContents<SALTED> {
     fn put(&self, out: &mut Vec<u8>) {
         let salts = self.items.salts(self.unit.salt);
         Wire::put(&self.unit.unit, out);
@@ -195,7 +195,7 @@ impl<const SALTED: bool> Field for Contents<SALTED> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let (unit, index) = (Wire::get(reader)?, reader.u16()?);
-        let mut table = Salts::default();
+        let mut table = SaltTable::default();
         let items = Items::get_with(reader, &mut table)?;
         items.check_salts(SALTED)?;
         let salt = table.at(index)?;
@@ -219,7 +219,7 @@ impl Field for Packs {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let packs = get_packs(reader, &mut Salts::default())?;
+        let packs = get_packs(reader, &mut SaltTable::default())?;
         if packs.is_empty() {
             Err(DecodeError::Bounds)
         } else {
@@ -230,12 +230,12 @@ impl Field for Packs {
 
 /// The salt table of a body being decoded, which tracks the salts that are used.
 #[derive(Default)]
-struct Salts {
+struct SaltTable {
     salts: Vec<EventSalt>,
     used: Vec<bool>,
 }
 
-impl Salts {
+impl SaltTable {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         let count = reader.count16(0..=MAX_ITEMS, 32)?;
         for _ in 0..count {
@@ -290,7 +290,7 @@ fn put_packs(packs: &[PackItem], salts: &[EventSalt], out: &mut Vec<u8>) {
     }
 }
 
-fn get_packs(reader: &mut Reader<'_>, table: &mut Salts) -> Result<Vec<PackItem>, DecodeError> {
+fn get_packs(reader: &mut Reader<'_>, table: &mut SaltTable) -> Result<Vec<PackItem>, DecodeError> {
     let products = reader.count16(0..=MAX_ITEMS, 9)?;
     let mut packs: Vec<PackItem> = Vec::new();
     for _ in 0..products {

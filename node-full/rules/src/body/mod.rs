@@ -16,6 +16,8 @@
 pub(crate) mod field;
 pub(crate) mod items;
 
+#[doc(hidden)]
+pub use crate::compat::in_body::*;
 use crate::kind;
 use field::Field;
 use medproof_core::{
@@ -27,17 +29,17 @@ use medproof_core::{
 
 pub use crate::kinds::{
     cold_chain::{Reading, Temperature},
-    governance::{Approval, ParametersSet, RulesVersion, ValidatorsChange, approval_message, approval_of},
+    governance::{Approval, ParametersChange, RulesVersion, ValidatorsChange, approval_message, approval_of},
     holds::{Lock, PackHoldReason, Quarantine, Release, Unlock},
     keys::{KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, NewKey},
-    lots::{LotHold, LotMeasure, LotRecallReason, LotRelease},
-    members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStanding},
+    lots::{LotHold, LotRecallReason, LotRelease, LotRestriction},
+    members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange},
     movement::{Receive, Return, ReturnReason, Ship},
     outcome::{Country, Destroy, DestroyReason, DispensePartly, Export, Portion, TakeBack, Undo},
     packs::{AliasPair, PackAlias, PackRegister},
     products::{
-        Depth, HoldReason, ProductAlias, ProductChange, ProductLift, ProductMeasure, ProductRecallReason,
-        ProductRegister, RecallReason, Severity,
+        HoldReason, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction,
+        RecallDepth, RecallReason, Severity,
     },
     records::{AuditAnchor, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
     returns::DispenseReturn,
@@ -57,7 +59,7 @@ field::number!(Site: u64);
 
 field::fields! {
     /// A site and a list of items. Several kinds have only these fields.
-    AtSite {
+    ItemsAtSite {
         /// The site.
         site: Site,
         /// The affected items.
@@ -122,8 +124,8 @@ impl Body {
 
 /// Computes the request digest from the caller's idempotency key and a hash of the request. Any of the member's nodes
 /// can then recognize a retry, and a different request with the same key gets a different digest.
-pub fn idempotency(member: MemberId, what: &[u8; 32], key: &[u8]) -> Digest {
-    tagged(Tag::Idempotency, &[&member.0.to_be_bytes(), what, key])
+pub fn idempotency(member: MemberId, request_hash: &[u8; 32], key: &[u8]) -> Digest {
+    tagged(Tag::Idempotency, &[&member.0.to_be_bytes(), request_hash, key])
 }
 
 /// Computes the commitment to a document. The salt is stored and erased together with the document.
@@ -180,20 +182,20 @@ acts! {
     100 MEMBER_ADMIT MemberAdmit(MemberAdmit),
     101 MEMBER_CHANGE MemberChange(MemberChange),
     102 MEMBER_ROLES MemberRoles(MemberRoles),
-    103 MEMBER_SUSPEND MemberSuspend(MemberStanding),
-    104 MEMBER_RESUME MemberResume(MemberStanding),
-    105 MEMBER_EXCLUDE MemberExclude(MemberStanding),
+    103 MEMBER_SUSPEND MemberSuspend(MemberStatusChange),
+    104 MEMBER_RESUME MemberResume(MemberStatusChange),
+    105 MEMBER_EXCLUDE MemberExclude(MemberStatusChange),
     200 KEY_REGISTER KeyRegister(KeyRegister),
     201 KEY_ROTATE KeyRotate(KeyRotate),
     202 KEY_REVOKE KeyRevoke(KeyRevoke),
     203 KEY_COMPROMISED KeyCompromised(KeyCompromised),
     300 VALIDATORS Validators(ValidatorsChange),
-    301 PARAMETERS Parameters(ParametersSet),
+    301 PARAMETERS Parameters(ParametersChange),
     302 RULES_VERSION RulesVersion(RulesVersion),
     400 PRODUCT_REGISTER ProductRegister(ProductRegister),
     401 PRODUCT_CHANGE ProductChange(ProductChange),
-    402 PRODUCT_WITHDRAW ProductWithdraw(ProductMeasure),
-    403 PRODUCT_RECALL ProductRecall(ProductMeasure),
+    402 PRODUCT_WITHDRAW ProductWithdraw(ProductRestriction),
+    403 PRODUCT_RECALL ProductRecall(ProductRestriction),
     404 PRODUCT_LIFT ProductLift(ProductLift),
     405 PRODUCT_ALIAS ProductAlias(ProductAlias),
     406 PRODUCT_RECALL_REASON ProductRecallReason(ProductRecallReason),
@@ -202,8 +204,8 @@ acts! {
     502 LOT_RELEASE_QUARANTINE LotReleaseQuarantine(LotHold),
     503 LOT_LOCK LotLock(LotHold),
     504 LOT_UNLOCK LotUnlock(LotHold),
-    505 LOT_WITHDRAW LotWithdraw(LotMeasure),
-    506 LOT_RECALL LotRecall(LotMeasure),
+    505 LOT_WITHDRAW LotWithdraw(LotRestriction),
+    506 LOT_RECALL LotRecall(LotRestriction),
     507 LOT_LIFT LotLift(LotHold),
     508 LOT_RECALL_REASON LotRecallReason(LotRecallReason),
     600 PACK_REGISTER PackRegister(PackRegister),
@@ -218,17 +220,17 @@ acts! {
     804 DELIVERY Delivery(TradeStep),
     805 DISCREPANCY Discrepancy(TradeStep),
     900 SHIP Ship(Ship),
-    901 SHIP_CANCEL ShipCancel(AtSite),
+    901 SHIP_CANCEL ShipCancel(ItemsAtSite),
     902 RETURN Return(Return),
     903 RECEIVE Receive(Receive),
-    904 PUT_AWAY PutAway(AtSite),
-    905 WARD_ISSUE WardIssue(AtSite),
-    1000 DISPENSE Dispense(AtSite),
+    904 PUT_AWAY PutAway(ItemsAtSite),
+    905 WARD_ISSUE WardIssue(ItemsAtSite),
+    1000 DISPENSE Dispense(ItemsAtSite),
     1001 DISPENSE_PARTLY DispensePartly(DispensePartly),
-    1002 SAMPLE Sample(AtSite),
+    1002 SAMPLE Sample(ItemsAtSite),
     1003 EXPORT Export(Export),
     1004 DESTROY Destroy(Destroy),
-    1005 STOLEN Stolen(AtSite),
+    1005 STOLEN Stolen(ItemsAtSite),
     1006 UNDO Undo(Undo),
     1007 TAKE_BACK TakeBack(TakeBack),
     1008 DISPENSE_RETURN DispenseReturn(DispenseReturn),
@@ -262,12 +264,12 @@ impl Act {
             | Self::Quarantine(Quarantine { items, .. })
             | Self::Release(Release { items, .. })
             | Self::Reading(Reading { items, .. })
-            | Self::ShipCancel(AtSite { items, .. })
-            | Self::PutAway(AtSite { items, .. })
-            | Self::WardIssue(AtSite { items, .. })
-            | Self::Dispense(AtSite { items, .. })
-            | Self::Sample(AtSite { items, .. })
-            | Self::Stolen(AtSite { items, .. }) => items,
+            | Self::ShipCancel(ItemsAtSite { items, .. })
+            | Self::PutAway(ItemsAtSite { items, .. })
+            | Self::WardIssue(ItemsAtSite { items, .. })
+            | Self::Dispense(ItemsAtSite { items, .. })
+            | Self::Sample(ItemsAtSite { items, .. })
+            | Self::Stolen(ItemsAtSite { items, .. }) => items,
             _ => return None,
         })
     }
@@ -283,12 +285,12 @@ impl Act {
             | Self::Undo(Undo { site, .. })
             | Self::DispensePartly(DispensePartly { site, .. })
             | Self::DispenseReturn(DispenseReturn { site, .. })
-            | Self::ShipCancel(AtSite { site, .. })
-            | Self::PutAway(AtSite { site, .. })
-            | Self::WardIssue(AtSite { site, .. })
-            | Self::Dispense(AtSite { site, .. })
-            | Self::Sample(AtSite { site, .. })
-            | Self::Stolen(AtSite { site, .. }) => *site,
+            | Self::ShipCancel(ItemsAtSite { site, .. })
+            | Self::PutAway(ItemsAtSite { site, .. })
+            | Self::WardIssue(ItemsAtSite { site, .. })
+            | Self::Dispense(ItemsAtSite { site, .. })
+            | Self::Sample(ItemsAtSite { site, .. })
+            | Self::Stolen(ItemsAtSite { site, .. }) => *site,
             _ => return None,
         })
     }

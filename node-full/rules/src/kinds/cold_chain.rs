@@ -3,14 +3,14 @@
 use crate::{
     body::{
         Items,
-        field::{Entry, Field, fields},
+        field::{Field, ListEntry, fields},
     },
-    check::Ask,
+    check::ItemCheck,
+    context::ExecutionContext,
     exposure, hold,
     item::{Item, ItemLeaf},
-    refusal::{Fault, Rule, refuse, require},
+    refusal::{ExecutionError, Rule, refuse, require},
     table::Column,
-    turn::Turn,
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -43,7 +43,7 @@ pub struct Temperature {
 }
 
 impl Temperature {
-    const fn is_beyond(&self, limits: &StorageLimits) -> bool {
+    const fn is_out_of_range(&self, limits: &StorageLimits) -> bool {
         self.lowest_decicelsius < limits.min_decicelsius || self.highest_decicelsius > limits.max_decicelsius
     }
 }
@@ -64,7 +64,7 @@ impl Field for Temperature {
     }
 }
 
-impl Entry for Temperature {
+impl ListEntry for Temperature {
     const MIN_LEN_BYTES: usize = 20;
     const MAX_COUNT: usize = 1_000;
 
@@ -73,54 +73,58 @@ impl Entry for Temperature {
     }
 }
 
-pub(crate) fn read(turn: &mut Turn<'_, '_>, fields: &Reading) -> Result<(), Fault> {
-    let is_past = fields.temperatures.iter().all(|reading| reading.end <= turn.now);
+pub(crate) fn apply_reading(context: &mut ExecutionContext<'_, '_>, fields: &Reading) -> Result<(), ExecutionError> {
+    let is_past = fields.temperatures.iter().all(|reading| reading.end <= context.now);
     require(is_past, Rule::ReadingFuture)?;
-    let ask = Ask::new(Column::Reading, fields.items.capacity);
-    let mut beyond = Beyond { readings: &fields.temperatures, of: None };
-    turn.each_opened(&fields.items, ask, |turn, item| expose(turn, item, &mut beyond))
+    let check = ItemCheck::new(Column::Reading, fields.items.capacity);
+    let mut excursions = ExcursionCache { readings: &fields.temperatures, cached: None };
+    context.for_each_checked(&fields.items, check, |context, item| update_exposure(context, item, &mut excursions))
 }
 
 /// A cache of the out-of-range intervals for the most recent limits, since items in one event usually share them.
-struct Beyond<'r> {
+struct ExcursionCache<'r> {
     readings: &'r [Temperature],
-    of: Option<(StorageLimits, Vec<Interval>)>,
+    cached: Option<(StorageLimits, Vec<Interval>)>,
 }
 
-impl Beyond<'_> {
-    fn limits(&mut self, limits: StorageLimits) -> &[Interval] {
+impl ExcursionCache<'_> {
+    fn intervals(&mut self, limits: StorageLimits) -> &[Interval] {
         let readings = self.readings;
-        if self.of.as_ref().is_some_and(|(known, _)| *known != limits) {
-            self.of = None;
+        if self.cached.as_ref().is_some_and(|(known, _)| *known != limits) {
+            self.cached = None;
         }
-        let (_, intervals) = self.of.get_or_insert_with(|| {
-            let beyond = readings.iter().filter(|reading| reading.is_beyond(&limits));
-            (limits, beyond.map(|reading| Interval { start: reading.start, end: reading.end }).collect())
+        let (_, intervals) = self.cached.get_or_insert_with(|| {
+            let excursions = readings.iter().filter(|reading| reading.is_out_of_range(&limits));
+            (limits, excursions.map(|reading| Interval { start: reading.start, end: reading.end }).collect())
         });
         intervals
     }
 }
 
 /// Merges the readings into the item's exposure. If nothing changes, the event is not appended to its chain.
-fn expose(turn: &mut Turn<'_, '_>, mut item: Item, beyond: &mut Beyond<'_>) -> Result<(), Fault> {
-    let Some(limits) = limits(turn, &item)? else { return refuse(Rule::ReadingNoLimits) };
-    let before = turn.exposure_with_inherited(&item)?;
-    let after = exposure::with_readings(before.as_ref(), beyond.limits(limits));
+fn update_exposure(
+    context: &mut ExecutionContext<'_, '_>,
+    mut item: Item,
+    excursions: &mut ExcursionCache<'_>,
+) -> Result<(), ExecutionError> {
+    let Some(limits) = limits(context, &item)? else { return refuse(Rule::ReadingNoLimits) };
+    let before = context.exposure_with_inherited(&item)?;
+    let after = exposure::with_readings(before.as_ref(), excursions.intervals(limits));
     let Some(after) = after.filter(|after| Some(after) != before.as_ref()) else { return Ok(()) };
-    turn.settle(&mut item)?;
+    context.leave_dissolved_unit(&mut item)?;
     if exposure::is_over(&after, &limits) {
-        item.set_holds(hold::bits(item.prior) | Holds::EXCURSION, turn.today);
+        item.set_holds(hold::bits(item.prior) | Holds::EXCURSION, context.today);
     }
-    let path = turn.exposure_path(&item.leaf);
-    turn.put_exposure(item.leaf.name(), path, after);
-    turn.close(item);
+    let path = context.exposure_path(&item.leaf);
+    context.put_exposure(item.leaf.name(), path, after);
+    context.write_item(item);
     Ok(())
 }
 
 /// Returns the storage limits of a unit, or of a pack's product.
-fn limits(turn: &mut Turn<'_, '_>, item: &Item) -> Result<Option<StorageLimits>, Fault> {
+fn limits(context: &mut ExecutionContext<'_, '_>, item: &Item) -> Result<Option<StorageLimits>, ExecutionError> {
     match &item.leaf {
         ItemLeaf::Unit { leaf, .. } => Ok(leaf.limits),
-        ItemLeaf::Pack { pack, .. } => Ok(turn.product(&pack.product)?.limits),
+        ItemLeaf::Pack { pack, .. } => Ok(context.product(&pack.product)?.limits),
     }
 }

@@ -16,9 +16,9 @@ use crate::{
         Act, Body,
         field::{Field, fields},
     },
+    context::ExecutionContext,
     effect::Effect,
-    refusal::{Fault, Rule, refuse, require},
-    turn::Turn,
+    refusal::{ExecutionError, Rule, refuse, require},
 };
 use medproof_core::{
     anchor::MAX_TRUSTING_PERIOD_MS,
@@ -55,7 +55,7 @@ pub struct ValidatorsChange {
 
 fields! {
     /// A change of the chain's parameters.
-    ParametersSet {
+    ParametersChange {
         /// The complete new parameters.
         parameters: Parameters,
         /// The validators' approval.
@@ -94,16 +94,16 @@ pub fn approval_message(head: &EventHead, body: &Body) -> Vec<u8> {
 ///
 /// Without an approval, only a regulator may act.
 pub(crate) fn require_approval(
-    turn: &mut Turn<'_, '_>,
+    context: &mut ExecutionContext<'_, '_>,
     body: &Body,
     approval: Option<&Approval>,
     is_needed: bool,
-) -> Result<(), Fault> {
+) -> Result<(), ExecutionError> {
     require(approval.is_some() == is_needed, Rule::GovernanceApproval)?;
-    let Some(approval) = approval else { return require(turn.is_regulator(), Rule::EventSender) };
-    let in_force = turn.validators_at(&turn.paths.validators())?;
+    let Some(approval) = approval else { return require(context.is_regulator(), Rule::EventSender) };
+    let in_force = context.validators_at(&context.paths.validators())?;
     require(in_force.as_ref() == Some(approval.set.hash()), Rule::GovernanceSet)?;
-    let message = approval_message(turn.head, body);
+    let message = approval_message(context.head, body);
     match approval.signers.verify(&approval.set, &message) {
         Ok(()) => Ok(()),
         Err(CertificateError::SetLength { .. }) => refuse(Rule::GovernanceSet),
@@ -112,36 +112,48 @@ pub(crate) fn require_approval(
     }
 }
 
-pub(crate) fn set_validators(turn: &mut Turn<'_, '_>, body: &Body, fields: &ValidatorsChange) -> Result<(), Fault> {
-    require_approval(turn, body, fields.approval.as_ref(), true)?;
+pub(crate) fn set_validators(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &ValidatorsChange,
+) -> Result<(), ExecutionError> {
+    require_approval(context, body, fields.approval.as_ref(), true)?;
     let in_force = fields.approval.as_ref().map(|approval| &approval.set);
     require(in_force != Some(&fields.set), Rule::GovernanceSame)?;
-    let message = approval_message(turn.head, body);
+    let message = approval_message(context.head, body);
     for (key, signature) in new_keys(&fields.set, in_force).zip(&fields.signatures) {
         require(key.check_registrable().is_ok(), Rule::KeyRefused)?;
         require(key.verify(&message, signature), Rule::GovernanceNewKey)?;
     }
-    turn.put(turn.paths.validators(), Leaf::Validators(*fields.set.hash()));
-    turn.effects.push(Effect::Validators(fields.set.clone()));
+    context.put(context.paths.validators(), Leaf::Validators(*fields.set.hash()));
+    context.effects.push(Effect::Validators(fields.set.clone()));
     Ok(())
 }
 
-pub(crate) fn set_parameters(turn: &mut Turn<'_, '_>, body: &Body, fields: &ParametersSet) -> Result<(), Fault> {
-    require_approval(turn, body, fields.approval.as_ref(), true)?;
-    require(turn.parameters()? != fields.parameters, Rule::GovernanceSame)?;
-    turn.put(turn.paths.parameters(), Leaf::Parameters(fields.parameters.clone()));
-    turn.effects.push(Effect::Parameters(fields.parameters.clone()));
+pub(crate) fn set_parameters(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &ParametersChange,
+) -> Result<(), ExecutionError> {
+    require_approval(context, body, fields.approval.as_ref(), true)?;
+    require(context.parameters()? != fields.parameters, Rule::GovernanceSame)?;
+    context.put(context.paths.parameters(), Leaf::Parameters(fields.parameters.clone()));
+    context.effects.push(Effect::Parameters(fields.parameters.clone()));
     Ok(())
 }
 
-pub(crate) fn set_rules_version(turn: &mut Turn<'_, '_>, body: &Body, fields: &RulesVersion) -> Result<(), Fault> {
-    require_approval(turn, body, fields.approval.as_ref(), true)?;
-    let present = turn.rules_version()?;
+pub(crate) fn set_rules_version(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &RulesVersion,
+) -> Result<(), ExecutionError> {
+    require_approval(context, body, fields.approval.as_ref(), true)?;
+    let present = context.rules_version()?;
     // Upgrades cannot be reversed, so reject versions that this program does not implement.
     let known = present.saturating_add(1)..=RULES_VERSION;
     require(known.contains(&fields.version), Rule::GovernanceVersion)?;
-    turn.put(turn.paths.rules(), Leaf::Rules(fields.version));
-    turn.effects.push(Effect::RulesVersion(fields.version));
+    context.put(context.paths.rules(), Leaf::Rules(fields.version));
+    context.effects.push(Effect::RulesVersion(fields.version));
     Ok(())
 }
 

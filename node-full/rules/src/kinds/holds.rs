@@ -5,11 +5,11 @@ use crate::{
         Capacity, Items,
         field::{fields, words},
     },
-    check::Ask,
+    check::ItemCheck,
+    context::ExecutionContext,
     exposure, hold,
-    refusal::{Fault, Rule, require},
+    refusal::{ExecutionError, Rule, require},
     table::Column,
-    turn::Turn,
 };
 use medproof_core::leaf::Holds;
 
@@ -73,52 +73,57 @@ fields! {
     }
 }
 
-pub(crate) fn lock(turn: &mut Turn<'_, '_>, fields: &Lock) -> Result<(), Fault> {
+pub(crate) fn lock(context: &mut ExecutionContext<'_, '_>, fields: &Lock) -> Result<(), ExecutionError> {
     let bit = match fields.items.capacity {
         Capacity::Issuer => Holds::ISSUER,
         Capacity::Regulator => Holds::REGULATOR,
         _ => Holds::HOLDER,
     };
-    set(turn, &fields.items, Column::Lock, bit)
+    add_hold(context, &fields.items, Column::Lock, bit)
 }
 
-pub(crate) fn quarantine(turn: &mut Turn<'_, '_>, fields: &Quarantine) -> Result<(), Fault> {
-    set(turn, &fields.items, Column::Quarantine, Holds::QUARANTINE)
+pub(crate) fn quarantine(context: &mut ExecutionContext<'_, '_>, fields: &Quarantine) -> Result<(), ExecutionError> {
+    add_hold(context, &fields.items, Column::Quarantine, Holds::QUARANTINE)
 }
 
 /// Lifts the sender's lock. A regulator lifts all locks, so that an absent issuer cannot block a holder forever.
-pub(crate) fn unlock(turn: &mut Turn<'_, '_>, fields: &Unlock) -> Result<(), Fault> {
+pub(crate) fn unlock(context: &mut ExecutionContext<'_, '_>, fields: &Unlock) -> Result<(), ExecutionError> {
     let bits = match fields.items.capacity {
         Capacity::Issuer => Holds::ISSUER,
         Capacity::Regulator => hold::LOCKS,
         _ => Holds::HOLDER,
     };
-    turn.each(&fields.items, Ask::new(Column::Unlock, fields.items.capacity), |turn, item| {
+    context.update_items(&fields.items, ItemCheck::new(Column::Unlock, fields.items.capacity), |context, item| {
         let held = hold::bits(item.prior);
         require(held & bits != 0, Rule::HoldNone)?;
-        item.set_holds(held & !bits, turn.today);
+        item.set_holds(held & !bits, context.today);
         Ok(())
     })
 }
 
-pub(crate) fn release(turn: &mut Turn<'_, '_>, fields: &Release) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::Release, fields.items.capacity), |turn, item| {
+pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &Release) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::Release, fields.items.capacity), |context, item| {
         // A quarantined item has at least one of these bits. The state table rejects all other states.
-        item.set_holds(hold::bits(item.prior) & !hold::QUARANTINES, turn.today);
-        let path = turn.exposure_path(&item.leaf);
-        let exposure = turn.exposure_at(&path)?;
+        item.set_holds(hold::bits(item.prior) & !hold::QUARANTINES, context.today);
+        let path = context.exposure_path(&item.leaf);
+        let exposure = context.exposure_at(&path)?;
         if let Some(accepted) = exposure.and_then(|exposure| exposure::accept(&exposure, fields.allowance_minutes)) {
-            turn.put_exposure(item.leaf.name(), path, accepted);
+            context.put_exposure(item.leaf.name(), path, accepted);
         }
         Ok(())
     })
 }
 
-fn set(turn: &mut Turn<'_, '_>, items: &Items, column: Column, bit: u8) -> Result<(), Fault> {
-    turn.each(items, Ask::new(column, items.capacity), |turn, item| {
+fn add_hold(
+    context: &mut ExecutionContext<'_, '_>,
+    items: &Items,
+    column: Column,
+    bit: u8,
+) -> Result<(), ExecutionError> {
+    context.update_items(items, ItemCheck::new(column, items.capacity), |context, item| {
         let held = hold::bits(item.prior);
         require(held & bit == 0, Rule::HoldAlready)?;
-        item.set_holds(held | bit, turn.today);
+        item.set_holds(held | bit, context.today);
         Ok(())
     })
 }

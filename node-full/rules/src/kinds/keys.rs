@@ -6,10 +6,10 @@ use super::{
 };
 use crate::{
     body::{Body, field::fields},
+    context::ExecutionContext,
     effect::Effect,
     envelope::WEEK_MS,
-    refusal::{Fault, Rule, refuse, require},
-    turn::Turn,
+    refusal::{ExecutionError, Rule, refuse, require},
 };
 use medproof_core::{
     header::UnixMillis,
@@ -80,53 +80,65 @@ fields! {
     }
 }
 
-pub(crate) fn register(turn: &mut Turn<'_, '_>, body: &Body, fields: &KeyRegister) -> Result<(), Fault> {
-    add(turn, &fields.new)?;
-    let is_own = turn.sender() == fields.new.member;
-    require_own_or_approved(turn, body, is_own, fields.approval.as_ref())
+pub(crate) fn register(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &KeyRegister,
+) -> Result<(), ExecutionError> {
+    add(context, &fields.new)?;
+    let is_own = context.sender() == fields.new.member;
+    require_own_or_approved(context, body, is_own, fields.approval.as_ref())
 }
 
-pub(crate) fn rotate(turn: &mut Turn<'_, '_>, fields: &KeyRotate) -> Result<(), Fault> {
+pub(crate) fn rotate(context: &mut ExecutionContext<'_, '_>, fields: &KeyRotate) -> Result<(), ExecutionError> {
     let member = fields.new.member;
-    require(turn.sender() == member, Rule::MemberOther)?;
-    let old = unrevoked(turn, member, fields.old)?;
-    add(turn, &fields.new)?;
-    require(!is_last_key(turn, fields.old)?, Rule::KeyLast)?;
-    let revoked_at = Some(turn.now);
-    put(turn, member, fields.old, Key { revoked_at, ..old });
+    require(context.sender() == member, Rule::MemberOther)?;
+    let old = unrevoked(context, member, fields.old)?;
+    add(context, &fields.new)?;
+    require(!is_last_key(context, fields.old)?, Rule::KeyLast)?;
+    let revoked_at = Some(context.now);
+    put(context, member, fields.old, Key { revoked_at, ..old });
     Ok(())
 }
 
-pub(crate) fn revoke(turn: &mut Turn<'_, '_>, body: &Body, fields: &KeyRevoke) -> Result<(), Fault> {
-    let key = unrevoked(turn, fields.member, fields.number)?;
-    let is_own = turn.sender() == fields.member;
-    let is_last = is_own && is_last_key(turn, fields.number)?;
+pub(crate) fn revoke(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &KeyRevoke,
+) -> Result<(), ExecutionError> {
+    let key = unrevoked(context, fields.member, fields.number)?;
+    let is_own = context.sender() == fields.member;
+    let is_last = is_own && is_last_key(context, fields.number)?;
     require(!is_last || fields.approval.is_some(), Rule::KeyLast)?;
-    require_own_or_approved(turn, body, is_own && !is_last, fields.approval.as_ref())?;
-    let revoked_at = Some(turn.now);
-    put(turn, fields.member, fields.number, Key { revoked_at, ..key });
+    require_own_or_approved(context, body, is_own && !is_last, fields.approval.as_ref())?;
+    let revoked_at = Some(context.now);
+    put(context, fields.member, fields.number, Key { revoked_at, ..key });
     Ok(())
 }
 
 /// Marks a key as compromised. The mark can never be moved later or lifted, so everything the key released since then
 /// is permanently unusable. For that reason a single, possibly stolen, key can backdate it by at most a week.
-pub(crate) fn mark_compromised(turn: &mut Turn<'_, '_>, body: &Body, fields: &KeyCompromised) -> Result<(), Fault> {
-    let key = turn.key(fields.member, fields.number)?;
-    let is_past = fields.since.0 >= 1 && fields.since <= turn.now;
+pub(crate) fn mark_compromised(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &KeyCompromised,
+) -> Result<(), ExecutionError> {
+    let key = context.key(fields.member, fields.number)?;
+    let is_past = fields.since.0 >= 1 && fields.since <= context.now;
     let is_earlier = key.compromised_since.is_none_or(|since| fields.since < since);
     require(is_past && is_earlier, Rule::KeyTime)?;
-    let is_own = turn.sender() == fields.member && fields.since.0 >= turn.now.0.saturating_sub(WEEK_MS);
-    require_own_or_approved(turn, body, is_own, fields.approval.as_ref())?;
-    let revoked_at = key.revoked_at.or(Some(turn.now));
+    let is_own = context.sender() == fields.member && fields.since.0 >= context.now.0.saturating_sub(WEEK_MS);
+    require_own_or_approved(context, body, is_own, fields.approval.as_ref())?;
+    let revoked_at = key.revoked_at.or(Some(context.now));
     let compromised_since = Some(fields.since);
-    put(turn, fields.member, fields.number, Key { revoked_at, compromised_since, ..key });
+    put(context, fields.member, fields.number, Key { revoked_at, compromised_since, ..key });
     Ok(())
 }
 
 /// Writes a key's leaf and records the effect.
-pub(crate) fn put(turn: &mut Turn<'_, '_>, member: MemberId, number: KeyNumber, after: Key) {
-    turn.put(turn.paths.key(member, number), Leaf::Key(after.clone()));
-    turn.effects.push(Effect::Key { member, number, after });
+pub(crate) fn put(context: &mut ExecutionContext<'_, '_>, member: MemberId, number: KeyNumber, after: Key) {
+    context.put(context.paths.key(member, number), Leaf::Key(after.clone()));
+    context.effects.push(Effect::Key { member, number, after });
 }
 
 /// Requires an approval unless the key is the sender's own. Key changes are final, so not even a regulator may change
@@ -134,46 +146,50 @@ pub(crate) fn put(turn: &mut Turn<'_, '_>, member: MemberId, number: KeyNumber, 
 ///
 /// Call this last, so that a node can dry-run the other checks before it asks the validators.
 fn require_own_or_approved(
-    turn: &mut Turn<'_, '_>,
+    context: &mut ExecutionContext<'_, '_>,
     body: &Body,
     is_own: bool,
     approval: Option<&Approval>,
-) -> Result<(), Fault> {
-    if is_own && approval.is_none() { Ok(()) } else { require_approval(turn, body, approval, !is_own) }
+) -> Result<(), ExecutionError> {
+    if is_own && approval.is_none() { Ok(()) } else { require_approval(context, body, approval, !is_own) }
 }
 
 /// Returns true if the sender could sign nothing without this key of its own. Always false before rules version 3.
-fn is_last_key(turn: &mut Turn<'_, '_>, number: KeyNumber) -> Result<bool, Fault> {
+fn is_last_key(context: &mut ExecutionContext<'_, '_>, number: KeyNumber) -> Result<bool, ExecutionError> {
     // The key that signed this event is valid, so no other key can be the last.
-    if number != turn.head.key_number || turn.rules_version()? < LAST_KEY_SINCE {
+    if number != context.head.key_number || context.rules_version()? < LAST_KEY_SINCE {
         return Ok(false);
     }
-    let member = turn.sender();
-    let newest = not_excluded(turn, member)?.newest_key;
+    let member = context.sender();
+    let newest = not_excluded(context, member)?.newest_key;
     for other in (1..=newest.0).rev().map(KeyNumber).filter(|other| *other != number) {
-        let key = turn.key(member, other)?;
-        if key.valid_from <= turn.now && key.revoked_at.is_none() {
+        let key = context.key(member, other)?;
+        if key.valid_from <= context.now && key.revoked_at.is_none() {
             return Ok(false);
         }
     }
     Ok(true)
 }
 
-fn add(turn: &mut Turn<'_, '_>, fields: &NewKey) -> Result<(), Fault> {
-    let before = not_excluded(turn, fields.member)?;
+fn add(context: &mut ExecutionContext<'_, '_>, fields: &NewKey) -> Result<(), ExecutionError> {
+    let before = not_excluded(context, fields.member)?;
     let Some(number) = before.newest_key.0.checked_add(1).map(KeyNumber) else { return refuse(Rule::KeyFull) };
-    require(fields.valid_from.0 == 0 || fields.valid_from >= turn.now, Rule::KeyTime)?;
-    let registration = fields.key.check_registration(turn.chain_id, fields.member, number, &fields.key_signature);
+    require(fields.valid_from.0 == 0 || fields.valid_from >= context.now, Rule::KeyTime)?;
+    let registration = fields.key.check_registration(context.chain_id, fields.member, number, &fields.key_signature);
     require(registration.is_ok(), Rule::KeyRefused)?;
-    let valid_from = fields.valid_from.max(turn.now);
-    put(turn, fields.member, number, Key { key: fields.key, valid_from, revoked_at: None, compromised_since: None });
+    let valid_from = fields.valid_from.max(context.now);
+    put(context, fields.member, number, Key { key: fields.key, valid_from, revoked_at: None, compromised_since: None });
     let after = Member { newest_key: number, ..before.clone() };
-    super::members::put(turn, fields.member, Some(before), after, None);
+    super::members::put(context, fields.member, Some(before), after, None);
     Ok(())
 }
 
-fn unrevoked(turn: &mut Turn<'_, '_>, member: MemberId, number: KeyNumber) -> Result<Key, Fault> {
-    let key = turn.key(member, number)?;
+fn unrevoked(
+    context: &mut ExecutionContext<'_, '_>,
+    member: MemberId,
+    number: KeyNumber,
+) -> Result<Key, ExecutionError> {
+    let key = context.key(member, number)?;
     require(key.revoked_at.is_none(), Rule::KeyRevoked)?;
     Ok(key)
 }

@@ -1,12 +1,12 @@
 //! Kinds 500 to 508: lots.
 
-use super::products::{Depth, HoldReason, RecallReason, Severity, check_state as check_product};
+use super::products::{HoldReason, RecallDepth, RecallReason, Severity, check_state as check_product};
 use crate::{
     body::field::fields,
+    context::ExecutionContext,
     effect::Effect,
-    refusal::{Fault, Level, Rule, refuse, require},
+    refusal::{ExecutionError, Level, Rule, refuse, require},
     table::{Cell, LotColumn, ProductColumn, lot_cell},
-    turn::Turn,
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode},
@@ -40,7 +40,7 @@ fields! {
 
 fields! {
     /// A lot is withdrawn or recalled.
-    LotMeasure {
+    LotRestriction {
         /// Its product.
         product: ProductCode,
         /// The lot.
@@ -48,7 +48,7 @@ fields! {
         /// The severity.
         severity: Severity,
         /// The extent along the supply chain.
-        depth: Depth,
+        depth: RecallDepth,
     }
 }
 
@@ -56,72 +56,99 @@ fields! {
     /// A lot is recalled with a stated reason.
     LotRecallReason {
         /// The lot, severity and depth.
-        measure: LotMeasure,
+        measure: LotRestriction,
         /// The reason for the recall.
         reason: RecallReason,
     }
 }
 
-pub(crate) fn release(turn: &mut Turn<'_, '_>, fields: &LotRelease) -> Result<(), Fault> {
-    let product = turn.product(&fields.product)?;
-    check_product(turn, &product, ProductColumn::LotRelease)?;
-    let path = turn.paths.lot(&fields.product, &fields.lot);
-    require(turn.lot_at(&path)?.is_none(), Rule::LotPresent)?;
-    require(fields.expiry >= turn.today, Rule::Expired)?;
-    turn.require_issuer(&[product.issuer])?;
+pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &LotRelease) -> Result<(), ExecutionError> {
+    let product = context.product(&fields.product)?;
+    check_product(context, &product, ProductColumn::LotRelease)?;
+    let path = context.paths.lot(&fields.product, &fields.lot);
+    require(context.lot_at(&path)?.is_none(), Rule::LotPresent)?;
+    require(fields.expiry >= context.today, Rule::Expired)?;
+    context.require_issuer(&[product.issuer])?;
     let after = leaf::Lot {
         state: State::Active.into(),
         expiry: fields.expiry,
-        issuer: turn.sender(),
-        issuer_role: turn.head.role,
-        key_number: turn.head.key_number,
-        released: turn.today,
+        issuer: context.sender(),
+        issuer_role: context.head.role,
+        key_number: context.head.key_number,
+        released: context.today,
         lot: fields.lot.clone(),
     };
-    put(turn, &fields.product, path, None, after);
+    put(context, &fields.product, path, None, after);
     Ok(())
 }
 
-pub(crate) fn hold(turn: &mut Turn<'_, '_>, fields: &LotHold, column: LotColumn) -> Result<(), Fault> {
-    step(turn, &fields.product, &fields.lot, column)
+pub(crate) fn hold(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &LotHold,
+    column: LotColumn,
+) -> Result<(), ExecutionError> {
+    transition(context, &fields.product, &fields.lot, column)
 }
 
-pub(crate) fn measure(turn: &mut Turn<'_, '_>, fields: &LotMeasure, column: LotColumn) -> Result<(), Fault> {
-    step(turn, &fields.product, &fields.lot, column)
+pub(crate) fn restrict(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &LotRestriction,
+    column: LotColumn,
+) -> Result<(), ExecutionError> {
+    transition(context, &fields.product, &fields.lot, column)
 }
 
 /// Loads a lot and returns it with its path.
-pub(crate) fn find(turn: &mut Turn<'_, '_>, product: &ProductCode, lot: &Lot) -> Result<(Path, leaf::Lot), Fault> {
-    let path = turn.paths.lot(product, lot);
-    match turn.lot_at(&path)? {
+pub(crate) fn find(
+    context: &mut ExecutionContext<'_, '_>,
+    product: &ProductCode,
+    lot: &Lot,
+) -> Result<(Path, leaf::Lot), ExecutionError> {
+    let path = context.paths.lot(product, lot);
+    match context.lot_at(&path)? {
         Some(leaf) => Ok((path, leaf)),
         None => refuse(Rule::LotAbsent),
     }
 }
 
 /// Looks up the lot's state in the state table and rejects a forbidden transition.
-pub(crate) fn check_state(turn: &mut Turn<'_, '_>, leaf: &leaf::Lot, column: LotColumn) -> Result<Cell, Fault> {
-    let state = turn.known(leaf.state)?;
+pub(crate) fn check_state(
+    context: &mut ExecutionContext<'_, '_>,
+    leaf: &leaf::Lot,
+    column: LotColumn,
+) -> Result<Cell, ExecutionError> {
+    let state = context.known(leaf.state)?;
     match lot_cell(state, column) {
         Cell::Refused => refuse(Rule::State(state, Level::Lot)),
         cell => Ok(cell),
     }
 }
 
-fn step(turn: &mut Turn<'_, '_>, product: &ProductCode, lot: &Lot, column: LotColumn) -> Result<(), Fault> {
-    let of_product = turn.product(product)?;
-    let (path, before) = find(turn, product, lot)?;
-    let cell = check_state(turn, &before, column)?;
-    if !turn.is_regulator() {
-        turn.require_issuer(&[before.issuer, of_product.issuer])?;
+fn transition(
+    context: &mut ExecutionContext<'_, '_>,
+    product: &ProductCode,
+    lot: &Lot,
+    column: LotColumn,
+) -> Result<(), ExecutionError> {
+    let of_product = context.product(product)?;
+    let (path, before) = find(context, product, lot)?;
+    let cell = check_state(context, &before, column)?;
+    if !context.is_regulator() {
+        context.require_issuer(&[before.issuer, of_product.issuer])?;
     }
     let state = if let Cell::Becomes(state) = cell { state.into() } else { before.state };
     let after = leaf::Lot { state, ..before.clone() };
-    put(turn, product, path, Some(before), after);
+    put(context, product, path, Some(before), after);
     Ok(())
 }
 
-fn put(turn: &mut Turn<'_, '_>, product: &ProductCode, path: Path, before: Option<leaf::Lot>, after: leaf::Lot) {
-    turn.put(path, Leaf::Lot(after.clone()));
-    turn.effects.push(Effect::Lot { product: product.clone(), before, after });
+fn put(
+    context: &mut ExecutionContext<'_, '_>,
+    product: &ProductCode,
+    path: Path,
+    before: Option<leaf::Lot>,
+    after: leaf::Lot,
+) {
+    context.put(path, Leaf::Lot(after.clone()));
+    context.effects.push(Effect::Lot { product: product.clone(), before, after });
 }

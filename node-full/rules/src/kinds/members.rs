@@ -6,9 +6,9 @@ use crate::{
         Body,
         field::{fields, words},
     },
+    context::{ExecutionContext, REGULATOR},
     effect::Effect,
-    refusal::{Fault, Rule, refuse, require},
-    turn::{REGULATOR, Turn},
+    refusal::{ExecutionError, Rule, refuse, require},
 };
 use medproof_core::{
     identity::MemberId,
@@ -75,7 +75,7 @@ fields! {
 
 fields! {
     /// A member is suspended, resumed or excluded.
-    MemberStanding {
+    MemberStatusChange {
         /// The member.
         member: MemberId,
         /// The reason.
@@ -91,89 +91,109 @@ const EXCLUDED: u8 = 3;
 const KNOWN_ROLES: u16 = 0b1_1111;
 const REGULATOR_BIT: u16 = 1 << (REGULATOR.0 - 1);
 
-pub(crate) fn admit(turn: &mut Turn<'_, '_>, body: &Body, fields: &MemberAdmit) -> Result<(), Fault> {
-    let path = turn.paths.member(fields.member);
-    require(turn.member_at(&path)?.is_none(), Rule::MemberPresent)?;
+pub(crate) fn admit(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &MemberAdmit,
+) -> Result<(), ExecutionError> {
+    let path = context.paths.member(fields.member);
+    require(context.member_at(&path)?.is_none(), Rule::MemberPresent)?;
     require_roles(fields.roles)?;
     let number = KeyNumber(1);
-    let registration = fields.key.check_registration(turn.chain_id, fields.member, number, &fields.key_signature);
+    let registration = fields.key.check_registration(context.chain_id, fields.member, number, &fields.key_signature);
     require(registration.is_ok(), Rule::KeyRefused)?;
-    require_approval(turn, body, fields.approval.as_ref(), fields.roles & REGULATOR_BIT != 0)?;
+    require_approval(context, body, fields.approval.as_ref(), fields.roles & REGULATOR_BIT != 0)?;
     let after = Member { state: ADMITTED, roles: fields.roles, newest_key: number, info_hash: fields.info.hash() };
-    put(turn, fields.member, None, after, Some(fields.info.clone()));
-    let key = Key { key: fields.key, valid_from: turn.now, revoked_at: None, compromised_since: None };
-    super::keys::put(turn, fields.member, number, key);
+    put(context, fields.member, None, after, Some(fields.info.clone()));
+    let key = Key { key: fields.key, valid_from: context.now, revoked_at: None, compromised_since: None };
+    super::keys::put(context, fields.member, number, key);
     Ok(())
 }
 
-pub(crate) fn change(turn: &mut Turn<'_, '_>, fields: &MemberChange) -> Result<(), Fault> {
-    require(turn.sender() == fields.member || turn.is_regulator(), Rule::MemberOther)?;
-    let before = not_excluded(turn, fields.member)?;
+pub(crate) fn change(context: &mut ExecutionContext<'_, '_>, fields: &MemberChange) -> Result<(), ExecutionError> {
+    require(context.sender() == fields.member || context.is_regulator(), Rule::MemberOther)?;
+    let before = not_excluded(context, fields.member)?;
     let after = Member { info_hash: fields.info.hash(), ..before.clone() };
-    put(turn, fields.member, Some(before), after, Some(fields.info.clone()));
+    put(context, fields.member, Some(before), after, Some(fields.info.clone()));
     Ok(())
 }
 
-pub(crate) fn set_roles(turn: &mut Turn<'_, '_>, body: &Body, fields: &MemberRoles) -> Result<(), Fault> {
-    let before = not_excluded(turn, fields.member)?;
+pub(crate) fn set_roles(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &MemberRoles,
+) -> Result<(), ExecutionError> {
+    let before = not_excluded(context, fields.member)?;
     let changes_regulators = (before.roles ^ fields.roles) & REGULATOR_BIT != 0;
     require_roles(fields.roles)?;
-    require_approval(turn, body, fields.approval.as_ref(), changes_regulators)?;
+    require_approval(context, body, fields.approval.as_ref(), changes_regulators)?;
     let after = Member { roles: fields.roles, ..before.clone() };
-    put(turn, fields.member, Some(before), after, None);
+    put(context, fields.member, Some(before), after, None);
     Ok(())
 }
 
-pub(crate) fn suspend(turn: &mut Turn<'_, '_>, body: &Body, fields: &MemberStanding) -> Result<(), Fault> {
-    let before = not_excluded(turn, fields.member)?;
-    require(before.state == ADMITTED, Rule::MemberSuspended)?;
-    stand(turn, body, fields, before, SUSPENDED)
-}
-
-pub(crate) fn resume(turn: &mut Turn<'_, '_>, body: &Body, fields: &MemberStanding) -> Result<(), Fault> {
-    let before = not_excluded(turn, fields.member)?;
-    require(before.state == SUSPENDED, Rule::MemberNotSuspended)?;
-    stand(turn, body, fields, before, ADMITTED)
-}
-
-pub(crate) fn exclude(turn: &mut Turn<'_, '_>, body: &Body, fields: &MemberStanding) -> Result<(), Fault> {
-    let before = not_excluded(turn, fields.member)?;
-    stand(turn, body, fields, before, EXCLUDED)
-}
-
-fn stand(
-    turn: &mut Turn<'_, '_>,
+pub(crate) fn suspend(
+    context: &mut ExecutionContext<'_, '_>,
     body: &Body,
-    fields: &MemberStanding,
+    fields: &MemberStatusChange,
+) -> Result<(), ExecutionError> {
+    let before = not_excluded(context, fields.member)?;
+    require(before.state == ADMITTED, Rule::MemberSuspended)?;
+    set_status(context, body, fields, before, SUSPENDED)
+}
+
+pub(crate) fn resume(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &MemberStatusChange,
+) -> Result<(), ExecutionError> {
+    let before = not_excluded(context, fields.member)?;
+    require(before.state == SUSPENDED, Rule::MemberNotSuspended)?;
+    set_status(context, body, fields, before, ADMITTED)
+}
+
+pub(crate) fn exclude(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &MemberStatusChange,
+) -> Result<(), ExecutionError> {
+    let before = not_excluded(context, fields.member)?;
+    set_status(context, body, fields, before, EXCLUDED)
+}
+
+fn set_status(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &MemberStatusChange,
     before: Member,
     state: u8,
-) -> Result<(), Fault> {
+) -> Result<(), ExecutionError> {
     let is_needed = state == EXCLUDED || before.roles & REGULATOR_BIT != 0;
-    require_approval(turn, body, fields.approval.as_ref(), is_needed)?;
+    require_approval(context, body, fields.approval.as_ref(), is_needed)?;
     let after = Member { state, ..before.clone() };
-    put(turn, fields.member, Some(before), after, None);
+    put(context, fields.member, Some(before), after, None);
     Ok(())
 }
 
 /// Loads a member, which must exist and not be excluded.
-pub(crate) fn not_excluded(turn: &mut Turn<'_, '_>, member: MemberId) -> Result<Member, Fault> {
-    let Some(leaf) = turn.member_at(&turn.paths.member(member))? else { return refuse(Rule::MemberAbsent) };
+pub(crate) fn not_excluded(context: &mut ExecutionContext<'_, '_>, member: MemberId) -> Result<Member, ExecutionError> {
+    let Some(leaf) = context.member_at(&context.paths.member(member))? else { return refuse(Rule::MemberAbsent) };
     require(leaf.known_state() != Some(MemberState::Excluded), Rule::MemberExcluded)?;
     Ok(leaf)
 }
 
 /// Writes a member's leaf and records the effect.
 pub(crate) fn put(
-    turn: &mut Turn<'_, '_>,
+    context: &mut ExecutionContext<'_, '_>,
     member: MemberId,
     before: Option<Member>,
     after: Member,
     info: Option<MemberInfo>,
 ) {
-    turn.put(turn.paths.member(member), Leaf::Member(after.clone()));
-    turn.effects.push(Effect::Member { member, before, after, info });
+    context.put(context.paths.member(member), Leaf::Member(after.clone()));
+    context.effects.push(Effect::Member { member, before, after, info });
 }
 
-fn require_roles(roles: u16) -> Result<(), Fault> {
+fn require_roles(roles: u16) -> Result<(), ExecutionError> {
     require(roles != 0 && roles & !KNOWN_ROLES == 0, Rule::MemberRoles)
 }

@@ -2,14 +2,14 @@
 
 use crate::{
     body::{
-        AtSite, Items, Site,
+        Items, ItemsAtSite, Site,
         field::{fields, words},
     },
-    check::Ask,
+    check::ItemCheck,
+    context::ExecutionContext,
     item::Item,
-    refusal::{Fault, Rule, require},
+    refusal::{ExecutionError, Rule, require},
     table::{Cell, Column},
-    turn::Turn,
 };
 use medproof_core::{
     identity::MemberId,
@@ -83,69 +83,75 @@ fields! {
 /// The role bits of members that may receive goods: roles 2 to 5.
 const CONSIGNEE_ROLES: u16 = 0b1_1110;
 
-pub(crate) fn ship(turn: &mut Turn<'_, '_>, fields: &Ship) -> Result<(), Fault> {
-    check_consignee(turn, fields.consignee)?;
-    let ask = Ask::new(Column::Ship, fields.items.capacity);
-    turn.each(&fields.items, ask, |turn, item| {
-        send(turn, item, fields.consignee, fields.site);
+pub(crate) fn ship(context: &mut ExecutionContext<'_, '_>, fields: &Ship) -> Result<(), ExecutionError> {
+    check_consignee(context, fields.consignee)?;
+    let check = ItemCheck::new(Column::Ship, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
+        send(context, item, fields.consignee, fields.site);
         Ok(())
     })
 }
 
-pub(crate) fn cancel_shipment(turn: &mut Turn<'_, '_>, fields: &AtSite) -> Result<(), Fault> {
-    let ask = Ask::new(Column::ShipCancel, fields.items.capacity).at(fields.site);
-    turn.each(&fields.items, ask, |turn, item| {
+pub(crate) fn cancel_shipment(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ItemsAtSite,
+) -> Result<(), ExecutionError> {
+    let check = ItemCheck::new(Column::ShipCancel, fields.items.capacity).at(fields.site);
+    context.update_items(&fields.items, check, |context, item| {
         item.prior = None;
-        item.become_state(State::Active, turn.today);
-        turn.give(item, turn.sender());
+        item.set_state(State::Active, context.today);
+        context.set_holder(item, context.sender());
         Ok(())
     })
 }
 
-pub(crate) fn send_back(turn: &mut Turn<'_, '_>, fields: &Return) -> Result<(), Fault> {
-    check_consignee(turn, fields.consignee)?;
-    let ask = Ask::new(Column::Return, fields.items.capacity);
-    turn.each(&fields.items, ask, |turn, item| {
+pub(crate) fn return_goods(context: &mut ExecutionContext<'_, '_>, fields: &Return) -> Result<(), ExecutionError> {
+    check_consignee(context, fields.consignee)?;
+    let check = ItemCheck::new(Column::Return, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
         if let Cell::Becomes(_) = item.cell {
-            send(turn, item, fields.consignee, fields.site);
+            send(context, item, fields.consignee, fields.site);
         } else {
-            item.end_undo();
-            turn.give(item, fields.consignee);
+            item.clear_undo();
+            context.set_holder(item, fields.consignee);
         }
         Ok(())
     })
 }
 
-pub(crate) fn receive(turn: &mut Turn<'_, '_>, fields: &Receive) -> Result<(), Fault> {
-    let ask = Ask::new(Column::Receive, fields.items.capacity);
-    turn.each(&fields.items, ask, |turn, item| {
-        item.end_undo();
+pub(crate) fn receive(context: &mut ExecutionContext<'_, '_>, fields: &Receive) -> Result<(), ExecutionError> {
+    let check = ItemCheck::new(Column::Receive, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
+        item.clear_undo();
         if let Cell::Becomes(state) = item.cell {
-            item.become_state(state, turn.today);
+            item.set_state(state, context.today);
         }
-        arrive_held(item);
-        turn.give(item, turn.sender());
+        mark_held_item_arrived(item);
+        context.set_holder(item, context.sender());
         Ok(())
     })
 }
 
-pub(crate) fn put_away(turn: &mut Turn<'_, '_>, fields: &AtSite) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::PutAway, fields.items.capacity), |_, _| Ok(()))
+pub(crate) fn put_away(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::PutAway, fields.items.capacity), |_, _| Ok(()))
 }
 
-pub(crate) fn issue_to_ward(turn: &mut Turn<'_, '_>, fields: &AtSite) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::WardIssue, fields.items.capacity), |_, _| Ok(()))
+pub(crate) fn issue_to_ward(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ItemsAtSite,
+) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::WardIssue, fields.items.capacity), |_, _| Ok(()))
 }
 
 /// Puts the item in transit to `consignee`, until it is received or the shipment is cancelled.
-fn send(turn: &Turn<'_, '_>, item: &mut Item, consignee: MemberId, site: Site) {
-    turn.keep_for_undo_as(item, State::Active.into(), item.quantity(), site);
-    item.become_state(State::InTransit, turn.today);
-    turn.give(item, consignee);
+fn send(context: &ExecutionContext<'_, '_>, item: &mut Item, consignee: MemberId, site: Site) {
+    context.save_undo_as(item, State::Active.into(), item.quantity(), site);
+    item.set_state(State::InTransit, context.today);
+    context.set_holder(item, consignee);
 }
 
 /// Changes the saved state of an item that was put on hold in transit to active.
-fn arrive_held(item: &mut Item) {
+fn mark_held_item_arrived(item: &mut Item) {
     if let Some(Prior::Held { state, holds }) = item.prior
         && state == State::InTransit.into()
     {
@@ -154,7 +160,7 @@ fn arrive_held(item: &mut Item) {
     }
 }
 
-fn check_consignee(turn: &mut Turn<'_, '_>, consignee: MemberId) -> Result<(), Fault> {
-    let member = turn.admitted(consignee)?;
+fn check_consignee(context: &mut ExecutionContext<'_, '_>, consignee: MemberId) -> Result<(), ExecutionError> {
+    let member = context.admitted(consignee)?;
     require(member.roles & CONSIGNEE_ROLES != 0, Rule::ConsigneeRole)
 }

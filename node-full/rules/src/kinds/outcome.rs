@@ -3,15 +3,15 @@
 use super::lots;
 use crate::{
     body::{
-        AtSite, Capacity, EventSalt, Items, PackItem, Site,
+        Capacity, EventSalt, Items, ItemsAtSite, PackItem, Site,
         field::{Field, fields, words},
         items::pack_order,
     },
-    check::Ask,
+    check::ItemCheck,
+    context::ExecutionContext,
     item::{Item, ItemLeaf},
-    refusal::{Fault, Rule, refuse, require},
+    refusal::{ExecutionError, Rule, refuse, require},
     table::{Cell, Column, LotColumn},
-    turn::Turn,
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -133,97 +133,103 @@ fields! {
     }
 }
 
-pub(crate) fn dispense(turn: &mut Turn<'_, '_>, fields: &AtSite) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::Dispense, fields.items.capacity), |turn, item| {
-        take_out(turn, item, fields.site);
+pub(crate) fn dispense(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::Dispense, fields.items.capacity), |context, item| {
+        decommission(context, item, fields.site);
         item.set_quantity(0);
         Ok(())
     })
 }
 
-pub(crate) fn dispense_partly(turn: &mut Turn<'_, '_>, fields: &DispensePartly) -> Result<(), Fault> {
+pub(crate) fn dispense_partly(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &DispensePartly,
+) -> Result<(), ExecutionError> {
     let mut amounts = fields.portions.iter().map(|portion| portion.amount.get());
-    turn.each(&fields.items(), Ask::new(Column::DispensePartly, Capacity::Holder), |turn, item| {
+    context.update_items(&fields.items(), ItemCheck::new(Column::DispensePartly, Capacity::Holder), |context, item| {
         let amount = amounts.next().unwrap_or(0);
         // Taking everything that is left must be a full dispense, which can happen only once.
         let Some(left) = item.quantity().checked_sub(amount).filter(|left| *left > 0) else {
             return refuse(Rule::QuantityShort);
         };
-        take_out(turn, item, fields.site);
+        decommission(context, item, fields.site);
         item.set_quantity(left);
         Ok(())
     })
 }
 
-pub(crate) fn sample(turn: &mut Turn<'_, '_>, fields: &AtSite) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::Sample, fields.items.capacity), |turn, item| {
-        take_out(turn, item, fields.site);
+pub(crate) fn sample(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::Sample, fields.items.capacity), |context, item| {
+        decommission(context, item, fields.site);
         Ok(())
     })
 }
 
-pub(crate) fn export(turn: &mut Turn<'_, '_>, fields: &Export) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::Export, fields.items.capacity), |turn, item| {
-        take_out(turn, item, fields.site);
+pub(crate) fn export(context: &mut ExecutionContext<'_, '_>, fields: &Export) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::Export, fields.items.capacity), |context, item| {
+        decommission(context, item, fields.site);
         Ok(())
     })
 }
 
-pub(crate) fn destroy(turn: &mut Turn<'_, '_>, fields: &Destroy) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::Destroy, fields.items.capacity), |turn, item| {
-        end(turn, item);
+pub(crate) fn destroy(context: &mut ExecutionContext<'_, '_>, fields: &Destroy) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::Destroy, fields.items.capacity), |context, item| {
+        finalize(context, item);
         Ok(())
     })
 }
 
-pub(crate) fn report_stolen(turn: &mut Turn<'_, '_>, fields: &AtSite) -> Result<(), Fault> {
-    let ask = Ask::new(Column::Stolen, fields.items.capacity).at(fields.site);
-    turn.each(&fields.items, ask, |turn, item| {
-        end(turn, item);
+pub(crate) fn report_stolen(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ItemsAtSite,
+) -> Result<(), ExecutionError> {
+    let check = ItemCheck::new(Column::Stolen, fields.items.capacity).at(fields.site);
+    context.update_items(&fields.items, check, |context, item| {
+        finalize(context, item);
         Ok(())
     })
 }
 
-pub(crate) fn undo(turn: &mut Turn<'_, '_>, fields: &Undo) -> Result<(), Fault> {
-    let ask = Ask::new(Column::Undo, fields.items.capacity).at(fields.site).undoing(fields.undone);
-    turn.each(&fields.items, ask, |turn, item| {
+pub(crate) fn undo(context: &mut ExecutionContext<'_, '_>, fields: &Undo) -> Result<(), ExecutionError> {
+    let check = ItemCheck::new(Column::Undo, fields.items.capacity).at(fields.site).undoing(fields.undone);
+    context.update_items(&fields.items, check, |context, item| {
         if let Some(Prior::Undo { state, quantity, .. }) = item.prior.take() {
-            item.become_state(state, turn.today);
+            item.set_state(state, context.today);
             item.set_quantity(quantity);
         }
         Ok(())
     })
 }
 
-pub(crate) fn take_back(turn: &mut Turn<'_, '_>, fields: &TakeBack) -> Result<(), Fault> {
-    turn.each(&fields.items, Ask::new(Column::Destroy, fields.items.capacity), |turn, item| {
+pub(crate) fn take_back(context: &mut ExecutionContext<'_, '_>, fields: &TakeBack) -> Result<(), ExecutionError> {
+    context.update_items(&fields.items, ItemCheck::new(Column::Destroy, fields.items.capacity), |context, item| {
         // A pack with a single event is still held by the member that registered it.
         require(item.custody.events == 1, Rule::PackMoved)?;
         if let ItemLeaf::Pack { pack, lot, .. } = &item.leaf {
             // Packs of a held or recalled lot must not be freed for registration under another lot.
-            let (_, lot) = lots::find(turn, &pack.product, lot)?;
-            lots::check_state(turn, &lot, LotColumn::PackRegister)?;
+            let (_, lot) = lots::find(context, &pack.product, lot)?;
+            lots::check_state(context, &lot, LotColumn::PackRegister)?;
         }
-        end(turn, item);
+        finalize(context, item);
         item.set_quantity(0);
         Ok(())
     })
 }
 
 /// Takes the item off the market in a way that can be undone at the same site.
-fn take_out(turn: &Turn<'_, '_>, item: &mut Item, site: Site) {
-    turn.keep_for_undo(item, site);
+fn decommission(context: &ExecutionContext<'_, '_>, item: &mut Item, site: Site) {
+    context.save_undo(item, site);
     if let Cell::Becomes(state) = item.cell {
         // Reset `since` even if the state is unchanged, so that each partial dispense restarts the undo period.
-        (item.state, item.since) = (state.into(), turn.today);
+        (item.state, item.since) = (state.into(), context.today);
     }
 }
 
 /// Moves the item to a final state that cannot be undone.
-fn end(turn: &Turn<'_, '_>, item: &mut Item) {
+fn finalize(context: &ExecutionContext<'_, '_>, item: &mut Item) {
     item.prior = None;
     if let Cell::Becomes(state) | Cell::BecomesByAuthority(state) = item.cell {
-        item.become_state(state, turn.today);
+        item.set_state(state, context.today);
     }
 }
 

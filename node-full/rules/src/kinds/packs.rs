@@ -2,13 +2,13 @@
 
 use super::{lots, products};
 use crate::{
-    body::field::{Entry, Field, fields},
+    body::field::{Field, ListEntry, fields},
     body::items::pack_order,
+    context::ExecutionContext,
     effect::{Effect, PackEffect},
     item::ItemLeaf,
-    refusal::{Fault, Rule, require},
+    refusal::{ExecutionError, Rule, require},
     table::{Column, LotColumn, ProductColumn},
-    turn::Turn,
 };
 use medproof_core::{
     custody::{Custody, Step},
@@ -50,7 +50,7 @@ fields! {
     }
 }
 
-impl Entry for AliasPair {
+impl ListEntry for AliasPair {
     const MIN_LEN_BYTES: usize = 14;
 
     fn before(&self, other: &Self) -> bool {
@@ -68,43 +68,48 @@ impl Field for NonZeroU16 {
     }
 }
 
-pub(crate) fn register(turn: &mut Turn<'_, '_>, fields: &PackRegister) -> Result<(), Fault> {
-    let product = turn.product(&fields.product)?;
-    products::check_state(turn, &product, ProductColumn::PackRegister)?;
-    let (_, lot) = lots::find(turn, &fields.product, &fields.lot)?;
-    lots::check_state(turn, &lot, LotColumn::PackRegister)?;
-    require(turn.now.0 < lot.expiry.end_ms(), Rule::Expired)?;
-    turn.require_issuer(&[lot.issuer])?;
-    let custody = Custody::START.after(&turn.entry);
+pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &PackRegister) -> Result<(), ExecutionError> {
+    let product = context.product(&fields.product)?;
+    products::check_state(context, &product, ProductColumn::PackRegister)?;
+    let (_, lot) = lots::find(context, &fields.product, &fields.lot)?;
+    lots::check_state(context, &lot, LotColumn::PackRegister)?;
+    require(context.now.0 < lot.expiry.end_ms(), Rule::Expired)?;
+    context.require_issuer(&[lot.issuer])?;
+    let custody = Custody::START.after(&context.entry);
     let leaf = Pack {
         state: State::Active.into(),
-        lot: turn.paths.lot_ref(&fields.product, &fields.lot),
+        lot: context.paths.lot_ref(&fields.product, &fields.lot),
         prior: None,
         quantity_left: fields.quantity.get(),
-        since: turn.today,
+        since: context.today,
         place: Place::Holder(custody.hash),
-        registering_key: turn.head.key_number,
-        registered: turn.today,
+        registering_key: context.head.key_number,
+        registered: context.today,
         events: custody.events,
         custody: custody.hash,
     };
     for (index, serial) in fields.serials.iter().enumerate() {
         let pack = PackId { product: fields.product.clone(), serial: serial.clone() };
-        register_one(turn, pack, &fields.lot, &leaf).map_err(|fault| fault.at(index))?;
+        register_one(context, pack, &fields.lot, &leaf).map_err(|error| error.at_item(index))?;
     }
     Ok(())
 }
 
 /// Registers one pack, using `leaf` as a template and adding its holder commitment.
-fn register_one(turn: &mut Turn<'_, '_>, pack: PackId, lot: &Lot, leaf: &Pack) -> Result<(), Fault> {
-    let path = turn.paths.pack(&pack);
-    if !matches!(turn.leaves.leaf(&path)?, Some(Leaf::Pack(pack)) if was_taken_back(pack)) {
-        turn.require_free_pack(&path)?;
+fn register_one(
+    context: &mut ExecutionContext<'_, '_>,
+    pack: PackId,
+    lot: &Lot,
+    leaf: &Pack,
+) -> Result<(), ExecutionError> {
+    let path = context.paths.pack(&pack);
+    if !matches!(context.leaves.leaf(&path)?, Some(Leaf::Pack(pack)) if was_taken_back(pack)) {
+        context.require_free_pack(&path)?;
     }
-    let after = Pack { place: Place::Holder(turn.holder(&path, turn.sender())), ..leaf.clone() };
-    turn.put(path, Leaf::Pack(after.clone()));
-    let (lot, held, steps) = (lot.clone(), Some(turn.held_by(turn.sender())), vec![Step::Own(turn.entry)]);
-    turn.effects.push(Effect::Pack(PackEffect { pack, path, lot, before: None, after, held, undo: None, steps }));
+    let after = Pack { place: Place::Holder(context.holder(&path, context.sender())), ..leaf.clone() };
+    context.put(path, Leaf::Pack(after.clone()));
+    let (lot, held, steps) = (lot.clone(), Some(context.held_by(context.sender())), vec![Step::Own(context.entry)]);
+    context.effects.push(Effect::Pack(PackEffect { pack, path, lot, before: None, after, held, undo: None, steps }));
     Ok(())
 }
 
@@ -116,32 +121,32 @@ pub fn was_taken_back(pack: &Pack) -> bool {
     (pack.state, pack.quantity_left, pack.events) == (State::Destroyed.into(), 0, 2)
 }
 
-pub(crate) fn name_aliases(turn: &mut Turn<'_, '_>, fields: &PackAlias) -> Result<(), Fault> {
+pub(crate) fn add_aliases(context: &mut ExecutionContext<'_, '_>, fields: &PackAlias) -> Result<(), ExecutionError> {
     for (index, pair) in fields.aliases.iter().enumerate() {
-        name_alias(turn, pair).map_err(|fault| fault.at(index))?;
+        add_alias(context, pair).map_err(|error| error.at_item(index))?;
     }
     Ok(())
 }
 
-fn name_alias(turn: &mut Turn<'_, '_>, pair: &AliasPair) -> Result<(), Fault> {
-    let canonical_path = turn.paths.pack(&pair.canonical);
-    let is_alias = matches!(turn.leaves.leaf(&canonical_path)?, Some(Leaf::PackAlias(_)));
+fn add_alias(context: &mut ExecutionContext<'_, '_>, pair: &AliasPair) -> Result<(), ExecutionError> {
+    let canonical_path = context.paths.pack(&pair.canonical);
+    let is_alias = matches!(context.leaves.leaf(&canonical_path)?, Some(Leaf::PackAlias(_)));
     require(!is_alias, Rule::AliasOfAlias)?;
-    let mut item = turn.find_pack(&pair.canonical)?;
+    let mut item = context.find_pack(&pair.canonical)?;
     item.check_state(Column::Alias)?;
-    let issuers = turn.issuers(&item)?;
-    turn.require_issuer(issuers.get(..1).unwrap_or(&[]))?;
+    let issuers = context.issuers(&item)?;
+    context.require_issuer(issuers.get(..1).unwrap_or(&[]))?;
     require(matches!(&item.leaf, ItemLeaf::Pack { leaf, .. } if leaf.events == 1), Rule::AliasLate)?;
-    let product_path = turn.product_path(&pair.alias.product);
+    let product_path = context.product_path(&pair.alias.product);
     let is_alias = matches!(
-        turn.leaves.leaf(&product_path)?,
+        context.leaves.leaf(&product_path)?,
         Some(Leaf::ProductAlias(product)) if *product == pair.canonical.product
     );
     require(is_alias, Rule::AliasProduct)?;
-    let path = turn.paths.pack(&pair.alias);
-    turn.require_free_pack(&path)?;
-    turn.put(path, Leaf::PackAlias(pair.canonical.clone()));
+    let path = context.paths.pack(&pair.alias);
+    context.require_free_pack(&path)?;
+    context.put(path, Leaf::PackAlias(pair.canonical.clone()));
     let (alias, canonical) = (pair.alias.clone(), pair.canonical.clone());
-    turn.effects.push(Effect::PackAlias { alias, canonical });
+    context.effects.push(Effect::PackAlias { alias, canonical });
     Ok(())
 }

@@ -2,10 +2,10 @@
 
 use crate::{
     body::field::{fields, words},
+    context::ExecutionContext,
     effect::Effect,
-    refusal::{Fault, Level, Rule, refuse, require},
+    refusal::{ExecutionError, Level, Rule, refuse, require},
     table::{Cell, ProductColumn, product_cell},
-    turn::Turn,
 };
 use medproof_core::{
     identity::{MemberId, ProductCode},
@@ -29,7 +29,7 @@ words! {
 
 words! {
     /// The extent of a recall or withdrawal along the supply chain.
-    Depth {
+    RecallDepth {
         /// To wholesalers.
         Wholesalers = 1,
         /// To dispensers.
@@ -111,13 +111,13 @@ fields! {
 
 fields! {
     /// A product is withdrawn or recalled.
-    ProductMeasure {
+    ProductRestriction {
         /// The product.
         product: ProductCode,
         /// The severity.
         severity: Severity,
         /// The extent along the supply chain.
-        depth: Depth,
+        depth: RecallDepth,
     }
 }
 
@@ -125,7 +125,7 @@ fields! {
     /// A product is recalled with a stated reason.
     ProductRecallReason {
         /// The product, severity and depth.
-        measure: ProductMeasure,
+        measure: ProductRestriction,
         /// The reason for the recall.
         reason: RecallReason,
     }
@@ -151,28 +151,28 @@ fields! {
     }
 }
 
-pub(crate) fn register(turn: &mut Turn<'_, '_>, fields: &ProductRegister) -> Result<(), Fault> {
-    let path = turn.require_free_product(&fields.product)?;
+pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &ProductRegister) -> Result<(), ExecutionError> {
+    let path = context.require_free_product(&fields.product)?;
     let after = Product {
         state: State::Active.into(),
-        issuer: turn.sender(),
+        issuer: context.sender(),
         info_hash: fields.info.hash(),
         random_serials: fields.random_serials,
         limits: fields.info.limits,
     };
-    turn.put(path, Leaf::Product(after.clone()));
+    context.put(path, Leaf::Product(after.clone()));
     let (product, info) = (fields.product.clone(), Some(fields.info.clone()));
-    turn.effects.push(Effect::Product { product, before: None, after, info });
+    context.effects.push(Effect::Product { product, before: None, after, info });
     Ok(())
 }
 
-pub(crate) fn change(turn: &mut Turn<'_, '_>, fields: &ProductChange) -> Result<(), Fault> {
-    let before = turn.product(&fields.product)?;
-    check_state(turn, &before, ProductColumn::Change)?;
-    require_issuer_or_regulator(turn, &before)?;
+pub(crate) fn change(context: &mut ExecutionContext<'_, '_>, fields: &ProductChange) -> Result<(), ExecutionError> {
+    let before = context.product(&fields.product)?;
+    check_state(context, &before, ProductColumn::Change)?;
+    require_issuer_or_regulator(context, &before)?;
     require(before.random_serials || !fields.random_serials, Rule::ProductRandomSerials)?;
     if let Some(issuer) = fields.new_issuer {
-        turn.admitted(issuer)?;
+        context.admitted(issuer)?;
     }
     let after = Product {
         issuer: fields.new_issuer.unwrap_or(before.issuer),
@@ -181,61 +181,81 @@ pub(crate) fn change(turn: &mut Turn<'_, '_>, fields: &ProductChange) -> Result<
         limits: fields.info.limits,
         ..before.clone()
     };
-    put(turn, &fields.product, before, after, Some(fields.info.clone()));
+    put(context, &fields.product, before, after, Some(fields.info.clone()));
     Ok(())
 }
 
-pub(crate) fn withdraw(turn: &mut Turn<'_, '_>, fields: &ProductMeasure) -> Result<(), Fault> {
-    step(turn, &fields.product, ProductColumn::Withdraw)
+pub(crate) fn withdraw(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ProductRestriction,
+) -> Result<(), ExecutionError> {
+    transition(context, &fields.product, ProductColumn::Withdraw)
 }
 
-pub(crate) fn recall(turn: &mut Turn<'_, '_>, fields: &ProductMeasure) -> Result<(), Fault> {
-    step(turn, &fields.product, ProductColumn::Recall)
+pub(crate) fn recall(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ProductRestriction,
+) -> Result<(), ExecutionError> {
+    transition(context, &fields.product, ProductColumn::Recall)
 }
 
-pub(crate) fn lift(turn: &mut Turn<'_, '_>, fields: &ProductLift) -> Result<(), Fault> {
-    step(turn, &fields.product, ProductColumn::Lift)
+pub(crate) fn lift(context: &mut ExecutionContext<'_, '_>, fields: &ProductLift) -> Result<(), ExecutionError> {
+    transition(context, &fields.product, ProductColumn::Lift)
 }
 
-pub(crate) fn name_alias(turn: &mut Turn<'_, '_>, fields: &ProductAlias) -> Result<(), Fault> {
-    let canonical_path = turn.product_path(&fields.canonical);
-    let is_alias = matches!(turn.leaves.leaf(&canonical_path)?, Some(Leaf::ProductAlias(_)));
+pub(crate) fn add_alias(context: &mut ExecutionContext<'_, '_>, fields: &ProductAlias) -> Result<(), ExecutionError> {
+    let canonical_path = context.product_path(&fields.canonical);
+    let is_alias = matches!(context.leaves.leaf(&canonical_path)?, Some(Leaf::ProductAlias(_)));
     require(!is_alias, Rule::AliasOfAlias)?;
-    let product = turn.product(&fields.canonical)?;
-    check_state(turn, &product, ProductColumn::Alias)?;
-    require_issuer_or_regulator(turn, &product)?;
-    let path = turn.require_free_product(&fields.alias)?;
-    turn.put(path, Leaf::ProductAlias(fields.canonical.clone()));
+    let product = context.product(&fields.canonical)?;
+    check_state(context, &product, ProductColumn::Alias)?;
+    require_issuer_or_regulator(context, &product)?;
+    let path = context.require_free_product(&fields.alias)?;
+    context.put(path, Leaf::ProductAlias(fields.canonical.clone()));
     let (alias, canonical) = (fields.alias.clone(), fields.canonical.clone());
-    turn.effects.push(Effect::ProductAlias { alias, canonical });
+    context.effects.push(Effect::ProductAlias { alias, canonical });
     Ok(())
 }
 
 /// Looks up the product's state in the state table and rejects a forbidden transition.
-pub(crate) fn check_state(turn: &mut Turn<'_, '_>, leaf: &Product, column: ProductColumn) -> Result<Cell, Fault> {
-    let state = turn.known(leaf.state)?;
+pub(crate) fn check_state(
+    context: &mut ExecutionContext<'_, '_>,
+    leaf: &Product,
+    column: ProductColumn,
+) -> Result<Cell, ExecutionError> {
+    let state = context.known(leaf.state)?;
     match product_cell(state, column) {
         Cell::Refused => refuse(Rule::State(state, Level::Product)),
         cell => Ok(cell),
     }
 }
 
-fn step(turn: &mut Turn<'_, '_>, product: &ProductCode, column: ProductColumn) -> Result<(), Fault> {
-    let before = turn.product(product)?;
-    let cell = check_state(turn, &before, column)?;
-    require_issuer_or_regulator(turn, &before)?;
+fn transition(
+    context: &mut ExecutionContext<'_, '_>,
+    product: &ProductCode,
+    column: ProductColumn,
+) -> Result<(), ExecutionError> {
+    let before = context.product(product)?;
+    let cell = check_state(context, &before, column)?;
+    require_issuer_or_regulator(context, &before)?;
     let state = if let Cell::Becomes(state) = cell { state.into() } else { before.state };
     let after = Product { state, ..before.clone() };
-    put(turn, product, before, after, None);
+    put(context, product, before, after, None);
     Ok(())
 }
 
-fn put(turn: &mut Turn<'_, '_>, product: &ProductCode, before: Product, after: Product, info: Option<ProductInfo>) {
-    let path = turn.product_path(product);
-    turn.put(path, Leaf::Product(after.clone()));
-    turn.effects.push(Effect::Product { product: product.clone(), before: Some(before), after, info });
+fn put(
+    context: &mut ExecutionContext<'_, '_>,
+    product: &ProductCode,
+    before: Product,
+    after: Product,
+    info: Option<ProductInfo>,
+) {
+    let path = context.product_path(product);
+    context.put(path, Leaf::Product(after.clone()));
+    context.effects.push(Effect::Product { product: product.clone(), before: Some(before), after, info });
 }
 
-fn require_issuer_or_regulator(turn: &Turn<'_, '_>, product: &Product) -> Result<(), Fault> {
-    if turn.is_regulator() { Ok(()) } else { turn.require_issuer(&[product.issuer]) }
+fn require_issuer_or_regulator(context: &ExecutionContext<'_, '_>, product: &Product) -> Result<(), ExecutionError> {
+    if context.is_regulator() { Ok(()) } else { context.require_issuer(&[product.issuer]) }
 }

@@ -5,9 +5,9 @@ use crate::{
         Body, Packs,
         field::{Field, fields, words},
     },
+    context::ExecutionContext,
     effect::Effect,
-    refusal::{Fault, Rule, require},
-    turn::Turn,
+    refusal::{ExecutionError, Rule, require},
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -86,12 +86,16 @@ impl Field for AuditAnchor {
     }
 }
 
-pub(crate) fn commit(turn: &mut Turn<'_, '_>, body: &Body, fields: &RecordCommit) -> Result<(), Fault> {
+pub(crate) fn commit(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &RecordCommit,
+) -> Result<(), ExecutionError> {
     require(body.documents.is_empty(), Rule::RecordDocument)?;
-    let path = turn.paths.record(&fields.record);
-    require(turn.leaves.leaf(&path)?.is_none(), Rule::RecordPresent)?;
-    let issuer = turn.holder(&path, turn.sender());
-    turn.put(path, Leaf::Record(Record { commitment: fields.commitment, issuer }));
-    turn.effects.push(Effect::Record { record: fields.record, commitment: fields.commitment });
+    let path = context.paths.record(&fields.record);
+    require(context.leaves.leaf(&path)?.is_none(), Rule::RecordPresent)?;
+    let issuer = context.holder(&path, context.sender());
+    context.put(path, Leaf::Record(Record { commitment: fields.commitment, issuer }));
+    context.effects.push(Effect::Record { record: fields.record, commitment: fields.commitment });
     Ok(())
 }

@@ -5,10 +5,10 @@
 
 use crate::{
     body::{Items, Site, field::fields},
-    check::Ask,
-    refusal::{Fault, Rule, refuse, require},
+    check::ItemCheck,
+    context::ExecutionContext,
+    refusal::{ExecutionError, Rule, refuse, require},
     table::Column,
-    turn::Turn,
 };
 use medproof_core::{
     hash::Digest,
@@ -34,13 +34,16 @@ fields! {
     }
 }
 
-pub(crate) fn put_back(turn: &mut Turn<'_, '_>, fields: &DispenseReturn) -> Result<(), Fault> {
+pub(crate) fn return_units(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &DispenseReturn,
+) -> Result<(), ExecutionError> {
     require(fields.items.len() == 1, Rule::EventBody)?;
-    turn.each(&fields.items, Ask::new(Column::Undo, fields.items.capacity), |turn, item| {
+    context.update_items(&fields.items, ItemCheck::new(Column::Undo, fields.items.capacity), |context, item| {
         require(matches!(item.known_state()?, State::PartlyDispensed | State::Dispensed), Rule::UndoKind)?;
         // The sender derived the amount from the pack's history. This stops two returns of the same units.
         require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
-        turn.require_undo_days(item)?;
+        context.require_undo_days(item)?;
         let is_below_whole = |quantity: &u16| match item.prior {
             Some(Prior::Undo { state, quantity: whole, .. }) if state == State::Active.into() => *quantity < whole,
             _ => true,

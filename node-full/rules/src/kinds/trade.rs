@@ -5,8 +5,8 @@ use crate::{
         Body,
         field::{Field, fields},
     },
-    refusal::{Fault, Rule, require},
-    turn::Turn,
+    context::ExecutionContext,
+    refusal::{ExecutionError, Rule, require},
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -40,8 +40,12 @@ fields! {
     }
 }
 
-pub(crate) fn check(turn: &mut Turn<'_, '_>, body: &Body, fields: &TradeStep) -> Result<(), Fault> {
+pub(crate) fn check(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &Body,
+    fields: &TradeStep,
+) -> Result<(), ExecutionError> {
     require(!body.documents.is_empty(), Rule::TradeDocument)?;
-    turn.admitted(fields.counterparty)?;
-    require(fields.counterparty != turn.sender(), Rule::TradeSelf)
+    context.admitted(fields.counterparty)?;
+    require(fields.counterparty != context.sender(), Rule::TradeSelf)
 }

@@ -4,15 +4,15 @@ use crate::{
     body::{
         Capacity, EventSalt, Items, UnitItem,
         field::{Field, fields},
-        items::Contents,
+        items::UnitContents,
     },
-    check::Ask,
+    check::ItemCheck,
+    context::ExecutionContext,
     exposure,
     item::{Item, ItemLeaf},
     overlay::ReadError,
-    refusal::{Fault, Rule, refuse, require},
+    refusal::{ExecutionError, Rule, refuse, require},
     table::Column,
-    turn::Turn,
 };
 use medproof_core::{
     custody::Custody,
@@ -54,93 +54,102 @@ fields! {
     }
 }
 
-const AS_PARENT: Ask = Ask::new(Column::DisaggregateParent, Capacity::Holder);
+const AS_PARENT: ItemCheck = ItemCheck::new(Column::DisaggregateParent, Capacity::Holder);
 
-pub(crate) fn aggregate(turn: &mut Turn<'_, '_>, fields: &Aggregate) -> Result<(), Fault> {
+pub(crate) fn aggregate(context: &mut ExecutionContext<'_, '_>, fields: &Aggregate) -> Result<(), ExecutionError> {
     if let Some(index) = fields.items.units.iter().position(|item| item.unit == fields.unit) {
-        return refuse(Rule::UnitSelf).map_err(|fault: Fault| fault.at(index));
+        return refuse(Rule::UnitSelf).map_err(|error: ExecutionError| error.at_item(index));
     }
-    let mut unit = parent(turn, fields)?;
-    turn.settle(&mut unit)?;
-    turn.append_once(&mut unit);
-    let mut load = Load::of(turn, &unit)?;
-    let ask = Ask::new(Column::AggregateChild, fields.items.capacity);
-    turn.each_opened(&fields.items, ask, |turn, item| join(turn, item, fields.unit, &unit, &mut load))?;
-    load.check()?;
-    load.put(turn, &mut unit);
-    turn.close(unit);
+    let mut unit = parent(context, fields)?;
+    context.leave_dissolved_unit(&mut unit)?;
+    context.append_once(&mut unit);
+    let mut totals = UnitTotals::of(context, &unit)?;
+    let check = ItemCheck::new(Column::AggregateChild, fields.items.capacity);
+    context
+        .for_each_checked(&fields.items, check, |context, item| join(context, item, fields.unit, &unit, &mut totals))?;
+    totals.check()?;
+    totals.put(context, &mut unit);
+    context.write_item(unit);
     Ok(())
 }
 
-pub(crate) fn disaggregate(turn: &mut Turn<'_, '_>, fields: &Disaggregate) -> Result<(), Fault> {
-    let mut unit = turn.open_unit(fields.unit, Some(fields.unit_salt), &AS_PARENT)?;
-    turn.settle(&mut unit)?;
-    turn.append_once(&mut unit);
+pub(crate) fn disaggregate(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &Disaggregate,
+) -> Result<(), ExecutionError> {
+    let mut unit = context.open_unit(fields.unit, Some(fields.unit_salt), &AS_PARENT)?;
+    context.leave_dissolved_unit(&mut unit)?;
+    context.append_once(&mut unit);
     let (units, packs) = (&fields.items.units, &fields.items.packs);
     for (index, child) in units.iter().enumerate() {
-        let found = turn.find_unit(child.unit);
-        found.and_then(|item| take_out(turn, item, fields.unit, &unit)).map_err(|fault| fault.at(index))?;
+        let found = context.find_unit(child.unit);
+        found.and_then(|item| remove_child(context, item, fields.unit, &unit)).map_err(|error| error.at_item(index))?;
     }
     for (index, child) in (units.len()..).zip(packs) {
-        let found = turn.find_pack(&child.pack);
-        found.and_then(|item| take_out(turn, item, fields.unit, &unit)).map_err(|fault| fault.at(index))?;
+        let found = context.find_pack(&child.pack);
+        found.and_then(|item| remove_child(context, item, fields.unit, &unit)).map_err(|error| error.at_item(index))?;
     }
     drop_children(&mut unit, fields.items.len())?;
-    turn.close(unit);
+    context.write_item(unit);
     Ok(())
 }
 
-pub(crate) fn dissolve(turn: &mut Turn<'_, '_>, fields: &Dissolve) -> Result<(), Fault> {
-    let item = turn.find_unit(fields.unit)?;
-    let at = turn.locate(&item)?;
-    match at.parent.filter(|outer| !outer.is_dissolved()) {
+pub(crate) fn dissolve(context: &mut ExecutionContext<'_, '_>, fields: &Dissolve) -> Result<(), ExecutionError> {
+    let item = context.find_unit(fields.unit)?;
+    let location = context.locate(&item)?;
+    match location.parent.filter(|outer| !outer.is_dissolved()) {
         None => {
-            let ask = Ask::new(Column::Dissolve, Capacity::Holder);
-            let mut unit = turn.open_unit(fields.unit, Some(fields.salt), &ask)?;
-            turn.settle(&mut unit)?;
-            turn.give_contents(&mut unit);
-            turn.close(unit);
+            let check = ItemCheck::new(Column::Dissolve, Capacity::Holder);
+            let mut unit = context.open_unit(fields.unit, Some(fields.salt), &check)?;
+            context.leave_dissolved_unit(&mut unit)?;
+            context.mark_dissolved(&mut unit);
+            context.write_item(unit);
             Ok(())
         }
-        Some(outer) => dissolve_inside(turn, item, outer.unit, fields.salt),
+        Some(outer) => dissolve_inside(context, item, outer.unit, fields.salt),
     }
 }
 
 /// Dissolves a nested unit by first removing it from its parent, which must be an outermost unit.
-fn dissolve_inside(turn: &mut Turn<'_, '_>, mut item: Item, outer: Parent, salt: EventSalt) -> Result<(), Fault> {
-    let mut around = turn.open_unit(outer, Some(salt), &AS_PARENT)?;
-    turn.settle(&mut around)?;
-    turn.append_once(&mut around);
-    item.inherit_holds(around.prior, turn.today);
+fn dissolve_inside(
+    context: &mut ExecutionContext<'_, '_>,
+    mut item: Item,
+    outer: Parent,
+    salt: EventSalt,
+) -> Result<(), ExecutionError> {
+    let mut outer_unit = context.open_unit(outer, Some(salt), &AS_PARENT)?;
+    context.leave_dissolved_unit(&mut outer_unit)?;
+    context.append_once(&mut outer_unit);
+    item.inherit_holds(outer_unit.prior, context.today);
     item.check_state(Column::Dissolve)?;
-    turn.inherit_exposure(&item, outer)?;
-    turn.append_through(&mut item, &around.path, around.custody);
-    turn.give_contents(&mut item);
-    drop_children(&mut around, 1)?;
-    turn.close(around);
-    turn.close(item);
+    context.inherit_exposure(&item, outer)?;
+    context.append_through(&mut item, &outer_unit.path, outer_unit.custody);
+    context.mark_dissolved(&mut item);
+    drop_children(&mut outer_unit, 1)?;
+    context.write_item(outer_unit);
+    context.write_item(item);
     Ok(())
 }
 
 /// Loads the target unit, or creates it if the event names the next generation.
-fn parent(turn: &mut Turn<'_, '_>, fields: &Aggregate) -> Result<Item, Fault> {
-    let head = turn.unit_head(fields.unit.sscc)?;
+fn parent(context: &mut ExecutionContext<'_, '_>, fields: &Aggregate) -> Result<Item, ExecutionError> {
+    let head = context.unit_head(fields.unit.sscc)?;
     if head == Some(fields.unit.generation) {
-        let ask = Ask::new(Column::AggregateParent, Capacity::Holder);
-        return turn.open_unit(fields.unit, fields.unit_salt, &ask);
+        let check = ItemCheck::new(Column::AggregateParent, Capacity::Holder);
+        return context.open_unit(fields.unit, fields.unit_salt, &check);
     }
     let next = head.unwrap_or(0).checked_add(1);
     require(next == Some(fields.unit.generation), Rule::UnitGeneration)?;
     if let Some(generation) = head {
-        check_last(turn, Parent { generation, ..fields.unit })?;
+        check_previous_generation(context, Parent { generation, ..fields.unit })?;
     }
     require(fields.unit_salt.is_none(), Rule::EventBody)?;
-    Ok(new_generation(turn, fields.unit))
+    Ok(new_generation(context, fields.unit))
 }
 
 /// Checks that the previous generation was dissolved.
-fn check_last(turn: &mut Turn<'_, '_>, last: Parent) -> Result<(), Fault> {
-    let (path, leaf) = turn.named_unit(last)?;
+fn check_previous_generation(context: &mut ExecutionContext<'_, '_>, last: Parent) -> Result<(), ExecutionError> {
+    let (path, leaf) = context.referenced_unit(last)?;
     if matches!(leaf.place, UnitPlace::Dissolved(_)) {
         return Ok(());
     }
@@ -151,27 +160,27 @@ fn check_last(turn: &mut Turn<'_, '_>, last: Parent) -> Result<(), Fault> {
     }
 }
 
-fn new_generation(turn: &mut Turn<'_, '_>, unit: Parent) -> Item {
-    let path = turn.paths.unit(unit);
+fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: Parent) -> Item {
+    let path = context.paths.unit(unit);
     let leaf = Unit {
         state: State::Active.into(),
         prior: None,
-        since: turn.today,
-        place: UnitPlace::Holder(turn.holder(&path, turn.sender())),
+        since: context.today,
+        place: UnitPlace::Holder(context.holder(&path, context.sender())),
         children: 0,
         levels: 1,
         limits: None,
         events: Custody::START.events,
         custody: Custody::START.hash,
     };
-    turn.put(turn.paths.unit_head(unit.sscc), Leaf::UnitHead(unit.generation));
+    context.put(context.paths.unit_head(unit.sscc), Leaf::UnitHead(unit.generation));
     let mut item = Item::of_unit(unit, path, leaf, None);
-    turn.give(&mut item, turn.sender());
+    context.set_holder(&mut item, context.sender());
     item
 }
 
 /// A unit's child count, depth, limits and exposure, accumulated while items are added.
-struct Load {
+struct UnitTotals {
     children: u32,
     levels: u8,
     limits: Option<StorageLimits>,
@@ -179,17 +188,22 @@ struct Load {
     exposure_before: Option<Exposure>,
 }
 
-impl Load {
-    fn of(turn: &mut Turn<'_, '_>, unit: &Item) -> Result<Self, Fault> {
-        let path = turn.exposure_path(&unit.leaf);
-        let exposure = turn.exposure_at(&path)?;
+impl UnitTotals {
+    fn of(context: &mut ExecutionContext<'_, '_>, unit: &Item) -> Result<Self, ExecutionError> {
+        let path = context.exposure_path(&unit.leaf);
+        let exposure = context.exposure_at(&path)?;
         let ItemLeaf::Unit { leaf, .. } = &unit.leaf else { return Err(ReadError::Tree(unit.path).into()) };
         let (children, levels, limits) = (leaf.children, leaf.levels, leaf.limits);
         Ok(Self { children, levels, limits, exposure_before: exposure.clone(), exposure })
     }
 
     /// Adds a child with these packing levels, limits and exposure.
-    fn add(&mut self, levels: u8, limits: Option<StorageLimits>, exposure: Option<&Exposure>) -> Result<(), Fault> {
+    fn add(
+        &mut self,
+        levels: u8,
+        limits: Option<StorageLimits>,
+        exposure: Option<&Exposure>,
+    ) -> Result<(), ExecutionError> {
         let is_first = self.children == 0 && self.exposure.is_none();
         let Some(children) = self.children.checked_add(1) else { return refuse(Rule::UnitFull) };
         self.children = children;
@@ -207,53 +221,64 @@ impl Load {
     }
 
     /// Rejects the unit if the combined exposure exceeds the narrowest limits.
-    fn check(&self) -> Result<(), Fault> {
+    fn check(&self) -> Result<(), ExecutionError> {
         let is_over =
             self.limits.zip(self.exposure.as_ref()).is_some_and(|(limits, of)| exposure::is_over(of, &limits));
         require(!is_over, Rule::UnitExposure)
     }
 
-    fn put(self, turn: &mut Turn<'_, '_>, unit: &mut Item) {
+    fn put(self, context: &mut ExecutionContext<'_, '_>, unit: &mut Item) {
         if let ItemLeaf::Unit { leaf, .. } = &mut unit.leaf {
             (leaf.children, leaf.levels, leaf.limits) = (self.children, self.levels, self.limits);
         }
         if let Some(exposure) = self.exposure.filter(|exposure| Some(exposure) != self.exposure_before.as_ref()) {
-            let path = turn.exposure_path(&unit.leaf);
-            turn.put_exposure(unit.leaf.name(), path, exposure);
+            let path = context.exposure_path(&unit.leaf);
+            context.put_exposure(unit.leaf.name(), path, exposure);
         }
     }
 }
 
 /// Adds a child to the unit.
-fn join(turn: &mut Turn<'_, '_>, mut item: Item, into: Parent, unit: &Item, load: &mut Load) -> Result<(), Fault> {
-    turn.settle(&mut item)?;
+fn join(
+    context: &mut ExecutionContext<'_, '_>,
+    mut item: Item,
+    into: Parent,
+    unit: &Item,
+    totals: &mut UnitTotals,
+) -> Result<(), ExecutionError> {
+    context.leave_dissolved_unit(&mut item)?;
     let (levels, limits) = match &item.leaf {
         ItemLeaf::Unit { leaf, .. } => (leaf.levels.saturating_add(1), leaf.limits),
-        ItemLeaf::Pack { pack, .. } => (1, turn.product(&pack.product)?.limits),
+        ItemLeaf::Pack { pack, .. } => (1, context.product(&pack.product)?.limits),
     };
-    let exposure_path = turn.exposure_path(&item.leaf);
-    let exposure = turn.exposure_at(&exposure_path)?;
-    load.add(levels, limits, exposure.as_ref())?;
-    item.end_undo();
-    turn.put_inside(&mut item, into);
-    turn.append_through(&mut item, &unit.path, unit.custody);
-    turn.close(item);
+    let exposure_path = context.exposure_path(&item.leaf);
+    let exposure = context.exposure_at(&exposure_path)?;
+    totals.add(levels, limits, exposure.as_ref())?;
+    item.clear_undo();
+    context.put_inside(&mut item, into);
+    context.append_through(&mut item, &unit.path, unit.custody);
+    context.write_item(item);
     Ok(())
 }
 
 /// Removes a direct child, which inherits the unit's holds and exposure and is then held by the sender.
-fn take_out(turn: &mut Turn<'_, '_>, mut item: Item, from: Parent, unit: &Item) -> Result<(), Fault> {
+fn remove_child(
+    context: &mut ExecutionContext<'_, '_>,
+    mut item: Item,
+    from: Parent,
+    unit: &Item,
+) -> Result<(), ExecutionError> {
     require(item.place == UnitPlace::Inside(from), Rule::UnitNotChild)?;
     item.check_state(Column::DisaggregateChild)?;
-    item.inherit_holds(unit.prior, turn.today);
-    turn.inherit_exposure(&item, from)?;
-    turn.give(&mut item, turn.sender());
-    turn.append_through(&mut item, &unit.path, unit.custody);
-    turn.close(item);
+    item.inherit_holds(unit.prior, context.today);
+    context.inherit_exposure(&item, from)?;
+    context.set_holder(&mut item, context.sender());
+    context.append_through(&mut item, &unit.path, unit.custody);
+    context.write_item(item);
     Ok(())
 }
 
-fn drop_children(unit: &mut Item, count: usize) -> Result<(), Fault> {
+fn drop_children(unit: &mut Item, count: usize) -> Result<(), ExecutionError> {
     let path = unit.path;
     let ItemLeaf::Unit { leaf, .. } = &mut unit.leaf else { return Err(ReadError::Tree(path).into()) };
     let count = u32::try_from(count).unwrap_or(u32::MAX);
@@ -264,11 +289,11 @@ fn drop_children(unit: &mut Item, count: usize) -> Result<(), Fault> {
 impl Field for Aggregate {
     fn put(&self, out: &mut Vec<u8>) {
         let unit = UnitItem { unit: self.unit, salt: self.unit_salt };
-        Contents::<true> { unit, items: self.items.clone() }.put(out);
+        UnitContents::<true> { unit, items: self.items.clone() }.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let Contents::<true> { unit, items } = Field::get(reader)?;
+        let UnitContents::<true> { unit, items } = Field::get(reader)?;
         Ok(Self { unit: unit.unit, unit_salt: unit.salt, items })
     }
 }
@@ -276,11 +301,11 @@ impl Field for Aggregate {
 impl Field for Disaggregate {
     fn put(&self, out: &mut Vec<u8>) {
         let unit = UnitItem { unit: self.unit, salt: Some(self.unit_salt) };
-        Contents::<false> { unit, items: self.items.clone() }.put(out);
+        UnitContents::<false> { unit, items: self.items.clone() }.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let Contents::<false> { unit, items } = Field::get(reader)?;
+        let UnitContents::<false> { unit, items } = Field::get(reader)?;
         Ok(Self { unit: unit.unit, unit_salt: unit.salt.ok_or(DecodeError::Value)?, items })
     }
 }

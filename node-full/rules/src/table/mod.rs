@@ -118,9 +118,9 @@ pub enum Column {
 }
 
 /// Looks up a cell by state and column index. A missing row or column means refused.
-fn find<const N: usize>(rows: &[(State, [Cell; N])], state: State, place: Option<usize>) -> Cell {
+fn find<const N: usize>(rows: &[(State, [Cell; N])], state: State, index: Option<usize>) -> Cell {
     let row = rows.iter().find(|(of, _)| *of == state).map(|(_, row)| row);
-    row.zip(place).and_then(|(row, place)| row.get(place)).copied().unwrap_or(Cell::Refused)
+    row.zip(index).and_then(|(row, index)| row.get(index)).copied().unwrap_or(Cell::Refused)
 }
 
 /// Abbreviations that make the tables in code resemble those in the documentation.

@@ -21,12 +21,12 @@ pub const PACK: [(State, [Cell; 21]); 10] = [
 
 /// Returns the cell for a pack in `state`.
 pub fn pack_cell(state: State, column: Column) -> Cell {
-    let place = match column {
+    let index = match column {
         Column::Alias => Some(0),
         Column::AggregateChild => Some(1),
         Column::DisaggregateChild => Some(2),
         Column::AggregateParent | Column::DisaggregateParent | Column::Dissolve => None,
-        later => (later as usize).checked_sub(Column::Ship as usize).map(|place| place + 3),
+        later => (later as usize).checked_sub(Column::Ship as usize).map(|index| index + 3),
     };
-    find(&PACK, state, place)
+    find(&PACK, state, index)
 }

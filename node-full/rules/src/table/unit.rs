@@ -18,11 +18,11 @@ pub const UNIT: [(State, [Cell; 20]); 7] = [
 
 /// Returns the cell for a unit in `state`. Pack-only kinds are always refused.
 pub fn unit_cell(state: State, column: Column) -> Cell {
-    let place = column as usize;
-    let place = match column {
+    let index = column as usize;
+    let index = match column {
         Column::Alias | Column::Dispense | Column::DispensePartly | Column::Sample => None,
-        _ if place < Column::Dispense as usize => place.checked_sub(Column::AggregateParent as usize),
-        _ => place.checked_sub(Column::Export as usize).map(|place| place + 11),
+        _ if index < Column::Dispense as usize => index.checked_sub(Column::AggregateParent as usize),
+        _ => index.checked_sub(Column::Export as usize).map(|index| index + 11),
     };
-    find(&UNIT, state, place)
+    find(&UNIT, state, index)
 }

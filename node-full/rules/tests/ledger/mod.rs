@@ -24,10 +24,10 @@ use medproof_core::{
     validators::{Validator, ValidatorSet},
 };
 use medproof_rules::{
-    Applied, Changes, Effect, Executor, Fault, ItemName, ReadError, Refusal, State,
+    AppliedEvent, Changes, Effect, ExecutionError, Executor, ItemName, ReadError, Refusal, State,
     body::{
-        Act, AtSite, Body, Capacity, EventSalt, Items, LotRelease, PackRegister, ProductRegister, Receive, Ship, Site,
-        approval_message,
+        Act, Body, Capacity, EventSalt, Items, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Receive, Ship,
+        Site, approval_message,
     },
 };
 use std::{collections::BTreeMap, num::NonZeroU16};
@@ -128,12 +128,12 @@ impl Ledger {
     /// Like [`Self::stocked`], but the packs are also shipped to and received by `member`.
     pub fn stocked_at(member: u32, serials: &[&str]) -> Self {
         let mut ledger = Self::stocked(serials);
-        ledger.bring(member, serials);
+        ledger.deliver(member, serials);
         ledger
     }
 
     /// Ships packs of product 1 from the manufacturer to `member`, who receives them.
-    pub fn bring(&mut self, member: u32, serials: &[&str]) {
+    pub fn deliver(&mut self, member: u32, serials: &[&str]) {
         let items = self.held(serials);
         self.ok(MANUFACTURER, ship_to(member, items));
         let items = self.held(serials);
@@ -166,14 +166,14 @@ impl Ledger {
     }
 
     /// Returns packs of product 1 with their undo salts.
-    pub fn done(&self, serials: &[&str]) -> Items {
+    pub fn undoable(&self, serials: &[&str]) -> Items {
         let undo = |serial: &&str| self.index.undo.get(&ItemName::Pack(pack(1, serial))).copied();
         let salt = |serial: &&str| undo(serial).unwrap_or(EventSalt([9; 32]));
         serials.iter().fold(Items::new(Capacity::Shipper), |items, serial| items.pack(pack(1, serial), salt(serial)))
     }
 
     /// Returns packs of product 1 without salts.
-    pub fn named(&self, capacity: Capacity, serials: &[&str]) -> Items {
+    pub fn unsalted(&self, capacity: Capacity, serials: &[&str]) -> Items {
         serials.iter().fold(Items::new(capacity), |items, serial| items.pack(pack(1, serial), None))
     }
 
@@ -222,20 +222,20 @@ impl Ledger {
     }
 
     /// Applies one event in its own block.
-    pub fn apply(&mut self, event: &Event) -> Result<Applied, Refusal> {
+    pub fn apply(&mut self, event: &Event) -> Result<AppliedEvent, Refusal> {
         let mut executor = Executor::new(self.chain_id, &*self, self.now);
         let applied = match executor.apply(event) {
             Ok(applied) => applied,
-            Err(Fault::Refused(refusal)) => {
+            Err(ExecutionError::Refused(refusal)) => {
                 assert!(executor.finish().leaves.is_empty(), "a refused event changes nothing: {refusal}");
                 assert!(medproof_rules::CODES.contains(&refusal.code()), "{refusal} is in no table");
                 return Err(refusal);
             }
-            Err(Fault::Read(error)) => panic!("{error}"),
+            Err(ExecutionError::Read(error)) => panic!("{error}"),
         };
         let changes = executor.finish();
         self.log.push(applied.entry);
-        self.take((changes, applied.effects.clone()));
+        self.commit((changes, applied.effects.clone()));
         Ok(applied)
     }
 
@@ -255,18 +255,18 @@ impl Ledger {
     }
 
     /// Commits the result of [`Self::execute`].
-    pub fn take(&mut self, (changes, effects): (Changes, Vec<Effect>)) {
+    pub fn commit(&mut self, (changes, effects): (Changes, Vec<Effect>)) {
         for (path, value) in changes.leaves {
             match value {
                 Some(value) => self.values.insert(path, value),
                 None => self.values.remove(&path),
             };
         }
-        self.index.take(&effects);
+        self.index.apply(&effects);
     }
 
     /// Applies an action by `member` in its first role.
-    pub fn act(&mut self, member: u32, act: Act) -> Result<Applied, Refusal> {
+    pub fn act(&mut self, member: u32, act: Act) -> Result<AppliedEvent, Refusal> {
         let role = match member {
             CLINIC => 4,
             ALL_ROLES => 1,
@@ -276,18 +276,18 @@ impl Ledger {
     }
 
     /// Applies an action by `member` in `role`.
-    pub fn act_as(&mut self, member: u32, role: u8, act: Act) -> Result<Applied, Refusal> {
+    pub fn act_as(&mut self, member: u32, role: u8, act: Act) -> Result<AppliedEvent, Refusal> {
         self.send(member, role, Body::new(Digest::ZERO, act))
     }
 
     /// Signs and applies an event with the given body.
-    pub fn send(&mut self, member: u32, role: u8, body: Body) -> Result<Applied, Refusal> {
+    pub fn send(&mut self, member: u32, role: u8, body: Body) -> Result<AppliedEvent, Refusal> {
         let head = self.head(member, role, &body.act);
         self.apply(&sign(head, body.to_bytes(), &signing_key(&format!("member {member}"))))
     }
 
     /// Applies an action and panics if it is refused.
-    pub fn ok(&mut self, member: u32, act: Act) -> Applied {
+    pub fn ok(&mut self, member: u32, act: Act) -> AppliedEvent {
         let kind = act.kind();
         self.act(member, act).unwrap_or_else(|refusal| panic!("{kind:?} of member {member}: {refusal}"))
     }
@@ -306,7 +306,7 @@ impl Ledger {
         mut act: Act,
         signers: usize,
         put: impl FnOnce(&mut Act, medproof_rules::body::Approval, &[u8]),
-    ) -> Result<Applied, Refusal> {
+    ) -> Result<AppliedEvent, Refusal> {
         let head = self.head(member, role, &act);
         let message = approval_message(&head, &Body::new(Digest::ZERO, act.clone()));
         let signatures: Vec<_> =
@@ -387,7 +387,7 @@ impl Ledger {
 }
 
 impl Index {
-    fn take(&mut self, effects: &[Effect]) {
+    fn apply(&mut self, effects: &[Effect]) {
         for effect in effects {
             match effect {
                 Effect::Pack(effect) => {
@@ -407,7 +407,13 @@ impl Index {
         }
     }
 
-    fn note(&mut self, name: &ItemName, held: Option<medproof_rules::Held>, undo: Option<EventSalt>, steps: &[Step]) {
+    fn note(
+        &mut self,
+        name: &ItemName,
+        held: Option<medproof_rules::NewHolder>,
+        undo: Option<EventSalt>,
+        steps: &[Step],
+    ) {
         if let Some(held) = held {
             self.held.insert(name.clone(), (held.member, held.salt));
         }
@@ -444,8 +450,8 @@ pub fn receive(items: Items) -> Act {
     Act::Receive(Receive { site: SITE, trade: None, items })
 }
 
-pub fn at_site(items: Items) -> AtSite {
-    AtSite { site: SITE, items }
+pub fn at_site(items: Items) -> ItemsAtSite {
+    ItemsAtSite { site: SITE, items }
 }
 
 pub fn product_info(limits: Option<StorageLimits>) -> ProductInfo {

@@ -4,9 +4,9 @@ use super::super::output::Result;
 use medproof_node::{
     api::{
         code::Code,
-        fault::{self, Fault},
+        error::{self, NodeError},
     },
-    demo::region::{self, Dice},
+    demo::region::{self, SeededRng},
 };
 use serde_json::{Value, json};
 
@@ -36,14 +36,14 @@ pub(super) struct Pack {
 impl Goods {
     /// Generates the goods, with serials from the demo seed. They expire in three years.
     pub(super) fn new() -> Result<Self> {
-        let (gtin, mut dice) = (region::gtin(1), Dice::new("scenario"));
+        let (gtin, mut rng) = (region::gtin(1), SeededRng::new("scenario"));
         let this_year = jiff::Timestamp::now().strftime("%Y").to_string().parse::<u16>();
-        let year = this_year.map_err(|cause| Fault::new(Code::CliRuntime).caused_by(cause))? + YEARS;
-        let mut pack = |lot| Pack::new(&gtin, &mut dice, lot, yymmdd(year));
+        let year = this_year.map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))? + YEARS;
+        let mut pack = |lot| Pack::new(&gtin, &mut rng, lot, yymmdd(year));
         let packs = (0..PACKS).map(|_| pack(LOT)).collect::<Result<_>>()?;
         let foreign = pack(OTHER_LOT)?;
         let case = |number| region::sscc(number as u64 + 1).map(|sscc| sscc.digits().to_string());
-        let cases = (0..PACKS / CASE).map(case).collect::<fault::Result<_>>()?;
+        let cases = (0..PACKS / CASE).map(case).collect::<error::Result<_>>()?;
         Ok(Self { gtin, cases, packs, foreign, year })
     }
 
@@ -77,8 +77,8 @@ impl Goods {
 }
 
 impl Pack {
-    fn new(gtin: &str, dice: &mut Dice, lot: &'static str, yymmdd: String) -> Result<Self> {
-        Ok(Self { serial: dice.serial()?.as_str().to_owned(), gtin: gtin.to_owned(), lot, yymmdd })
+    fn new(gtin: &str, rng: &mut SeededRng, lot: &'static str, yymmdd: String) -> Result<Self> {
+        Ok(Self { serial: rng.serial()?.as_str().to_owned(), gtin: gtin.to_owned(), lot, yymmdd })
     }
 
     /// Returns a copy with a different lot printed on it.

@@ -6,24 +6,24 @@
 //! ```
 
 mod goods;
-mod house;
-mod stage;
+mod hospital;
+mod node;
+mod recorder;
 mod step;
-mod story;
 
 use super::{
     Context,
-    output::{Answer, Output, Result, Told},
+    output::{CommandOutput, Output, OutputMessage, Result},
     progress,
     run::block_on,
 };
 use clap::{Args, Subcommand};
-use house::House;
-use medproof_node::api::{code::Code, fault::Fault};
+use hospital::HospitalScenario;
+use medproof_node::api::{code::Code, error::NodeError};
+use node::ScenarioNode;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use step::Step;
-use story::Story;
 
 /// Run a scenario on its own node, with a proof at each step.
 #[derive(Debug, Subcommand)]
@@ -41,38 +41,42 @@ pub(crate) struct Hospital {
 }
 
 impl Scenario {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let Self::Hospital(hospital) = self;
         let folder = hospital.out.unwrap_or_else(|| std::env::temp_dir().join(temporary_name()));
         let language = context.output.language();
         block_on(async {
-            let mut house = House::open(&folder, language).await?;
-            let bar = progress::bar(story::STEPS.len() as u64);
-            let story = Story::new(house.doors()?, &folder)?;
-            let told = tokio::task::spawn_blocking(move || {
-                let steps = story.pass(|| bar.inc(1));
+            let mut node = ScenarioNode::open(&folder, language).await?;
+            let bar = progress::bar(hospital::STEPS.len() as u64);
+            let scenario = HospitalScenario::new(node.endpoints()?, &folder)?;
+            let joined = tokio::task::spawn_blocking(move || {
+                let steps = scenario.run(|| bar.inc(1));
                 bar.finish_and_clear();
                 steps
             });
             let steps = tokio::select! {
-                told = told => told.map_err(|cause| Fault::new(Code::NodeStopped).caused_by(cause))?,
-                fault = house.ended() => Err(fault.into()),
+                joined = joined => joined.map_err(|cause| NodeError::new(Code::NodeStopped).caused_by(cause))?,
+                error = node.ended() => Err(error.into()),
             };
-            house.stop().await;
-            Ok(answer(&context.output, &folder, &steps?))
+            node.stop().await;
+            Ok(scenario_output(&context.output, &folder, &steps?))
         })
     }
 }
 
-fn answer(output: &Output, folder: &Path, steps: &[Step]) -> Answer {
-    let proofs = folder.join(stage::PROOFS);
-    let told = Told::new("cli.scenario.done").with("count", steps.iter().map(|step| step.proofs.len()).sum::<usize>());
+fn scenario_output(output: &Output, folder: &Path, steps: &[Step]) -> CommandOutput {
+    let proofs = folder.join(recorder::PROOFS);
+    let message = OutputMessage::new("cli.scenario.done")
+        .with("count", steps.iter().map(|step| step.proofs.len()).sum::<usize>());
     let view = json!({
         "folder": folder,
-        "anchor": proofs.join(stage::ANCHOR),
+        "anchor": proofs.join(recorder::ANCHOR),
         "steps": steps.iter().map(|step| step.view(output, &proofs)).collect::<Vec<_>>(),
     });
-    Answer { lines: step::table(output, steps), ..Answer::told(told.with("path", proofs.display()), view) }
+    CommandOutput {
+        lines: step::table(output, steps),
+        ..CommandOutput::message(message.with("path", proofs.display()), view)
+    }
 }
 
 fn temporary_name() -> String {

@@ -1,8 +1,8 @@
 //! The results of a scenario's steps, and their table.
 
 use super::super::{
-    check::For,
-    output::{Output, Told},
+    check::Audience,
+    output::{Output, OutputMessage},
 };
 use medproof_core::plain::Verdict;
 use serde_json::{Value, json};
@@ -15,21 +15,21 @@ pub(super) struct Step {
     /// The name and block height of each event.
     pub(super) events: Vec<(&'static str, u64)>,
     /// The proofs verified in this step.
-    pub(super) proofs: Vec<Proved>,
+    pub(super) proofs: Vec<VerifiedProof>,
     /// The expected refusals of requests and items.
     pub(super) refused: Vec<Value>,
     /// The step's counts.
-    pub(super) figures: Value,
+    pub(super) counts: Value,
 }
 
 /// A proof that was saved and verified.
-pub(super) struct Proved {
+pub(super) struct VerifiedProof {
     /// Its file.
     pub(super) file: String,
     /// The code as printed on the pack.
     pub(super) code: String,
     /// The verdict's audience.
-    pub(super) purpose: For,
+    pub(super) purpose: Audience,
     /// The verdict.
     pub(super) verdict: Verdict,
 }
@@ -37,27 +37,27 @@ pub(super) struct Proved {
 impl Step {
     /// Creates an empty step.
     pub(super) const fn new(code: &'static str) -> Self {
-        Self { code, events: Vec::new(), proofs: Vec::new(), refused: Vec::new(), figures: Value::Null }
+        Self { code, events: Vec::new(), proofs: Vec::new(), refused: Vec::new(), counts: Value::Null }
     }
 
     /// Converts the step to JSON. `folder` holds the proof files.
     pub(super) fn view(&self, output: &Output, folder: &Path) -> Value {
-        let text = output.message(&self.told());
+        let text = output.message(&self.message());
         let proofs: Vec<Value> = self.proofs.iter().map(|proved| proved.view(folder)).collect();
         let events: Vec<Value> =
             self.events.iter().map(|(event, height)| json!({ "event": event, "height": height })).collect();
         json!({
             "step": self.code.rsplit('.').next(), "title": text.title, "problem": text.detail, "solved": text.next,
-            "events": events, "refused": self.refused, "figures": self.figures, "proofs": proofs,
+            "events": events, "refused": self.refused, "figures": self.counts, "proofs": proofs,
         })
     }
 
-    fn told(&self) -> Told {
-        Told::new(self.code)
+    fn message(&self) -> OutputMessage {
+        OutputMessage::new(self.code)
     }
 }
 
-impl Proved {
+impl VerifiedProof {
     fn view(&self, folder: &Path) -> Value {
         json!({
             "file": folder.join(&self.file), "code": self.code, "purpose": self.purpose.name(),
@@ -70,7 +70,7 @@ impl Proved {
 pub(super) fn table(output: &Output, steps: &[Step]) -> Vec<String> {
     let mut rows = vec![COLUMNS.map(|code| title(output, code))];
     for (number, step) in (1..).zip(steps) {
-        let mut left = [format!("{number} {}", output.title(&step.told())), event_names(step)];
+        let mut left = [format!("{number} {}", output.title(&step.message())), event_names(step)];
         for proved in &step.proofs {
             let verdict = title(output, &format!("overall.{}.{}", proved.verdict.overall, proved.purpose.name()));
             let [step, event] = std::mem::take(&mut left);
@@ -88,7 +88,7 @@ fn event_names(step: &Step) -> String {
 }
 
 fn title(output: &Output, code: &str) -> String {
-    output.title(&Told::new(code))
+    output.title(&OutputMessage::new(code))
 }
 
 fn line(row: &[String], widths: &[usize]) -> String {

@@ -1,23 +1,23 @@
 //! `medproof testnet`: a whole network on this machine, for trying out node failures.
 
-mod founding;
-mod order;
+mod command;
+mod genesis;
 mod process;
 mod relay;
 
 use super::{
     Context,
-    output::{Answer, Result, Told},
+    output::{CommandOutput, OutputMessage, Result},
     run::{StopSignals, block_on},
     run_file::RunFile,
     status,
 };
 use clap::Args;
+use command::NodeCommand;
 use medproof_node::{
-    api::{code::Code, fault::Fault},
+    api::{code::Code, error::NodeError},
     ledger::folder::Folder,
 };
-use order::Order;
 use process::Process;
 use rustix::process::Signal;
 use serde_json::json;
@@ -42,36 +42,44 @@ pub(crate) struct Testnet {
 }
 
 impl Testnet {
-    pub(crate) fn perform(self, context: &Context) -> Result<Answer> {
+    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
         let program = self.program.clone().map_or_else(own_program, Ok)?;
         let node = |number| Process::new(Folder::new(self.dir.join(format!("node-{number}"))), program.clone());
         let mut nodes: Vec<Process> = (1..=self.validators + self.followers).map(node).collect();
-        nodes.iter().try_for_each(|node| RunFile::absent(&node.folder))?;
-        founding::found(&self.dir, &nodes, self.validators.into(), self.program.is_some())?;
+        nodes.iter().try_for_each(|node| RunFile::require_stopped(&node.folder))?;
+        genesis::create_folders(&self.dir, &nodes, self.validators.into(), self.program.is_some())?;
         block_on(async {
             let stop = StopSignals::listen().map_err(runtime)?;
             relay::connect(&nodes).await?;
             let ended = tokio::select! {
-                ended = obey(context, &mut nodes) => ended,
-                () = stop.asked() => Ok(()),
+                ended = command_loop(context, &mut nodes) => ended,
+                () = stop.recv() => Ok(()),
             };
             futures_util::future::join_all(nodes.iter_mut().map(|node| node.end(Signal::TERM))).await;
-            ended.map(|()| Answer::told(Told::new("cli.testnet.ended").with("path", self.dir.display()), json!({})))
+            ended.map(|()| {
+                CommandOutput::message(
+                    OutputMessage::new("cli.testnet.ended").with("path", self.dir.display()),
+                    json!({}),
+                )
+            })
         })
     }
 }
 
 /// Starts the nodes, then executes commands from standard input.
-async fn obey(context: &Context, nodes: &mut [Process]) -> Result<()> {
+async fn command_loop(context: &Context, nodes: &mut [Process]) -> Result<()> {
     let mut lines = Vec::new();
     for node in nodes.iter_mut() {
         lines.push(node.start().await?);
     }
     let folders: Vec<_> = nodes.iter().map(|node| node.folder.path()).collect();
-    context.output.show(&Answer { lines, ..Answer::told(Told::new("cli.testnet"), json!({ "nodes": folders })) });
+    context.output.show(&CommandOutput {
+        lines,
+        ..CommandOutput::message(OutputMessage::new("cli.testnet"), json!({ "nodes": folders }))
+    });
     let mut input = input();
     while let Some(line) = input.recv().await.filter(|line| line.trim() != "quit") {
-        match follow(context, nodes, &line).await {
+        match execute(context, nodes, &line).await {
             Ok(answer) => context.output.show(&answer),
             Err(failure) => context.output.fail(&failure),
         };
@@ -79,30 +87,30 @@ async fn obey(context: &Context, nodes: &mut [Process]) -> Result<()> {
     Ok(())
 }
 
-async fn follow(context: &Context, nodes: &mut [Process], line: &str) -> Result<Answer> {
-    let unknown = Fault::new(Code::CliTestnetOrder).with("count", nodes.len());
-    let (order, node) =
-        Order::read(line).and_then(|(order, place)| Some((order, nodes.get_mut(place)?))).ok_or(unknown)?;
-    match order {
-        Order::Status => {
-            let there =
+async fn execute(context: &Context, nodes: &mut [Process], line: &str) -> Result<CommandOutput> {
+    let unknown = NodeError::new(Code::CliTestnetOrder).with("count", nodes.len());
+    let (command, node) =
+        NodeCommand::parse(line).and_then(|(command, index)| Some((command, nodes.get_mut(index)?))).ok_or(unknown)?;
+    match command {
+        NodeCommand::Status => {
+            let node_context =
                 Context { folder: node.folder.clone(), output: context.output, attempt: Arc::clone(&context.attempt) };
-            return block_in_place(|| status::perform(&there));
+            return block_in_place(|| status::perform(&node_context));
         }
-        Order::Stop => node.end(Signal::TERM).await,
-        Order::Kill => node.end(Signal::KILL).await,
-        Order::Pause => node.signal(Signal::STOP),
-        Order::Resume => node.signal(Signal::CONT),
-        Order::Cut(is_cut) => node.is_cut.send_modify(|was| *was = is_cut),
-        Order::Clock(seconds) => node.clock_shift_s = seconds,
-        Order::Upgrade => node.program = own_program()?,
-        Order::Start => {}
+        NodeCommand::Stop => node.end(Signal::TERM).await,
+        NodeCommand::Kill => node.end(Signal::KILL).await,
+        NodeCommand::Pause => node.signal(Signal::STOP),
+        NodeCommand::Resume => node.signal(Signal::CONT),
+        NodeCommand::Cut(is_cut) => node.is_cut.send_modify(|was| *was = is_cut),
+        NodeCommand::Clock(seconds) => node.clock_shift_s = seconds,
+        NodeCommand::Upgrade => node.program = own_program()?,
+        NodeCommand::Start => {}
     }
-    let said = match order {
-        Order::Start | Order::Clock(_) | Order::Upgrade => node.start().await?,
-        _ => context.output.detail(&Told::new("cli.testnet.done").with("name", line.trim())),
+    let status_line = match command {
+        NodeCommand::Start | NodeCommand::Clock(_) | NodeCommand::Upgrade => node.start().await?,
+        _ => context.output.detail(&OutputMessage::new("cli.testnet.done").with("name", line.trim())),
     };
-    Ok(Answer::lines(vec![said], json!({ "done": line.trim() })))
+    Ok(CommandOutput::lines(vec![status_line], json!({ "done": line.trim() })))
 }
 
 /// Streams lines from standard input. They are read on a separate thread, or the runtime would block on a pending read
@@ -120,6 +128,6 @@ fn own_program() -> Result<PathBuf> {
     Ok(std::env::current_exe().map_err(runtime)?)
 }
 
-fn runtime(cause: std::io::Error) -> Fault {
-    Fault::new(Code::CliRuntime).with("cause", cause)
+fn runtime(cause: std::io::Error) -> NodeError {
+    NodeError::new(Code::CliRuntime).with("cause", cause)
 }

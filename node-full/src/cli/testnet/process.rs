@@ -4,7 +4,7 @@ use crate::cli::run_file::RunFile;
 use medproof_node::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::folder::Folder,
 };
@@ -42,18 +42,19 @@ impl Process {
     pub(super) async fn start(&mut self) -> Result<String> {
         self.end(Signal::TERM).await;
         let path = self.folder.path().join("log.txt");
-        let log = File::options().create(true).append(true).open(&path).map_err(|cause| Fault::file(&path, &cause))?;
+        let log =
+            File::options().create(true).append(true).open(&path).map_err(|cause| NodeError::file(&path, &cause))?;
         let mut command = tokio::process::Command::from(self.command());
         command.arg("run").args((self.clock_shift_s != 0).then(|| format!("--clock-shift={}", self.clock_shift_s)));
         let child = command.stdout(Stdio::null()).stderr(log).kill_on_drop(true).spawn();
-        let child = self.child.insert(child.map_err(|cause| Fault::file(&self.program, &cause))?);
+        let child = self.child.insert(child.map_err(|cause| NodeError::file(&self.program, &cause))?);
         while matches!(child.try_wait(), Ok(None)) {
             if let Some(run) = RunFile::read(&self.folder)?.filter(|run| Some(run.pid) == child.id()) {
                 return Ok(format!("{}  {}", self.folder.path().display(), run.api));
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        Err(Fault::new(Code::CliTestnetNode).with("path", path.display()))
+        Err(NodeError::new(Code::CliTestnetNode).with("path", path.display()))
     }
 
     /// Sends `signal` and waits for the process to exit, resuming it if it is paused.

@@ -3,7 +3,7 @@
 use super::{process::Process, runtime};
 use crate::cli::run_file::RunFile;
 use medproof_node::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{config::Config, folder::Folder, node::peer_name},
 };
 use std::net::{Ipv4Addr, SocketAddr};
@@ -33,22 +33,22 @@ pub(super) async fn connect(nodes: &[Process]) -> Result {
 }
 
 async fn relay(listener: TcpListener, to: Folder, cuts: [watch::Receiver<bool>; 2]) {
-    while let Ok((caller, _)) = listener.accept().await {
+    while let Ok((inbound, _)) = listener.accept().await {
         let (Ok(Some(run)), [mut one, mut other]) = (RunFile::read(&to), cuts.clone()) else { continue };
         tokio::spawn(async move {
             tokio::select! {
                 biased;
                 _ = one.wait_for(|is_cut| *is_cut) => {}
                 _ = other.wait_for(|is_cut| *is_cut) => {}
-                _ = carry(caller, run.p2p) => {}
+                _ = forward(inbound, run.p2p) => {}
             }
         });
     }
 }
 
-async fn carry(mut caller: TcpStream, to: SocketAddr) -> std::io::Result<(u64, u64)> {
-    let mut called = TcpStream::connect(to).await?;
-    caller.set_nodelay(true)?;
-    called.set_nodelay(true)?;
-    tokio::io::copy_bidirectional(&mut caller, &mut called).await
+async fn forward(mut inbound: TcpStream, to: SocketAddr) -> std::io::Result<(u64, u64)> {
+    let mut outbound = TcpStream::connect(to).await?;
+    inbound.set_nodelay(true)?;
+    outbound.set_nodelay(true)?;
+    tokio::io::copy_bidirectional(&mut inbound, &mut outbound).await
 }

@@ -2,17 +2,17 @@
 
 use super::{
     super::{
-        answer::{self, JSON},
         app_state::{AppState, Shared},
-        ask::{Asked, parameter},
+        request::{RequestContext, parameter},
+        response::{self, JSON},
     },
-    announced,
+    with_gs1_headers,
 };
 use crate::{
     api::{code::Code, problem::Problem},
     ledger::clock,
     service::{
-        capture::{Kept, broken},
+        capture::{CapturedEvent, corrupt_event},
         epcis_query,
     },
 };
@@ -22,9 +22,9 @@ use axum::{
     response::Response,
 };
 use medproof_epcis::{
-    answer::{EpcFormat, StoredEvent, query_document},
     context::Context,
     query::{Query, QueryError},
+    response::{EpcFormat, StoredEvent, query_document},
 };
 
 pub(super) type Pairs = Parameters<Vec<(String, String)>>;
@@ -32,57 +32,58 @@ pub(super) type Pairs = Parameters<Vec<(String, String)>>;
 /// Returns the caller's events that match the parameters.
 pub(in crate::http) async fn find(
     State(app): State<Shared>,
-    asked: Asked,
+    request_context: RequestContext,
     Parameters(pairs): Pairs,
 ) -> Result<Response, Problem> {
-    answer(&app, &asked, query(&pairs)?, (SIMPLE, &pairs))
+    query_response(&app, &request_context, query(&pairs)?, (SIMPLE, &pairs))
 }
 
 /// Returns the events whose `name` parameter matches the path value, for resources such as objects and locations.
-pub(in crate::http) async fn of(
+pub(in crate::http) async fn find_by(
     name: &'static str,
     State(app): State<Shared>,
-    asked: Asked,
+    request_context: RequestContext,
     Path(value): Path<String>,
     Parameters(pairs): Pairs,
 ) -> Result<Response, Problem> {
-    let query = query(&pairs)?.and(name, &value).map_err(|error| wrong(&error))?;
-    answer(&app, &asked, query, (SIMPLE, &pairs))
+    let query = query(&pairs)?.and(name, &value).map_err(|error| invalid_parameter(&error))?;
+    query_response(&app, &request_context, query, (SIMPLE, &pairs))
 }
 
 /// Returns the event with this id, along with its error declarations, which share the id.
 pub(in crate::http) async fn one(
     State(app): State<Shared>,
-    asked: Asked,
+    request_context: RequestContext,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
-    let events = epcis_query::named(&app, asked.caller()?.member, &id)?;
-    let events = events.into_iter().map(|kept| Ok((kept.context()?, kept)));
+    let events = epcis_query::find_by_id(&app, request_context.caller()?.member, &id)?;
+    let events = events.into_iter().map(|stored| Ok((stored.context()?, stored)));
     let events = events.collect::<Result<Vec<_>, Problem>>()?;
-    document(&app, &asked, SIMPLE, events.iter().map(|(context, kept)| (kept, &**context)))
+    document(&app, &request_context, SIMPLE, events.iter().map(|(context, stored)| (stored, &**context)))
 }
 
 /// Returns a proof that the event is anchored, which anyone can verify.
 pub(in crate::http) async fn proof(
     State(app): State<Shared>,
-    asked: Asked,
+    request_context: RequestContext,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
-    let proof = epcis_query::proof(&app, asked.caller()?.member, &id)?;
-    Ok(announced(answer::json(&serde_json::json!(proof))))
+    let proof = epcis_query::proof(&app, request_context.caller()?.member, &id)?;
+    Ok(with_gs1_headers(response::json(&serde_json::json!(proof))))
 }
 
 /// Builds the response for one page of the query `name`, requested with `pairs`.
-pub(super) fn answer(
+pub(super) fn query_response(
     app: &AppState,
-    asked: &Asked,
+    request_context: &RequestContext,
     query: Query,
     (name, pairs): (&str, &[(String, String)]),
 ) -> Result<Response, Problem> {
-    let (found, is_more) = epcis_query::matching(app, asked.caller()?.member, &query)?;
-    let mut response = document(app, asked, name, found.iter().map(|event| (&event.kept, &*event.context)))?;
-    if let (true, Some(last)) = (is_more, found.last()) {
-        let link = next_page(&asked.path, pairs, &last.token);
+    let (found, has_more) = epcis_query::matching(app, request_context.caller()?.member, &query)?;
+    let mut response =
+        document(app, request_context, name, found.iter().map(|event| (&event.stored, &*event.context)))?;
+    if let (true, Some(last)) = (has_more, found.last()) {
+        let link = next_page(&request_context.path, pairs, &last.token);
         if let Ok(value) = HeaderValue::from_str(&link) {
             response.headers_mut().insert(header::LINK, value);
         }
@@ -93,33 +94,34 @@ pub(super) fn answer(
 /// Builds the result document for the query `name`, in the caller's identifier format.
 fn document<'a>(
     app: &AppState,
-    asked: &Asked,
+    request_context: &RequestContext,
     name: &str,
-    events: impl Iterator<Item = (&'a Kept, &'a Context)>,
+    events: impl Iterator<Item = (&'a CapturedEvent, &'a Context)>,
 ) -> Result<Response, Problem> {
-    let format = format(asked)?;
-    let events: Vec<_> = events.map(|(kept, context)| (kept.recorded(), kept, context)).collect();
+    let format = format(request_context)?;
+    let events: Vec<_> = events.map(|(stored, context)| (stored.recorded(), stored, context)).collect();
     let events: Vec<_> = events
         .iter()
-        .map(|(record_time, kept, context)| StoredEvent { bytes: &kept.bytes, context, record_time })
+        .map(|(record_time, stored, context)| StoredEvent { bytes: &stored.bytes, context, record_time })
         .collect();
-    let now = clock::written(app.node.clock().now());
-    let text = query_document(&events, name, &now, format).map_err(|_| Problem::from(broken()))?;
-    Ok(announced(answer::bytes(text.into_bytes(), JSON)))
+    let now = clock::format_time(app.node.clock().now());
+    let text = query_document(&events, name, &now, format).map_err(|_| Problem::from(corrupt_event()))?;
+    Ok(with_gs1_headers(response::bytes(text.into_bytes(), JSON)))
 }
 
 /// Parses a query from its parameters.
 pub(super) fn query(pairs: &[(String, String)]) -> Result<Query, Problem> {
-    Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str()))).map_err(|error| wrong(&error))
+    Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
+        .map_err(|error| invalid_parameter(&error))
 }
 
-fn wrong(error: &QueryError) -> Problem {
+fn invalid_parameter(error: &QueryError) -> Problem {
     parameter(&error.parameter).extra("expected", error.expected.clone())
 }
 
 /// Returns the identifier format that the caller requested.
-pub(super) fn format(asked: &Asked) -> Result<EpcFormat, Problem> {
-    let Some(value) = asked.headers.get(EPC_FORMAT) else { return Ok(EpcFormat::default()) };
+pub(super) fn format(request_context: &RequestContext) -> Result<EpcFormat, Problem> {
+    let Some(value) = request_context.headers.get(EPC_FORMAT) else { return Ok(EpcFormat::default()) };
     let format = value.to_str().ok().and_then(EpcFormat::of_header);
     format.ok_or_else(|| Problem::new(Code::RequestNotAcceptable))
 }

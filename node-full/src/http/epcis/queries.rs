@@ -2,13 +2,12 @@
 
 use super::{
     super::{
-        answer,
-        app_state::{AppState, Shared, absent},
-        ask::{self, Asked, parameter},
+        app_state::{AppState, Shared, not_found},
+        request::{self, RequestContext, parameter},
+        response,
     },
-    announced,
-    capture::{encoded, located},
-    events, watch,
+    capture::{encoded, with_location},
+    events, watch, with_gs1_headers,
 };
 use crate::{
     api::problem::Problem,
@@ -25,67 +24,71 @@ use axum::{
 };
 
 /// Lists the named queries of the caller's member.
-pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    Ok(announced(answer::json(&named_queries::all(&*app.rows, asked.caller()?.member)?)))
+pub(in crate::http) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(with_gs1_headers(response::json(&named_queries::all(&*app.rows, context.caller()?.member)?)))
 }
 
 /// Creates a named query. Repeating the request changes nothing; a different query with the same name is rejected.
-pub(in crate::http) async fn keep(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let named: NamedQuery = ask::json_with_names(&asked, &bytes)?;
-    let member = asked.caller()?.member;
+pub(in crate::http) async fn create(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let named: NamedQuery = request::json_with_names(&context, &bytes)?;
+    let member = context.caller()?.member;
     let is_name = !named.name.is_empty() && named.name.len() <= MAX_NAME && !named.name.chars().any(char::is_control);
     if !is_name {
         return Err(parameter("name"));
     }
     events::query(&named.pairs().ok_or_else(|| parameter("query"))?)?;
     named_queries::create(&*app.rows, member, &named)?;
-    let place = format!("/epcis/queries/{}", encoded(&named.name));
-    Ok(announced(located(StatusCode::CREATED.into_response(), &place)))
+    let location = format!("/epcis/queries/{}", encoded(&named.name));
+    Ok(with_gs1_headers(with_location(StatusCode::CREATED.into_response(), &location)))
 }
 
 /// Looks up the caller's query by name.
-pub(super) fn named(app: &AppState, asked: &Asked, name: &str) -> Result<NamedQuery, Problem> {
-    Ok(named_queries::find(&*app.rows, asked.caller()?.member, name)?.ok_or_else(absent)?)
+pub(super) fn named(app: &AppState, context: &RequestContext, name: &str) -> Result<NamedQuery, Problem> {
+    Ok(named_queries::find(&*app.rows, context.caller()?.member, name)?.ok_or_else(not_found)?)
 }
 
 /// Returns one named query.
 pub(in crate::http) async fn one(
     State(app): State<Shared>,
     Path(name): Path<String>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
-    let named = named(&app, &asked, &name)?;
-    Ok(announced(answer::json(&named)))
+    let named = named(&app, &context, &name)?;
+    Ok(with_gs1_headers(response::json(&named)))
 }
 
 /// Deletes a named query and its subscriptions.
-pub(in crate::http) async fn forget(
+pub(in crate::http) async fn delete(
     State(app): State<Shared>,
     Path(name): Path<String>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
-    let member = asked.caller()?.member;
-    named(&app, &asked, &name)?;
+    let member = context.caller()?.member;
+    named(&app, &context, &name)?;
     app.subscriptions.delete_query(member, &name)?;
-    Ok(announced(StatusCode::NO_CONTENT.into_response()))
+    Ok(with_gs1_headers(StatusCode::NO_CONTENT.into_response()))
 }
 
 /// Returns the events that currently match, paged as the URL specifies. A WebSocket client receives new events instead.
-pub(in crate::http) async fn answered(
+pub(in crate::http) async fn results(
     State(app): State<Shared>,
     Path(name): Path<String>,
-    asked: Asked,
+    context: RequestContext,
     Parameters(pairs): events::Pairs,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Result<Response, Problem> {
-    let named = named(&app, &asked, &name)?;
+    let named = named(&app, &context, &name)?;
     if let Ok(upgrade) = upgrade {
-        return watch::begin(app, &asked, &named, upgrade);
+        return watch::begin(app, &context, &named, upgrade);
     }
     let mut all = named.pairs().ok_or_else(|| parameter("query"))?;
     all.retain(|(name, _)| !pairs.iter().any(|(other, _)| other == name));
     all.extend(pairs.iter().cloned());
-    events::answer(&app, &asked, events::query(&all)?, (&named.name, &pairs))
+    events::query_response(&app, &context, events::query(&all)?, (&named.name, &pairs))
 }
 
 /// Maximum length of a query name, in bytes.

@@ -2,18 +2,17 @@
 
 use super::{
     super::{
-        answer,
-        app_state::{Shared, absent},
-        ask::{self, Asked, parameter},
+        app_state::{Shared, not_found},
+        request::{self, RequestContext, parameter},
+        response,
     },
-    announced,
-    capture::{encoded, located},
+    capture::{encoded, with_location},
     events::{self, EPC_FORMAT},
-    queries,
+    queries, with_gs1_headers,
 };
 use crate::{
     api::{code::Code, problem::Problem},
-    service::subscriptions::{Schedule, Subscription, Wanted, When, moment},
+    service::subscriptions::{Schedule, Subscription, SubscriptionParams, Trigger, format_time},
 };
 use axum::{
     body::Bytes,
@@ -28,7 +27,7 @@ use serde_json::{Value, json};
 /// A subscription request in the standard's format.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Body {
+struct SubscriptionRequest {
     dest: String,
     signature_token: Option<String>,
     #[serde(default)]
@@ -43,71 +42,71 @@ struct Body {
 pub(in crate::http) async fn list(
     State(app): State<Shared>,
     Path(name): Path<String>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
-    let member = asked.caller()?.member;
-    queries::named(&app, &asked, &name)?;
+    let member = context.caller()?.member;
+    queries::named(&app, &context, &name)?;
     let all = app.subscriptions.all(member)?;
-    let shown: Vec<Value> = all.iter().filter(|subscription| subscription.query == name).map(shown).collect();
-    Ok(announced(answer::json(&shown)))
+    let shown: Vec<Value> = all.iter().filter(|subscription| subscription.query == name).map(to_json).collect();
+    Ok(with_gs1_headers(response::json(&shown)))
 }
 
 /// Creates a subscription.
-pub(in crate::http) async fn begin(
+pub(in crate::http) async fn create(
     State(app): State<Shared>,
     Path(name): Path<String>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let member = asked.caller()?.member;
-    queries::named(&app, &asked, &name)?;
-    let body: Body = ask::json_with_names(&asked, &bytes)?;
-    let epc_format = asked.headers.get(EPC_FORMAT).and_then(|format| format.to_str().ok()).map(str::to_owned);
-    events::format(&asked)?;
-    let wanted = Wanted {
-        when: when(body.stream, body.schedule)?,
+    let member = context.caller()?.member;
+    queries::named(&app, &context, &name)?;
+    let body: SubscriptionRequest = request::json_with_names(&context, &bytes)?;
+    let epc_format = context.headers.get(EPC_FORMAT).and_then(|format| format.to_str().ok()).map(str::to_owned);
+    events::format(&context)?;
+    let wanted = SubscriptionParams {
+        when: delivery_mode(body.stream, body.schedule)?,
         since: body.initial_record_time.as_deref().map(time).transpose()?,
         dest: body.dest,
         signature_token: body.signature_token,
-        tells_nothing_new: body.report_if_empty,
+        report_if_empty: body.report_if_empty,
         epc_format,
     };
-    let subscription = app.subscriptions.begin(member, &name, wanted)?;
+    let subscription = app.subscriptions.create(member, &name, wanted)?;
     let place = format!("/epcis/queries/{}/subscriptions/{}", encoded(&name), subscription.id);
-    Ok(announced(located(answer::with_status(StatusCode::CREATED, &shown(&subscription)), &place)))
+    Ok(with_gs1_headers(with_location(response::with_status(StatusCode::CREATED, &to_json(&subscription)), &place)))
 }
 
 /// Returns one subscription.
 pub(in crate::http) async fn one(
     State(app): State<Shared>,
     Path(path): Path<(String, String)>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
-    Ok(announced(answer::json(&shown(&find(&app, &asked, &path)?))))
+    Ok(with_gs1_headers(response::json(&to_json(&find(&app, &context, &path)?))))
 }
 
 /// Deletes a subscription.
-pub(in crate::http) async fn end(
+pub(in crate::http) async fn delete(
     State(app): State<Shared>,
     Path(path): Path<(String, String)>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
-    let subscription = find(&app, &asked, &path)?;
-    app.subscriptions.end(asked.caller()?.member, &subscription.id)?;
-    Ok(announced(StatusCode::NO_CONTENT.into_response()))
+    let subscription = find(&app, &context, &path)?;
+    app.subscriptions.delete(context.caller()?.member, &subscription.id)?;
+    Ok(with_gs1_headers(StatusCode::NO_CONTENT.into_response()))
 }
 
-fn find(app: &Shared, asked: &Asked, (name, id): &(String, String)) -> Result<Subscription, Problem> {
-    let all = app.subscriptions.all(asked.caller()?.member)?.into_iter();
+fn find(app: &Shared, context: &RequestContext, (name, id): &(String, String)) -> Result<Subscription, Problem> {
+    let all = app.subscriptions.all(context.caller()?.member)?.into_iter();
     let mut found = all.filter(|subscription| (&subscription.query, &subscription.id) == (name, id));
-    Ok(found.next().ok_or_else(absent)?)
+    Ok(found.next().ok_or_else(not_found)?)
 }
 
 /// Requires either streaming or a schedule. There is no default, so that deliveries never surprise the client.
-pub(super) fn when(is_stream: bool, schedule: Option<Schedule>) -> Result<When, Problem> {
+pub(super) fn delivery_mode(is_stream: bool, schedule: Option<Schedule>) -> Result<Trigger, Problem> {
     match (is_stream, schedule) {
-        (true, None) => Ok(When::Stream),
-        (false, Some(schedule)) => Ok(When::Schedule(schedule)),
+        (true, None) => Ok(Trigger::Stream),
+        (false, Some(schedule)) => Ok(Trigger::Schedule(schedule)),
         _ => Err(Problem::new(Code::RequestSchedule)),
     }
 }
@@ -119,29 +118,29 @@ pub(super) fn time(text: &str) -> Result<UnixMillis, Problem> {
 }
 
 /// Renders a subscription in the standard's format, without its signature token.
-fn shown(subscription: &Subscription) -> Value {
+fn to_json(subscription: &Subscription) -> Value {
     let mut shown = json!({
         "subscriptionID": subscription.id,
         "dest": subscription.dest,
-        "createdAt": moment(subscription.created_ms),
+        "createdAt": format_time(subscription.created_ms),
     });
     let (name, value) = match subscription.when() {
-        When::Stream => ("stream", Value::from(true)),
-        When::Schedule(schedule) => ("schedule", json!(schedule)),
+        Trigger::Stream => ("stream", Value::from(true)),
+        Trigger::Schedule(schedule) => ("schedule", json!(schedule)),
     };
-    answer::set(&mut shown, name, value);
+    response::set(&mut shown, name, value);
     if let Some(format) = &subscription.epc_format {
-        answer::set(&mut shown, "epcFormat", format.as_str());
+        response::set(&mut shown, "epcFormat", format.as_str());
     }
     if let Some(notified_ms) = subscription.notified_ms {
-        answer::set(&mut shown, "lastNotifiedAt", moment(notified_ms));
+        response::set(&mut shown, "lastNotifiedAt", format_time(notified_ms));
     }
     if let Some(error) = &subscription.last_error {
-        answer::set(&mut shown, "lastError", error.as_str());
+        response::set(&mut shown, "lastError", error.as_str());
     }
     if subscription.skipped_count > 0 {
         let skipped = json!({ "count": subscription.skipped_count, "eventIDs": subscription.skipped_ids });
-        answer::set(&mut shown, "skippedEvents", skipped);
+        response::set(&mut shown, "skippedEvents", skipped);
     }
     shown
 }

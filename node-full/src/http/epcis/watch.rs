@@ -1,19 +1,19 @@
 //! Streams new events that match a named query over WebSocket.
 
 use super::{
-    super::{app_state::Shared, ask::Asked},
+    super::{app_state::Shared, request::RequestContext},
     events,
-    subscriptions::{time, when},
+    subscriptions::{delivery_mode, time},
 };
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
         problem::Problem,
     },
     service::{
         named_queries::NamedQuery,
-        subscriptions::{Followed, Place, Schedule, TICK, parsed},
+        subscriptions::{Schedule, SubscribedQuery, SubscriptionCursor, TICK, parsed},
     },
 };
 use axum::{
@@ -22,7 +22,7 @@ use axum::{
     response::Response,
 };
 use medproof_core::identity::MemberId;
-use medproof_epcis::{answer::EpcFormat, query::Query};
+use medproof_epcis::{query::Query, response::EpcFormat};
 use std::time::Duration;
 use tokio::{task::block_in_place, time::interval};
 
@@ -32,7 +32,7 @@ struct Watcher {
     member: MemberId,
     name: String,
     query: Query,
-    place: Place,
+    place: SubscriptionCursor,
     format: EpcFormat,
     /// The request's headers, for rechecking the token, which may expire before the connection ends.
     headers: HeaderMap,
@@ -41,44 +41,44 @@ struct Watcher {
 /// Accepts a WebSocket connection. The query parameters select streaming or a schedule.
 pub(super) fn begin(
     app: Shared,
-    asked: &Asked,
+    context: &RequestContext,
     named: &NamedQuery,
     upgrade: WebSocketUpgrade,
 ) -> std::result::Result<Response, Problem> {
-    let said = |name: &str| asked.query.get(name).map(String::as_str);
-    let is = |name| said(name).is_some_and(|value| value.eq_ignore_ascii_case("true"));
-    let when = when(is("stream"), Schedule::of_parameters(said))?;
-    let (member, now) = (asked.caller()?.member, app.node.clock().now());
-    let since = said("initialRecordTime").map(time).transpose()?;
-    let place = Place::begin(&*app.rows, member, (when, is("reportIfEmpty")), since, now)?;
+    let param = |name: &str| context.query.get(name).map(String::as_str);
+    let is = |name| param(name).is_some_and(|value| value.eq_ignore_ascii_case("true"));
+    let when = delivery_mode(is("stream"), Schedule::of_parameters(param))?;
+    let (member, now) = (context.caller()?.member, app.node.clock().now());
+    let since = param("initialRecordTime").map(time).transpose()?;
+    let place = SubscriptionCursor::begin(&*app.rows, member, (when, is("reportIfEmpty")), since, now)?;
     let place = place.ok_or_else(|| Problem::new(Code::RequestSchedule))?;
-    let (name, query, format) = (named.name.clone(), parsed(named)?, events::format(asked)?);
-    let watcher = Watcher { app, member, name, query, place, format, headers: asked.headers.clone() };
-    Ok(upgrade.max_message_size(MAX_SAID_BYTES).on_upgrade(|socket| watcher.watch(socket)))
+    let (name, query, format) = (named.name.clone(), parsed(named)?, events::format(context)?);
+    let watcher = Watcher { app, member, name, query, place, format, headers: context.headers.clone() };
+    Ok(upgrade.max_message_size(MAX_INCOMING_BYTES).on_upgrade(|socket| watcher.watch(socket)))
 }
 
 impl Watcher {
     /// Sends new events until the client disconnects or the token expires.
     async fn watch(mut self, mut socket: WebSocket) {
-        let (mut tick, mut sign) = (interval(TICK), interval(SIGN_OF_LIFE));
+        let (mut tick, mut ping) = (interval(TICK), interval(PING_INTERVAL));
         loop {
-            let said = tokio::select! {
-                said = socket.recv() => match said {
+            let incoming = tokio::select! {
+                incoming = socket.recv() => match incoming {
                     None | Some(Err(_) | Ok(Message::Close(_))) => return,
                     Some(Ok(_)) => continue,
                 },
-                _ = sign.tick() => Some(Message::Ping(Vec::new().into())),
-                _ = tick.tick() => match block_in_place(|| self.news()) {
+                _ = ping.tick() => Some(Message::Ping(Vec::new().into())),
+                _ = tick.tick() => match block_in_place(|| self.next_document()) {
                     Ok((document, is_end)) => {
                         if !is_end {
                             tick.reset_immediately();
                         }
                         document.map(|document| Message::Text(document.into()))
                     }
-                    Err(fault) => Some(ended(&fault)),
+                    Err(error) => Some(close_message(&error)),
                 },
             };
-            let Some(message) = said else { continue };
+            let Some(message) = incoming else { continue };
             let is_end = matches!(message, Message::Close(_));
             if socket.send(message).await.is_err() || is_end {
                 return;
@@ -87,25 +87,25 @@ impl Watcher {
     }
 
     /// Returns the next document of new events, and whether the subscriber has caught up.
-    fn news(&mut self) -> Result<(Option<String>, bool)> {
+    fn next_document(&mut self) -> Result<(Option<String>, bool)> {
         self.app.gate.authenticate(&self.headers)?;
         let (rows, now) = (&*self.app.rows, self.app.node.clock().now());
         if !self.place.is_due(rows, self.member, now)? {
             return Ok((None, true));
         }
         let Self { member, ref name, ref query, format, .. } = *self;
-        let followed = Followed { member, name, query, subscription: None, format };
+        let followed = SubscribedQuery { member, name, query, subscription: None, format };
         self.place.step(rows, followed, now)
     }
 }
 
 /// Builds the close frame for an error.
-fn ended(fault: &Fault) -> Message {
-    Message::Close(Some(CloseFrame { code: close_code::POLICY, reason: fault.code().as_str().into() }))
+fn close_message(error: &NodeError) -> Message {
+    Message::Close(Some(CloseFrame { code: close_code::POLICY, reason: error.code().as_str().into() }))
 }
 
 /// Clients are not expected to send anything.
-const MAX_SAID_BYTES: usize = 1 << 10;
+const MAX_INCOMING_BYTES: usize = 1 << 10;
 
 /// The keep-alive interval; proxies close idle connections.
-const SIGN_OF_LIFE: Duration = Duration::from_secs(30);
+const PING_INTERVAL: Duration = Duration::from_secs(30);

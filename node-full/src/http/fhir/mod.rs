@@ -12,20 +12,20 @@
 
 pub(super) mod bundle;
 mod capabilities;
-mod manner;
-pub(super) mod own;
+pub(super) mod patient_access;
+mod preferences;
 pub(super) mod search;
 mod view;
 
 use super::{
-    answer::{self, DISCLOSURE, Form, JSON, choose},
     app_state::{AppState, Shared},
-    ask::{self, Asked, parameter},
-    replay::Passing,
+    idempotency::DoNotCache,
+    request::{self, RequestContext, parameter},
+    response::{self, DISCLOSURE, JSON, Representation, negotiate},
 };
 use crate::{
     api::{code::Code, problem::Problem, text},
-    service::records::{By, Id, Kept, Kind, Resource, Search, version_in},
+    service::records::{AccessContext, Id, Kind, Resource, Search, StoredResource, parse_etag},
 };
 use axum::{
     body::Bytes,
@@ -33,79 +33,88 @@ use axum::{
     http::{HeaderMap, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
-use manner::Manner;
+use preferences::Preferences;
 use serde::Serialize;
 use serde_json::json;
 use tokio::task::block_in_place;
 
 /// The result of a handler.
-type Answer = Result<Response, Problem>;
+type HandlerResult = Result<Response, Problem>;
 
 /// Returns the capability statement.
-pub(super) async fn metadata(asked: Asked) -> Answer {
-    shown(&asked, &capabilities::statement())
+pub(super) async fn metadata(context: RequestContext) -> HandlerResult {
+    fhir_response(&context, &capabilities::statement())
 }
 
 /// Creates a resource, or returns the existing one that `If-None-Exist` matches.
 pub(super) async fn create(
     State(app): State<Shared>,
     Path(kind): Path<String>,
-    manner: Manner,
-    asked: Asked,
+    preferences: Preferences,
+    context: RequestContext,
     bytes: Bytes,
-) -> Answer {
-    let resource = read(&manner, &asked, find_kind(&kind)?, &bytes)?;
-    let by = by(&app, &asked)?;
-    let unless = match asked.headers.get(IF_NONE_EXIST).map(|search| search.to_str()) {
-        Some(search) => Some(Search::unless(resource.kind(), search.map_err(|_| parameter(IF_NONE_EXIST))?)?),
+) -> HandlerResult {
+    let resource = read(&preferences, &context, find_kind(&kind)?, &bytes)?;
+    let actor = request_actor(&app, &context)?;
+    let unless = match context.headers.get(IF_NONE_EXIST).map(|search| search.to_str()) {
+        Some(search) => Some(Search::if_none_exist(resource.kind(), search.map_err(|_| parameter(IF_NONE_EXIST))?)?),
         None => None,
     };
-    let done = block_in_place(|| app.records.create_unless(by, &asked.call, (unless.as_ref(), resource)))?;
+    let done = block_in_place(|| app.records.create_unless(actor, &context.call, (unless.as_ref(), resource)))?;
     let status = if done.is_new { StatusCode::CREATED } else { StatusCode::OK };
-    written(status, &manner, &asked, &done.kept)
+    write_response(status, &preferences, &context, &done.kept)
 }
 
 /// Replaces the version of a resource named by `If-Match`, or else by the document's `meta.versionId`.
 pub(super) async fn update(
     State(app): State<Shared>,
     Path((kind, id)): Path<(String, String)>,
-    manner: Manner,
-    asked: Asked,
+    preferences: Preferences,
+    context: RequestContext,
     bytes: Bytes,
-) -> Answer {
-    let resource = read(&manner, &asked, find_kind(&kind)?, &bytes)?;
+) -> HandlerResult {
+    let resource = read(&preferences, &context, find_kind(&kind)?, &bytes)?;
     // Require a matching id, so that one patient's document cannot overwrite another's.
     if resource.own_id() != Some(&id) {
         return Err(Problem::new(Code::RecordElement).with("name", "id"));
     }
-    let is_named = asked.headers.contains_key(header::IF_MATCH);
-    let version = if is_named { seen(&asked.headers) } else { resource.version_seen() };
+    let is_named = context.headers.contains_key(header::IF_MATCH);
+    let version = if is_named { if_match_version(&context.headers) } else { resource.version_seen() };
     let version = version.ok_or_else(|| parameter("If-Match (W/\"1\") | meta.versionId"))?;
-    let (by, id) = (by(&app, &asked)?, id.parse()?);
-    let kept = block_in_place(|| app.records.update(by, id, version, resource))?;
-    written(StatusCode::OK, &manner, &asked, &kept)
+    let (actor, id) = (request_actor(&app, &context)?, id.parse()?);
+    let stored = block_in_place(|| app.records.update(actor, id, version, resource))?;
+    write_response(StatusCode::OK, &preferences, &context, &stored)
 }
 
 /// Returns the latest version of a resource.
-pub(super) async fn one(State(app): State<Shared>, Path((kind, id)): Path<(String, String)>, asked: Asked) -> Answer {
-    version_of(&app, &asked, (&kind, &id), None)
+pub(super) async fn one(
+    State(app): State<Shared>,
+    Path((kind, id)): Path<(String, String)>,
+    context: RequestContext,
+) -> HandlerResult {
+    version_of(&app, &context, (&kind, &id), None)
 }
 
 /// Returns a specific version of a resource.
 pub(super) async fn version(
     State(app): State<Shared>,
     Path((kind, id, version)): Path<(String, String, String)>,
-    asked: Asked,
-) -> Answer {
+    context: RequestContext,
+) -> HandlerResult {
     let version = version.parse().map_err(|_| Problem::new(Code::RequestNotFound))?;
-    version_of(&app, &asked, (&kind, &id), Some(version))
+    version_of(&app, &context, (&kind, &id), Some(version))
 }
 
-fn version_of(app: &AppState, asked: &Asked, (kind, id): (&str, &str), version: Option<u32>) -> Answer {
-    let (by, kind, id) = (by(app, asked)?, find_kind(kind)?, id.parse()?);
-    let kept = block_in_place(|| app.records.read(by, kind, id, version))?;
-    let mut response = shown(asked, &kept)?;
-    response.headers_mut().insert(header::ETAG, tag(&kept)?);
+fn version_of(
+    app: &AppState,
+    context: &RequestContext,
+    (kind, id): (&str, &str),
+    version: Option<u32>,
+) -> HandlerResult {
+    let (actor, kind, id) = (request_actor(app, context)?, find_kind(kind)?, id.parse()?);
+    let stored = block_in_place(|| app.records.read(actor, kind, id, version))?;
+    let mut response = fhir_response(context, &stored)?;
+    response.headers_mut().insert(header::ETAG, etag(&stored)?);
     Ok(response)
 }
 
@@ -113,75 +122,80 @@ fn version_of(app: &AppState, asked: &Asked, (kind, id): (&str, &str), version: 
 pub(super) async fn disclose(
     State(app): State<Shared>,
     Path((kind, id)): Path<(String, String)>,
-    asked: Asked,
-) -> Answer {
-    let (by, kind, id) = (by(&app, &asked)?, find_kind(&kind)?, id.parse()?);
-    let names: Vec<&str> = asked.text("fields").ok_or_else(|| parameter("fields"))?.split(',').collect();
-    let disclosure = block_in_place(|| app.records.disclose(by, kind, id, &names))?;
-    Ok(answer::message(&disclosure, DISCLOSURE))
+    context: RequestContext,
+) -> HandlerResult {
+    let (actor, kind, id) = (request_actor(&app, &context)?, find_kind(&kind)?, id.parse()?);
+    let names: Vec<&str> = context.text("fields").ok_or_else(|| parameter("fields"))?.split(',').collect();
+    let disclosure = block_in_place(|| app.records.disclose(actor, kind, id, &names))?;
+    Ok(response::message(&disclosure, DISCLOSURE))
 }
 
 /// Erases a patient and all their data.
-pub(super) async fn erase(State(app): State<Shared>, Path(id): Path<String>, asked: Asked) -> Answer {
-    let (by, id) = (by(&app, &asked)?, id.parse::<Id>()?);
-    block_in_place(|| app.records.erase(by, id))?;
+pub(super) async fn erase(State(app): State<Shared>, Path(id): Path<String>, context: RequestContext) -> HandlerResult {
+    let (actor, id) = (request_actor(&app, &context)?, id.parse::<Id>()?);
+    block_in_place(|| app.records.erase(actor, id))?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
 /// Removes records that can no longer be decrypted, so that the others can be read again.
-pub(super) async fn give_up_lost(State(app): State<Shared>) -> Answer {
-    let count = block_in_place(|| app.records.give_up_lost())?;
-    Ok(answer::json(&json!({ "count": count })))
+pub(super) async fn give_up_lost(State(app): State<Shared>) -> HandlerResult {
+    let count = block_in_place(|| app.records.remove_unreadable())?;
+    Ok(response::json(&json!({ "count": count })))
 }
 
-fn by<'a>(app: &AppState, asked: &'a Asked) -> Result<By<'a>, Problem> {
-    Ok(By { caller: asked.caller()?, now: app.node.clock().now() })
+fn request_actor<'a>(app: &AppState, context: &'a RequestContext) -> Result<AccessContext<'a>, Problem> {
+    Ok(AccessContext { caller: context.caller()?, now: app.node.clock().now() })
 }
 
 fn find_kind(name: &str) -> Result<Kind, Problem> {
     Kind::find(name).ok_or_else(|| Problem::new(Code::RequestPath))
 }
 
-fn read(manner: &Manner, asked: &Asked, kind: Kind, bytes: &[u8]) -> Result<Resource, Problem> {
-    Ok(Resource::read(kind, &document(manner, asked, bytes)?)?)
+fn read(preferences: &Preferences, context: &RequestContext, kind: Kind, bytes: &[u8]) -> Result<Resource, Problem> {
+    Ok(Resource::read(kind, &document(preferences, context, bytes)?)?)
 }
 
 /// Validates a JSON body and normalises it for storage.
-fn document(manner: &Manner, asked: &Asked, bytes: &[u8]) -> Result<String, Problem> {
-    ask::require_json(asked)?;
-    let document = ask::body_text(asked, bytes)?;
+fn document(preferences: &Preferences, context: &RequestContext, bytes: &[u8]) -> Result<String, Problem> {
+    request::require_json(context)?;
+    let document = request::body_text(context, bytes)?;
     text::check_json(&document)?;
-    Ok(manner.at_home(&document))
+    Ok(preferences.with_relative_references(&document))
 }
 
 /// Returns the version from `If-Match`.
-fn seen(headers: &HeaderMap) -> Option<u32> {
-    version_in(headers.get(header::IF_MATCH)?.to_str().ok()?)
+fn if_match_version(headers: &HeaderMap) -> Option<u32> {
+    parse_etag(headers.get(header::IF_MATCH)?.to_str().ok()?)
 }
 
 /// Builds the response to a write, including the resource if the client wants it.
-fn written(status: StatusCode, manner: &Manner, asked: &Asked, kept: &Kept) -> Answer {
+fn write_response(
+    status: StatusCode,
+    preferences: &Preferences,
+    context: &RequestContext,
+    stored: &StoredResource,
+) -> HandlerResult {
     let mut response = status.into_response();
-    if manner.wants_resource() {
-        response = shown(asked, kept)?;
+    if preferences.wants_resource() {
+        response = fhir_response(context, stored)?;
         *response.status_mut() = status;
         // The idempotency store is unencrypted, so do not cache this response; a retry rebuilds it from the record.
-        response.extensions_mut().insert(Passing);
+        response.extensions_mut().insert(DoNotCache);
     }
-    let place = format!("/fhir/{}/{}/_history/{}", kept.resource.kind().name(), kept.id, kept.version);
-    let place = HeaderValue::from_str(&place).map_err(|_| Problem::new(Code::NodeBusy))?;
-    response.headers_mut().extend([(header::LOCATION, place), (header::ETAG, tag(kept)?)]);
+    let location = format!("/fhir/{}/{}/_history/{}", stored.resource.kind().name(), stored.id, stored.version);
+    let location = HeaderValue::from_str(&location).map_err(|_| Problem::new(Code::NodeBusy))?;
+    response.headers_mut().extend([(header::LOCATION, location), (header::ETAG, etag(stored)?)]);
     Ok(response)
 }
 
-fn tag(kept: &Kept) -> Result<HeaderValue, Problem> {
-    HeaderValue::from_str(&format!("W/\"{}\"", kept.version)).map_err(|_| Problem::new(Code::NodeBusy))
+fn etag(stored: &StoredResource) -> Result<HeaderValue, Problem> {
+    HeaderValue::from_str(&format!("W/\"{}\"", stored.version)).map_err(|_| Problem::new(Code::NodeBusy))
 }
 
-fn shown(asked: &Asked, answer: &impl Serialize) -> Answer {
-    choose(&asked.headers, &[(Form::Json, FHIR_JSON), (Form::Json, JSON)])?;
+fn fhir_response(context: &RequestContext, answer: &impl Serialize) -> HandlerResult {
+    negotiate(&context.headers, &[(Representation::Json, FHIR_JSON), (Representation::Json, JSON)])?;
     let bytes = serde_json::to_vec(answer).map_err(|_| Problem::new(Code::RecordDamaged))?;
-    Ok(answer::bytes(bytes, FHIR_JSON))
+    Ok(response::bytes(bytes, FHIR_JSON))
 }
 
 /// FHIR's media type for JSON.

@@ -1,9 +1,9 @@
 //! The FHIR structures used in responses.
 
-use super::answer::set;
+use super::response::set;
 use crate::{
     ledger::clock,
-    service::records::{Access, Deed, Found, Id, Kept},
+    service::records::{AccessAction, AccessLogEntry, Id, SearchResults, StoredResource},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use serde::Serialize;
@@ -26,12 +26,12 @@ pub(super) struct Bundle<'a> {
 
 #[derive(Serialize)]
 struct Entry<'a> {
-    resource: &'a Kept,
+    resource: &'a StoredResource,
     search: Value,
 }
 
 /// Builds a bundle from search results and links.
-pub(super) fn bundle(found: &Found, link: Vec<Value>) -> Bundle<'_> {
+pub(super) fn bundle(found: &SearchResults, link: Vec<Value>) -> Bundle<'_> {
     let entry = found.kept.iter().map(|resource| Entry { resource, search: json!({ "mode": "match" }) }).collect();
     Bundle { resource_type: "Bundle", kind: "searchset", total: found.total, link, entry }
 }
@@ -42,7 +42,7 @@ pub(super) fn link(relation: &str, url: String) -> Value {
 }
 
 /// Builds a bundle of R4 `AuditEvent`s from a patient's access log.
-pub(super) fn audit_events(accesses: &[Access], patient: Id, observer: MemberId, links: Vec<Value>) -> Value {
+pub(super) fn audit_events(accesses: &[AccessLogEntry], patient: Id, observer: MemberId, links: Vec<Value>) -> Value {
     let entry = accesses.iter().map(|access| json!({ "resource": audit_event(access, patient, observer) }));
     let mut bundle = json!({ "resourceType": "Bundle", "type": "searchset" });
     for (name, list) in [("entry", entry.collect::<Vec<Value>>()), ("link", links)] {
@@ -54,19 +54,19 @@ pub(super) fn audit_events(accesses: &[Access], patient: Id, observer: MemberId,
     bundle
 }
 
-fn audit_event(access: &Access, patient: Id, observer: MemberId) -> Value {
+fn audit_event(access: &AccessLogEntry, patient: Id, observer: MemberId) -> Value {
     let (action, interaction) = match access.deed {
-        Deed::Create => ("C", "create"),
-        Deed::Update => ("U", "update"),
-        Deed::Disclose => ("E", "operation"),
-        Deed::Read => ("R", "read"),
+        AccessAction::Create => ("C", "create"),
+        AccessAction::Update => ("U", "update"),
+        AccessAction::Disclose => ("E", "operation"),
+        AccessAction::Read => ("R", "read"),
     };
     let mut event = json!({
         "resourceType": "AuditEvent",
         "type": { "system": "http://terminology.hl7.org/CodeSystem/audit-event-type", "code": "rest" },
         "subtype": [{ "system": "http://hl7.org/fhir/restful-interaction", "code": interaction }],
         "action": action,
-        "recorded": clock::written(UnixMillis(access.time_ms)),
+        "recorded": clock::format_time(UnixMillis(access.time_ms)),
         "outcome": "0",
         "agent": [{ "who": { "identifier": { "value": access.subject } }, "requestor": true }],
         "source": { "observer": { "display": format!("member {}", observer.0) } },

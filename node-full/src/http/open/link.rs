@@ -4,9 +4,9 @@ use super::{page, proof::guess_quota};
 use crate::{
     api::problem::Problem,
     http::{
-        answer::{self, Form, PROOF, choose},
         app_state::Shared,
-        ask::Asked,
+        request::RequestContext,
+        response::{self, PROOF, Representation, negotiate},
     },
     service::public::proofs,
 };
@@ -21,28 +21,28 @@ use serde_json::json;
 /// Resolves a link according to `Accept`: the page with the code filled in, a link set (RFC 9264) or the proof.
 pub(in crate::http) async fn link(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     request: Request,
 ) -> Result<Response, Problem> {
-    let wanted = asked.text("linkType");
+    let wanted = context.text("linkType");
     let form = match wanted {
-        Some("linkset" | "all") => Form::Links,
-        _ => choose(&asked.headers, FORMS)?,
+        Some("linkset" | "all") => Representation::Links,
+        _ => negotiate(&context.headers, FORMS)?,
     };
     let uri = format!(
         "https://id.example{}",
         request.uri().path_and_query().map_or(request.uri().path(), |uri| uri.as_str())
     );
     let mut response = match form {
-        Form::Html => return Ok(page::patient(&app, &asked.headers)),
-        Form::Links => link_set(&asked.path),
+        Representation::Html => return Ok(page::patient(&app, &context.headers)),
+        Representation::Links => link_set(&context.path),
         _ => {
-            let have = asked.optional("have")?.map(Height);
-            let proof = proofs::prove(&app.node, &[&uri], have, guess_quota(&app, &asked))?;
-            answer::message(&proof, PROOF)
+            let have = context.optional("have")?.map(Height);
+            let proof = proofs::prove(&app.node, &[&uri], have, guess_quota(&app, &context))?;
+            response::message(&proof, PROOF)
         }
     };
-    let links = format!("<{}?linkType=linkset>; rel=\"linkset\"; type=\"application/linkset+json\"", asked.path);
+    let links = format!("<{}?linkType=linkset>; rel=\"linkset\"; type=\"application/linkset+json\"", context.path);
     if let Ok(value) = HeaderValue::from_str(&links) {
         response.headers_mut().insert(header::LINK, value);
     }
@@ -58,9 +58,9 @@ fn link_set(path: &str) -> Response {
         "anchor": path,
         "https://ref.gs1.org/voc/defaultLink": [target(path.into(), "Check this pack", "text/html")],
         "https://ref.gs1.org/voc/verificationService": [target(path.into(), "Proof", PROOF)],
-        "https://ref.gs1.org/voc/traceability": [target(format!("/v1/timeline?code={code}"), "Timeline", answer::JSON)],
+        "https://ref.gs1.org/voc/traceability": [target(format!("/v1/timeline?code={code}"), "Timeline", response::JSON)],
     }]});
-    let mut response = answer::json(&set);
+    let mut response = response::json(&set);
     response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("application/linkset+json"));
     response
 }
@@ -79,9 +79,9 @@ fn encoded(path: &str) -> String {
         .collect()
 }
 
-const FORMS: &[(Form, &str)] = &[
-    (Form::Html, "text/html"),
-    (Form::Links, "application/linkset+json"),
-    (Form::Links, "application/json"),
-    (Form::Bytes, PROOF),
+const FORMS: &[(Representation, &str)] = &[
+    (Representation::Html, "text/html"),
+    (Representation::Links, "application/linkset+json"),
+    (Representation::Links, "application/json"),
+    (Representation::Bytes, PROOF),
 ];

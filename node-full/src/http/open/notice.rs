@@ -3,9 +3,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer::{self, NOTICE},
         app_state::Shared,
-        ask::{self, Asked, parameter},
+        request::{self, RequestContext, parameter},
+        response::{self, NOTICE},
     },
     service::public::proofs,
 };
@@ -13,9 +13,9 @@ use axum::{extract::State, response::Response};
 use medproof_core::header::Height;
 
 /// Returns who recalled a lot or product, when and why. The request does not identify a pack.
-pub(in crate::http) async fn notice(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let product = ask::product(asked.text("product").ok_or_else(|| parameter("product"))?)?;
-    let lot = asked.text("lot").map(ask::lot).transpose()?;
-    let have = asked.optional("have")?.map(Height);
-    Ok(answer::message(&proofs::notice(&app.node, product, lot, have)?, NOTICE))
+pub(in crate::http) async fn notice(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
+    let lot = context.text("lot").map(request::lot).transpose()?;
+    let have = context.optional("have")?.map(Height);
+    Ok(response::message(&proofs::notice(&app.node, product, lot, have)?, NOTICE))
 }

@@ -3,10 +3,10 @@
 use crate::{
     api::{code::Code, problem::Problem},
     http::{
-        answer,
         app_state::{AppState, Shared},
-        ask::Asked,
         pages::Pages,
+        request::RequestContext,
+        response,
     },
     service::public::demo,
 };
@@ -18,30 +18,30 @@ use axum::{
 use medproof_core::encoding::Message;
 
 /// Serves the patient page.
-pub(in crate::http) async fn index(State(app): State<Shared>, asked: Asked) -> Response {
-    patient(&app, &asked.headers)
+pub(in crate::http) async fn index(State(app): State<Shared>, context: RequestContext) -> Response {
+    patient(&app, &context.headers)
 }
 
 /// Serves any other page or static file.
-pub(in crate::http) async fn file(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    if let Some(found) = app.pages.find(&asked.path, &asked.headers).or_else(|| anchor(&app, &asked)) {
+pub(in crate::http) async fn file(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    if let Some(found) = app.pages.find(&context.path, &context.headers).or_else(|| anchor(&app, &context)) {
         return Ok(found);
     }
     // Redirect to the trailing slash, because a folder's files use relative URLs.
-    let folder = format!("/{}/", asked.path.trim_matches('/'));
-    let page = app.pages.find(&folder, &asked.headers).map(|_| Redirect::permanent(&folder).into_response());
+    let folder = format!("/{}/", context.path.trim_matches('/'));
+    let page = app.pages.find(&folder, &context.headers).map(|_| Redirect::permanent(&folder).into_response());
     page.ok_or_else(|| Problem::new(Code::RequestPath))
 }
 
 /// Serves the anchor with the pages. A user who loads a page from this node trusts it for both.
-fn anchor(app: &AppState, asked: &Asked) -> Option<Response> {
-    let name = Some(asked.path.trim_start_matches('/')).filter(|name| *name == "anchor.mpanchor")?;
-    Pages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &asked.headers)
+fn anchor(app: &AppState, context: &RequestContext) -> Option<Response> {
+    let name = Some(context.path.trim_start_matches('/')).filter(|name| *name == "anchor.mpanchor")?;
+    Pages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &context.headers)
 }
 
 /// Serves a demo chain's `demo.json` without its tokens.
 pub(in crate::http) async fn demo(State(app): State<Shared>) -> Result<Response, Problem> {
-    Ok(answer::json(&demo::contents(&app.node)?))
+    Ok(response::json(&demo::contents(&app.node)?))
 }
 
 /// Returns the patient page, or a placeholder if the node has no pages.

@@ -3,9 +3,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer::{self, Form, JSON, PROOF, choose},
         app_state::Shared,
-        ask::{self, Asked},
+        request::{self, RequestContext},
+        response::{self, JSON, PROOF, Representation, negotiate},
     },
     service::public::products,
 };
@@ -19,13 +19,13 @@ use medproof_core::header::Height;
 pub(in crate::http) async fn product(
     State(app): State<Shared>,
     Path((scheme, code)): Path<(String, String)>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
-    let form = choose(&asked.headers, &[(Form::Json, JSON), (Form::Bytes, PROOF)])?;
-    let code = ask::product(&format!("{scheme}:{code}"))?;
-    if form == Form::Bytes {
-        let proof = products::prove(&app.node, code, asked.optional("have")?.map(Height))?;
-        return Ok(answer::message(&proof, PROOF));
+    let form = negotiate(&context.headers, &[(Representation::Json, JSON), (Representation::Bytes, PROOF)])?;
+    let code = request::product(&format!("{scheme}:{code}"))?;
+    if form == Representation::Bytes {
+        let proof = products::prove(&app.node, code, context.optional("have")?.map(Height))?;
+        return Ok(response::message(&proof, PROOF));
     }
-    Ok(answer::json(&products::find(&app.node, &code)?))
+    Ok(response::json(&products::find(&app.node, &code)?))
 }

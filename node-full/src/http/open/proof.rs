@@ -7,9 +7,9 @@ use crate::{
         proof::{BucketView, ProofRequest, ProofView},
     },
     http::{
-        answer::{self, BUCKET, Form, JSON, PROOF, choose},
         app_state::{AppState, Shared},
-        ask::{self, Asked, parameter},
+        request::{self, RequestContext, parameter},
+        response::{self, BUCKET, JSON, PROOF, Representation, negotiate},
     },
     service::public::proofs::{self, BucketSource, GuessQuota},
 };
@@ -28,25 +28,29 @@ use medproof_core::{
 };
 
 /// Returns the proof for the scan `code`, or for the commitment to the patient record `record`.
-pub(in crate::http) async fn one(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let form = choose(&asked.headers, FORMS)?;
-    let have = asked.optional("have")?.map(Height);
-    if let Some(record) = asked.text("record") {
+pub(in crate::http) async fn one(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, FORMS)?;
+    let have = context.optional("have")?.map(Height);
+    if let Some(record) = context.text("record") {
         let record = crate::ledger::keyring::from_hex(record).ok_or_else(|| parameter("record"))?;
         return serve(&proofs::prove_record(&app.node, record, have)?, form);
     }
-    let code = asked.text("code").ok_or_else(|| parameter("code"))?;
-    serve(&proofs::prove(&app.node, &[code], have, guess_quota(&app, &asked))?, form)
+    let code = context.text("code").ok_or_else(|| parameter("code"))?;
+    serve(&proofs::prove(&app.node, &[code], have, guess_quota(&app, &context))?, form)
 }
 
 /// Returns one proof for many scans.
-pub(in crate::http) async fn many(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let form = choose(&asked.headers, FORMS)?;
-    let many: ProofRequest = ask::json(&asked, &bytes)?;
+pub(in crate::http) async fn many(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, FORMS)?;
+    let many: ProofRequest = request::json(&context, &bytes)?;
     // Proving thousands of leaves is slow, so keep it off the async workers.
     let work = tokio::task::spawn_blocking(move || {
         let codes: Vec<&str> = many.codes.iter().map(String::as_str).collect();
-        let proof = proofs::prove(&app.node, &codes, many.have.map(Height), guess_quota(&app, &asked))?;
+        let proof = proofs::prove(&app.node, &codes, many.have.map(Height), guess_quota(&app, &context))?;
         serve(&proof, form)
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
@@ -56,38 +60,38 @@ pub(in crate::http) async fn many(State(app): State<Shared>, asked: Asked, bytes
 pub(in crate::http) async fn bucket(
     State(app): State<Shared>,
     Path((bits, hex)): Path<(String, String)>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
-    let form = choose(&asked.headers, &[(Form::Bytes, BUCKET), (Form::Json, JSON)])?;
-    let product = ask::product(asked.text("product").ok_or_else(|| parameter("product"))?)?;
+    let form = negotiate(&context.headers, &[(Representation::Bytes, BUCKET), (Representation::Json, JSON)])?;
+    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
     let bits =
         bits.parse().ok().filter(|bits| (MIN_BITS..=MAX_BITS).contains(bits)).ok_or_else(|| parameter("bits"))?;
     let prefix = prefix(bits, &hex).ok_or_else(|| parameter("prefix"))?;
     let source = BucketSource::find(&app.node, &product)?;
-    let bucket = source.bucket(prefix, asked.optional("have")?.map(Height))?;
-    if form == Form::Bytes {
-        return Ok(answer::message(&bucket, BUCKET));
+    let bucket = source.bucket(prefix, context.optional("have")?.map(Height))?;
+    if form == Representation::Bytes {
+        return Ok(response::message(&bucket, BUCKET));
     }
     let leaves = bucket.state.as_state_proof().leaves().count();
-    Ok(answer::json(&BucketView { height: bucket.header.height().0, bits, leaves }))
+    Ok(response::json(&BucketView { height: bucket.header.height().0, bits, leaves }))
 }
 
 /// Returns the rate limit on guessable keys. Authenticated callers are exempt.
-pub(super) fn guess_quota<'a>(app: &'a AppState, asked: &'a Asked) -> GuessQuota<'a> {
-    if asked.caller.is_some() {
+pub(super) fn guess_quota<'a>(app: &'a AppState, context: &'a RequestContext) -> GuessQuota<'a> {
+    if context.caller.is_some() {
         return None;
     }
-    Some(Box::new(|count| app.gate.limits.check_exact(&asked.key, count)))
+    Some(Box::new(|count| app.gate.limits.check_exact(&context.key, count)))
 }
 
-fn serve(proof: &Proof, form: Form) -> Result<Response, Problem> {
+fn serve(proof: &Proof, form: Representation) -> Result<Response, Problem> {
     Ok(match form {
-        Form::Bytes => answer::message(proof, PROOF),
-        Form::Text => {
+        Representation::Bytes => response::message(proof, PROOF),
+        Representation::Text => {
             let qr = QrProof::from_proof(proof).ok_or_else(|| Problem::new(Code::ProofSize))?;
-            answer::bytes(text::to_qr_text(&qr.to_bytes()).into_bytes(), "text/plain; charset=utf-8")
+            response::bytes(text::to_qr_text(&qr.to_bytes()).into_bytes(), "text/plain; charset=utf-8")
         }
-        _ => answer::json(&ProofView {
+        _ => response::json(&ProofView {
             height: proof.header().height().0,
             time_ms: proof.header().time().0,
             keys: proof.keys().len(),
@@ -109,14 +113,15 @@ fn prefix(bits: u8, hex: &str) -> Option<Prefix> {
     (prefix.first() == &path).then_some(prefix)
 }
 
-const FORMS: &[(Form, &str)] = &[(Form::Bytes, PROOF), (Form::Json, JSON), (Form::Text, "text/plain")];
+const FORMS: &[(Representation, &str)] =
+    &[(Representation::Bytes, PROOF), (Representation::Json, JSON), (Representation::Text, "text/plain")];
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_prefix_has_its_digits_and_no_bits_beyond() {
+    fn prefix_needs_exact_digit_count_and_zero_padding() {
         assert_eq!(prefix(36, "123456789").map(|prefix| prefix.len_bits()), Some(36));
         assert!(prefix(33, "123456788").is_some());
         assert!(prefix(33, "123456789").is_none());

@@ -3,11 +3,11 @@
 use crate::{
     api::{code::Code, problem::Problem},
     http::{
-        answer::{self, FORK},
         app_state::Shared,
-        ask::{self, Asked},
+        request::{self, RequestContext},
+        response::{self, FORK},
     },
-    service::handed_in,
+    service::submissions,
 };
 use axum::{
     body::Bytes,
@@ -19,18 +19,22 @@ use axum::{
 /// Adds a report to the alert inbox.
 pub(in crate::http) async fn report(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let handed_in = handed_in::report(&app, ask::json(&asked, &bytes)?, app.gate.clock.now())?;
-    Ok(answer::with_status(StatusCode::ACCEPTED, &handed_in))
+    let receipt = submissions::report(&app, request::json(&context, &bytes)?, app.gate.clock.now())?;
+    Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
 }
 
 /// Accepts fork evidence: two certified headers at the same height.
-pub(in crate::http) async fn fork(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    if asked.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != FORK) {
+pub(in crate::http) async fn fork(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    if context.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != FORK) {
         return Err(Problem::new(Code::RequestMediaType));
     }
-    let handed_in = handed_in::fork(&app, &bytes, app.gate.clock.now())?;
-    Ok(answer::with_status(StatusCode::ACCEPTED, &handed_in))
+    let receipt = submissions::fork(&app, &bytes, app.gate.clock.now())?;
+    Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
 }

@@ -4,7 +4,7 @@
 
 use crate::{
     api::{code::Code, problem::Problem},
-    http::{answer, app_state::Shared},
+    http::{app_state::Shared, response},
     service::public::tiles,
 };
 use axum::{
@@ -14,25 +14,25 @@ use axum::{
 
 /// Returns the log's checkpoint with the witnesses' signatures.
 pub(in crate::http) async fn checkpoint(State(app): State<Shared>) -> Result<Response, Problem> {
-    Ok(answer::bytes(app.witnesses.checkpoint()?.to_string().into_bytes(), TEXT))
+    Ok(response::bytes(app.witnesses.checkpoint()?.to_string().into_bytes(), TEXT))
 }
 
 /// Returns a hash tile (`<level>/<index>`) or an entry tile (`entries/<index>`). Partial tiles end in `.p/<width>`.
 pub(in crate::http) async fn tile(State(app): State<Shared>, Path(path): Path<String>) -> Result<Response, Problem> {
     let absent = || Problem::new(Code::RequestNotFound);
     let (level, rest) = path.split_once('/').ok_or_else(absent)?;
-    let (index, width) = place(rest).ok_or_else(absent)?;
+    let (index, width) = parse_index(rest).ok_or_else(absent)?;
     let bytes = match level {
         "entries" => tiles::entries(&app.node, index, width)?,
         level => tiles::hashes(&app.node, level.parse().map_err(|_| absent())?, index, width)?,
     };
     // Tiles are immutable.
-    Ok(answer::kept_for(A_YEAR_S, answer::bytes(bytes, "application/octet-stream")))
+    Ok(response::cacheable_for(A_YEAR_S, response::bytes(bytes, "application/octet-stream")))
 }
 
 /// Parses a tile's index and width: groups of three digits, all but the last prefixed with `x`, then `.p/<width>` for a
 /// partial tile.
-fn place(text: &str) -> Option<(u64, u16)> {
+fn parse_index(text: &str) -> Option<(u64, u16)> {
     let (index, width) = match text.split_once(".p/") {
         Some((index, width)) => (index, width.parse().ok().filter(|width| (1..256).contains(width))?),
         None => (text, 256),
@@ -59,12 +59,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn places_are_written_as_the_specification_has_them() {
-        assert_eq!(place("000"), Some((0, 256)));
-        assert_eq!(place("x001/x234/067"), Some((1_234_067, 256)));
-        assert_eq!(place("x001/234.p/7"), Some((1_234, 7)));
+    fn parses_tile_indexes_per_the_specification() {
+        assert_eq!(parse_index("000"), Some((0, 256)));
+        assert_eq!(parse_index("x001/x234/067"), Some((1_234_067, 256)));
+        assert_eq!(parse_index("x001/234.p/7"), Some((1_234, 7)));
         for wrong in ["", "1", "1234", "001/234", "x001", "000.p/0", "000.p/256", "000.p/x", "+01", "x001/x"] {
-            assert_eq!(place(wrong), None, "{wrong}");
+            assert_eq!(parse_index(wrong), None, "{wrong}");
         }
     }
 }

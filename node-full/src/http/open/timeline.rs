@@ -4,9 +4,9 @@ use super::proof::guess_quota;
 use crate::{
     api::problem::Problem,
     http::{
-        answer,
         app_state::Shared,
-        ask::{Asked, parameter},
+        request::{RequestContext, parameter},
+        response,
     },
     service::public::timeline,
 };
@@ -14,7 +14,7 @@ use axum::{extract::State, response::Response};
 
 /// Returns the custody chain of a pack or unit, oldest first, with the data a client needs to recompute the leaf's
 /// running hash.
-pub(in crate::http) async fn timeline(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let code = asked.text("code").ok_or_else(|| parameter("code"))?;
-    Ok(answer::json(&timeline::of_scan(&app.node, code, guess_quota(&app, &asked))?))
+pub(in crate::http) async fn timeline(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let code = context.text("code").ok_or_else(|| parameter("code"))?;
+    Ok(response::json(&timeline::of_scan(&app.node, code, guess_quota(&app, &context))?))
 }

@@ -1,8 +1,8 @@
 //! Describes the request bodies and responses of routes.
 
 use crate::http::{
-    answer::{JSON, set},
     fhir::FHIR_JSON,
+    response::{JSON, set},
     route::{FORM, Route, XML},
 };
 use schemars::{

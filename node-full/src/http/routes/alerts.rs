@@ -2,13 +2,13 @@
 
 use crate::{
     api::{
-        alert::{Alert, Alerts, SettledAlert},
-        report::{HandedIn, Report},
+        alert::{Alert, Alerts, NewAlertOutcome},
+        report::{Report, SubmissionReceipt},
     },
     http::{
-        answer::FORK,
         open::report,
         params::{LIMIT, optional},
+        response::FORK,
         route::{KIB, Route},
         staff::alert,
     },
@@ -25,13 +25,13 @@ pub(crate) const ROUTES: &[Route] = &[
         .public(Rate::Report)
         .max_body(64 * KIB)
         .body::<Report>()
-        .returns::<HandedIn>(),
+        .returns::<SubmissionReceipt>(),
     Route::post("/v1/forks", |method| on(method, report::fork))
         .summary("Submits evidence of a fork")
         .public(Rate::Report)
         .max_body(64 * KIB)
         .accepts(&[FORK])
-        .returns::<HandedIn>(),
+        .returns::<SubmissionReceipt>(),
     Route::get("/v1/alerts", |method| on(method, alert::list))
         .summary("Lists alerts, newest first")
         .staff(&[Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator])
@@ -45,6 +45,6 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/alerts/{id}", |method| on(method, alert::settle))
         .summary("Records the outcome of an alert")
         .staff(&[Pharmacist, Qa, Records, Regulator])
-        .body::<SettledAlert>()
+        .body::<NewAlertOutcome>()
         .returns::<Alert>(),
 ];

@@ -3,8 +3,8 @@
 use crate::{
     api::{
         account::{
-            Account, AccountUpdate, Accounts, Login, LoginWays, MadeAccount, NewAccount, NewPassword, OpenIdBegin,
-            OpenIdBegun, Renewal, Session,
+            Account, AccountUpdate, AccountWithCredentials, Accounts, Login, LoginMethods, NewAccount, NewPassword,
+            OpenIdLoginRequest, OpenIdRedirect, Renewal, Session,
         },
         api_key::{ApiKey, ApiKeys, CreatedApiKey, NewApiKey},
         member::Me,
@@ -22,22 +22,22 @@ use crate::{
 use axum::{http::StatusCode, routing::on};
 
 pub(crate) const ROUTES: &[Route] = &[
-    Route::post("/v1/login", |method| on(method, login::enter))
+    Route::post("/v1/login", |method| on(method, login::log_in))
         .summary("Logs in with a password, a badge or an OpenID Connect code")
         .public(Rate::Query)
         .max_body(4 * KIB)
         .body::<Login>()
         .returns::<Session>(),
-    Route::get("/v1/login/openid", |method| on(method, login::ways))
+    Route::get("/v1/login/openid", |method| on(method, login::methods))
         .summary("Reports whether OpenID Connect login is available")
         .public(Rate::Light)
-        .returns::<LoginWays>(),
-    Route::post("/v1/login/openid", |method| on(method, login::begin))
+        .returns::<LoginMethods>(),
+    Route::post("/v1/login/openid", |method| on(method, login::begin_openid))
         .summary("Starts an OpenID Connect login")
         .public(Rate::Query)
         .max_body(4 * KIB)
-        .body::<OpenIdBegin>()
-        .returns::<OpenIdBegun>(),
+        .body::<OpenIdLoginRequest>()
+        .returns::<OpenIdRedirect>(),
     Route::post("/v1/login/renew", |method| on(method, login::renew))
         .summary("Renews or ends a session")
         .public(Rate::Query)
@@ -63,12 +63,12 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Creates a staff account")
         .staff(&[Admin])
         .body::<NewAccount>()
-        .returns::<MadeAccount>(),
+        .returns::<AccountWithCredentials>(),
     Route::post("/v1/accounts/{name}", |method| on(method, login::change))
         .summary("Changes an account's roles, resets its password or badge, or closes it")
         .staff(&[Admin])
         .body::<AccountUpdate>()
-        .returns::<MadeAccount>(),
+        .returns::<AccountWithCredentials>(),
     Route::post("/v1/accounts/{name}/unlink", |method| on(method, login::unlink))
         .summary("Unlinks an account from its OpenID Connect identity")
         .staff(&[Admin])

@@ -3,8 +3,8 @@
 use crate::{
     http::{
         Shared,
-        answer::JSON,
         epcis::{capture, events, queries, subscriptions},
+        response::JSON,
         route::{KIB, MIB, Route, XML},
     },
     service::access::{
@@ -73,7 +73,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Lists the member's named queries")
         .allow(READ_EVENTS)
         .produces(&[JSON]),
-    Route::post("/epcis/queries", |method| on(method, queries::keep))
+    Route::post("/epcis/queries", |method| on(method, queries::create))
         .summary("Creates a named query")
         .allow(WRITE_EVENTS)
         .max_body(64 * KIB)
@@ -82,11 +82,11 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns a named query")
         .allow(READ_EVENTS)
         .produces(&[JSON]),
-    Route::delete("/epcis/queries/{name}", |method| on(method, queries::forget))
+    Route::delete("/epcis/queries/{name}", |method| on(method, queries::delete))
         .summary("Deletes a named query")
         .allow(WRITE_EVENTS)
         .returns_empty(StatusCode::NO_CONTENT),
-    Route::get("/epcis/queries/{name}/events", |method| on(method, queries::answered))
+    Route::get("/epcis/queries/{name}/events", |method| on(method, queries::results))
         .summary("Runs a named query; over WebSocket, also streams new events")
         .allow(READ_EVENTS)
         .produces(&[JSON]),
@@ -94,7 +94,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Lists a query's subscriptions")
         .allow(READ_EVENTS)
         .produces(&[JSON]),
-    Route::post("/epcis/queries/{name}/subscriptions", |method| on(method, subscriptions::begin))
+    Route::post("/epcis/queries/{name}/subscriptions", |method| on(method, subscriptions::create))
         .summary("Subscribes another system to a query's new events")
         .allow(WRITE_EVENTS)
         .max_body(64 * KIB)
@@ -103,7 +103,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns a subscription")
         .allow(READ_EVENTS)
         .produces(&[JSON]),
-    Route::delete("/epcis/queries/{name}/subscriptions/{id}", |method| on(method, subscriptions::end))
+    Route::delete("/epcis/queries/{name}/subscriptions/{id}", |method| on(method, subscriptions::delete))
         .summary("Deletes a subscription")
         .allow(WRITE_EVENTS)
         .returns_empty(StatusCode::NO_CONTENT),
@@ -114,5 +114,5 @@ const WRITE_EVENTS: Permission = Permission::staff(&[Qa, Machine]);
 
 /// Builds a handler that uses the path's variable as the value of the EPCIS query parameter `name`.
 fn events_by(method: MethodFilter, name: &'static str) -> MethodRouter<Shared> {
-    on(method, move |state, request, value, pairs| events::of(name, state, request, value, pairs))
+    on(method, move |state, request, value, pairs| events::find_by(name, state, request, value, pairs))
 }

@@ -3,8 +3,8 @@
 use crate::{
     api::{packs::Outbox, recorded::Recorded},
     http::{
-        answer::EVENT,
         params::optional,
+        response::EVENT,
         route::{MIB, Route},
         staff::{event, outbox},
     },

@@ -1,11 +1,11 @@
 //! Endpoints for patients and their records (FHIR R4).
 
 use crate::{
-    api::patient::{Invitation, PatientToken, ShownInvitation},
+    api::patient::{Invitation, PatientToken, RedeemInvitation},
     http::{
-        answer::{DISCLOSURE, JSON},
-        fhir::{self, FHIR_JSON, bundle, own, search},
+        fhir::{self, FHIR_JSON, bundle, patient_access, search},
         params::{optional, required},
+        response::{DISCLOSURE, JSON},
         route::{FORM, KIB, Route},
     },
     service::access::{
@@ -75,17 +75,17 @@ pub(crate) const ROUTES: &[Route] = &[
         .purposes(&Purpose::ALL)
         .query(&[required("patient", "the patient whose data was accessed")])
         .produces(&[FHIR_JSON]),
-    Route::post("/fhir/Patient/{id}/$invite", |method| on(method, own::invite))
+    Route::post("/fhir/Patient/{id}/$invite", |method| on(method, patient_access::invite))
         .summary("Creates a one-time login code for a patient")
         .allow(WRITE_RECORDS)
         .read_only()
         .accepts(&[FHIR_JSON])
         .returns::<Invitation>(),
-    Route::post("/v1/my/token", |method| on(method, own::token))
+    Route::post("/v1/my/token", |method| on(method, patient_access::token))
         .summary("Exchanges a patient's one-time code for a token to read their records")
         .public(Rate::Query)
         .max_body(KIB)
-        .body::<ShownInvitation>()
+        .body::<RedeemInvitation>()
         .returns::<PatientToken>(),
     Route::post("/fhir/Patient/{id}/$erase", |method| on(method, fhir::erase))
         .summary("Erases a patient and all their records")

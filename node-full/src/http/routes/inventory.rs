@@ -2,14 +2,14 @@
 
 use crate::{
     api::{
-        house::{Given, NewReorderLevel, NewWard, ReorderLevels, Wards},
+        inventory::{MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, Wards},
         packs::OpenedPacks,
-        stock::{Figures, OwnStock},
+        stock::{OwnStock, Statistics},
     },
     http::{
         params::{PACK_PARAMS, optional},
         route::Route,
-        staff::{figures, house},
+        staff::{inventory, stats},
     },
     service::access::{
         Staff::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
@@ -19,7 +19,7 @@ use crate::{
 use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
-    Route::get("/v1/stock", |method| on(method, figures::stock))
+    Route::get("/v1/stock", |method| on(method, stats::stock))
         .summary("Lists the member's stock by lot")
         .staff(STOCK_READERS)
         .query(&[
@@ -27,37 +27,37 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("wards", "`true` lists each ward's stock separately"),
         ])
         .returns::<OwnStock>(),
-    Route::get("/v1/stock/levels", |method| on(method, house::levels))
+    Route::get("/v1/stock/levels", |method| on(method, inventory::levels))
         .summary("Lists the reorder levels")
         .staff(STOCK_READERS)
         .returns::<ReorderLevels>(),
-    Route::post("/v1/stock/levels", |method| on(method, house::set_level))
+    Route::post("/v1/stock/levels", |method| on(method, inventory::set_level))
         .summary("Sets a medicine's reorder level")
         .staff(&[Pharmacist, GoodsIn, Machine])
         .members(SUPPLY_CHAIN)
         .body::<NewReorderLevel>()
         .returns::<ReorderLevels>(),
-    Route::get("/v1/stock/given", |method| on(method, house::given))
+    Route::get("/v1/stock/given", |method| on(method, inventory::monthly_totals))
         .summary("Returns the number of packs received and dispensed each month")
         .staff(STOCK_READERS)
-        .returns::<Given>(),
-    Route::get("/v1/packs/opened", |method| on(method, figures::opened))
+        .returns::<MonthlyReport>(),
+    Route::get("/v1/packs/opened", |method| on(method, stats::opened))
         .summary("Lists partly dispensed packs and the quantity left in each")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Machine])
         .query(PACK_PARAMS)
         .returns::<OpenedPacks>(),
-    Route::get("/v1/wards", |method| on(method, house::wards))
+    Route::get("/v1/wards", |method| on(method, inventory::wards))
         .summary("Lists the member's wards")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
         .returns::<Wards>(),
-    Route::post("/v1/wards", |method| on(method, house::name_ward))
+    Route::post("/v1/wards", |method| on(method, inventory::name_ward))
         .summary("Adds, renames or removes a ward")
         .staff(&[Pharmacist, Admin, Machine])
         .members(CARE_PROVIDERS)
         .body::<NewWard>()
         .returns::<Wards>(),
-    Route::get("/v1/stats", |method| on(method, figures::stats))
+    Route::get("/v1/stats", |method| on(method, stats::stats))
         .summary("Returns statistics for the chain and the member")
         .staff(&[Pharmacist, Qa, Auditor, Admin, Regulator, Machine])
-        .returns::<Figures>(),
+        .returns::<Statistics>(),
 ];

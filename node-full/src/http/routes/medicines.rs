@@ -2,13 +2,13 @@
 
 use crate::{
     api::{
-        list::{ListPreview, ListRegistered},
+        list::{ListImportResult, ListPreview},
         medicine::{Medicines, NewMedicine, NewProductAlias, RegisteredMedicine},
         recorded::Recorded,
     },
     http::{
-        answer::JSON,
         params::{LIMIT, Param, optional},
+        response::JSON,
         route::{MIB, Route},
         staff::{export, import, medicine},
     },
@@ -17,7 +17,7 @@ use crate::{
             Staff::{Admin, Machine, Qa, Regulator},
             permission::{ALL_STAFF, ISSUERS, STOCK_READERS},
         },
-        import::Part,
+        import::ListPart,
     },
 };
 use axum::routing::on;
@@ -62,7 +62,7 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("parts", "`true` also returns the list, split into request bodies for /v1/import"),
         ])
         .accepts(&[JSON, "application/octet-stream"])
-        .body::<Part>()
+        .body::<ListPart>()
         .returns::<ListPreview>(),
     Route::post("/v1/import", |method| on(method, import::register))
         .summary("Registers the medicines, lots and packs in a list")
@@ -78,8 +78,8 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("proceed", "`true` skips rows that cannot be registered"),
         ])
         .accepts(&[JSON, "application/octet-stream"])
-        .body::<Part>()
-        .returns::<ListRegistered>(),
+        .body::<ListPart>()
+        .returns::<ListImportResult>(),
     Route::get("/v1/export/{list}", |method| on(method, export::export))
         .summary("Exports medicines, lots or stock as a spreadsheet")
         .staff(STOCK_READERS)

@@ -2,7 +2,7 @@
 
 use crate::{
     api::{
-        chain::{InForce, NewParameters, NewValidators, SigningSet},
+        chain::{CurrentParameters, NewParameters, NewValidators, SigningSet},
         member::{KeyUpdate, MemberUpdate, Members, NewMember},
         recorded::Recorded,
     },
@@ -58,7 +58,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/parameters", |method| on(method, approval::parameters))
         .summary("Returns the chain's parameters: heartbeat, undo period and trust period")
         .staff(ALL_STAFF)
-        .returns::<InForce>(),
+        .returns::<CurrentParameters>(),
     Route::post("/v1/parameters", |method| on(method, approval::change_parameters))
         .summary("Creates an approval request to change the parameters or upgrade the rules")
         .staff(&[Admin, Regulator])

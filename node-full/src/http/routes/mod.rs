@@ -103,7 +103,7 @@ const fn count(features: &[&[Route]]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::service::access::{Access, DEEDS, permission};
+    use crate::service::access::{Access, PACK_ACTIONS, permission};
     use medproof_rules::body::number;
 
     #[test]
@@ -131,7 +131,7 @@ mod tests {
             ("/v1/orders", number::DESPATCH_ADVICE),
             ("/v1/orders", number::DELIVERY),
         ];
-        for (path, kind) in DEEDS.into_iter().chain(others) {
+        for (path, kind) in PACK_ACTIONS.into_iter().chain(others) {
             let endpoint = find(Verb::Post, path).map(|route| route.endpoint);
             let expected = permission::for_event(kind).map(|it| (Access::Staff(it.staff), it.members, it.purposes));
             assert!(expected.is_some(), "{path}");

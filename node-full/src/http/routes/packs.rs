@@ -3,7 +3,7 @@
 use crate::{
     api::{
         goods::{NewLot, NewPackAliases, NewPacks, UnitContents},
-        packs::{PackItem, PacksDone, Verdicts},
+        packs::{PackItem, PacksResult, Verdicts},
         recorded::Recorded,
     },
     http::{
@@ -26,7 +26,7 @@ macro_rules! action {
             .allow_event($kind)
             .query(PACK_PARAMS)
             .body::<Vec<PackItem>>()
-            .returns::<PacksDone>()
+            .returns::<PacksResult>()
     };
 }
 

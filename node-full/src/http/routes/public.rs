@@ -8,10 +8,10 @@ use crate::{
         verification::{Connectivity, Verification},
     },
     http::{
-        answer::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, UPDATE},
         open::{bundle, chain, link, notice, page, product, proof, tile, timeline, verification},
         openapi,
         params::{HAVE, optional, required},
+        response::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, UPDATE},
         route::{MIB, Route},
     },
     service::access::Rate,
@@ -27,7 +27,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Serves the pages and their files")
         .public(Rate::Light)
         .produces(&["*/*"]),
-    Route::get("/openapi.json", |method| on(method, openapi::answer))
+    Route::get("/openapi.json", |method| on(method, openapi::serve))
         .summary("Returns this API's description as OpenAPI 3.1")
         .public(Rate::Light)
         .produces(&[JSON]),

@@ -1,7 +1,7 @@
 //! Endpoints for recalls and withdrawals.
 
 use crate::{
-    api::recall::{Impact, Measures, NewMeasure, TakenMeasure},
+    api::recall::{Impact, NewRestriction, RecordedRestriction, Restrictions},
     http::{
         params::{optional, required},
         route::Route,
@@ -19,12 +19,12 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/recalls", |method| on(method, recall::list))
         .summary("Lists the recalls and withdrawals in force")
         .staff(ALL_STAFF)
-        .returns::<Measures>(),
-    Route::post("/v1/recalls", |method| on(method, recall::measure))
+        .returns::<Restrictions>(),
+    Route::post("/v1/recalls", |method| on(method, recall::restrict))
         .summary("Recalls, withdraws or holds a lot or product, or lifts such a measure")
         .allow_event(number::LOT_RECALL)
-        .body::<NewMeasure>()
-        .returns::<TakenMeasure>(),
+        .body::<NewRestriction>()
+        .returns::<RecordedRestriction>(),
     Route::get("/v1/recalls/impact", |method| on(method, recall::impact))
         .summary("Returns how many packs of a lot each member holds")
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])

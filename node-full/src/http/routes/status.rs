@@ -2,7 +2,7 @@
 
 use crate::{
     api::{
-        chain::{Live, Ready},
+        chain::{Liveness, Readiness},
         health::NodeHealth,
     },
     http::{health, route::Route},
@@ -14,11 +14,11 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/health/live", |method| on(method, health::live))
         .summary("Reports that the node is running")
         .public(Rate::Light)
-        .returns::<Live>(),
+        .returns::<Liveness>(),
     Route::get("/health/ready", |method| on(method, health::ready))
         .summary("Reports whether the node is ready to serve requests")
         .public(Rate::Light)
-        .returns::<Ready>(),
+        .returns::<Readiness>(),
     Route::get("/metrics", |method| on(method, health::metrics))
         .summary("Returns metrics in the Prometheus text format")
         .loopback_only()

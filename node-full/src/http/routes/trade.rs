@@ -3,7 +3,7 @@
 use crate::{
     api::{
         packs::PackItem,
-        trade::{Delivery, NewStep, TakenStep, Trades},
+        trade::{Delivery, NewTradeStep, RecordedStep, Trades},
     },
     http::{
         params::{LIMIT, Param, optional, required},
@@ -25,8 +25,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Records one step of a trade, from the order to a discrepancy report")
         .allow_event(number::ORDER)
         .query(LIST_PARAMS)
-        .body::<NewStep>()
-        .returns::<TakenStep>(),
+        .body::<NewTradeStep>()
+        .returns::<RecordedStep>(),
     Route::post("/v1/deliveries/check", |method| on(method, delivery::check))
         .summary("Compares a delivery with its despatch advice: missing, surplus and mismatched packs")
         .staff(&[Pharmacist, GoodsIn, Machine])

@@ -1,11 +1,11 @@
 //! The alert inbox for staff.
 
 use crate::{
-    api::{alert::SettledAlert, problem::Problem},
+    api::{alert::NewAlertOutcome, problem::Problem},
     http::{
-        answer,
         app_state::Shared,
-        ask::{self, Asked},
+        request::{self, RequestContext},
+        response,
     },
     service::alert_inbox::{self, AlertQuery},
 };
@@ -17,24 +17,24 @@ use axum::{
 
 /// Lists the newest alerts for the caller's member. `cause` filters by cause, `before` selects the page, and `open`
 /// returns only unresolved alerts.
-pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let member = asked.caller()?.member;
+pub(in crate::http) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
     let query = AlertQuery {
-        cause: asked.text("cause"),
-        limit: asked.optional("most")?,
-        before: asked.text("before"),
-        only_open: asked.optional("open")?.unwrap_or_default(),
+        cause: context.text("cause"),
+        limit: context.optional("most")?,
+        before: context.text("before"),
+        only_open: context.optional("open")?.unwrap_or_default(),
     };
-    Ok(answer::json(&alert_inbox::list(&app, member, &query)?))
+    Ok(response::json(&alert_inbox::list(&app, member, &query)?))
 }
 
 /// Records the outcome of an alert.
 pub(in crate::http) async fn settle(
     State(app): State<Shared>,
     Path(id): Path<String>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let SettledAlert { outcome } = ask::json(&asked, &bytes)?;
-    Ok(answer::json(&alert_inbox::settle(&app, asked.caller()?, &id, outcome, app.gate.clock.now())?))
+    let NewAlertOutcome { outcome } = request::json(&context, &bytes)?;
+    Ok(response::json(&alert_inbox::settle(&app, context.caller()?, &id, outcome, app.gate.clock.now())?))
 }

@@ -3,9 +3,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer,
         app_state::Shared,
-        ask::{self, Asked},
+        request::{self, RequestContext},
+        response,
     },
     service::{approving, call::recorded, governance},
 };
@@ -13,36 +13,40 @@ use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
 /// Returns the validators that sign the next block.
 pub(in crate::http) async fn validators(State(app): State<Shared>) -> Result<Response, Problem> {
-    Ok(answer::json(&governance::validators(&app.node)?))
+    Ok(response::json(&governance::validators(&app.node)?))
 }
 
 /// Builds an approval request for a new validator set, effective from the following block.
 pub(in crate::http) async fn change_validators(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::json(&governance::propose_validators(&app, &ask::call(&asked)?, request)?))
+    let request = request::json(&context, &bytes)?;
+    Ok(response::json(&governance::propose_validators(&app, &request::call(&context)?, request)?))
 }
 
 /// Returns the current parameters and rules version.
 pub(in crate::http) async fn parameters(State(app): State<Shared>) -> Result<Response, Problem> {
-    Ok(answer::json(&governance::parameters(&app.node)?))
+    Ok(response::json(&governance::parameters(&app.node)?))
 }
 
 /// Builds an approval request for new parameters. Omitted ones are unchanged.
 pub(in crate::http) async fn change_parameters(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::json(&governance::propose_parameters(&app, &ask::call(&asked)?, request)?))
+    let request = request::json(&context, &bytes)?;
+    Ok(response::json(&governance::propose_parameters(&app, &request::call(&context)?, request)?))
 }
 
 /// Signs and submits an approved request. A retry gets the same response.
-pub(in crate::http) async fn send(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let receipt = approving::send(&app, asked.caller()?, &ask::json(&asked, &bytes)?).await?;
-    Ok(answer::with_status(StatusCode::CREATED, &recorded(&receipt)))
+pub(in crate::http) async fn send(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let receipt = approving::send(&app, context.caller()?, &request::json(&context, &bytes)?).await?;
+    Ok(response::with_status(StatusCode::CREATED, &recorded(&receipt)))
 }

@@ -3,9 +3,9 @@
 use crate::{
     api::{code::Code, problem::Problem, proof::StreamedEvent},
     http::{
-        answer::{self, EVENT},
         app_state::Shared,
-        ask::Asked,
+        request::RequestContext,
+        response::{self, EVENT},
     },
     service::events,
 };
@@ -27,27 +27,27 @@ use tokio::{sync::watch, time::timeout};
 /// Accepts an event that the caller's member signed itself.
 pub(in crate::http) async fn submit(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    if asked.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != EVENT) {
+    if context.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != EVENT) {
         return Err(Problem::new(Code::RequestMediaType));
     }
     let event = Event::from_bytes(&bytes).map_err(|cause| Problem::new(Code::NodeEvent).with("cause", cause.code()))?;
-    Ok(answer::with_status(StatusCode::CREATED, &events::submit(&app, asked.caller()?.member, event).await?))
+    Ok(response::with_status(StatusCode::CREATED, &events::submit(&app, context.caller()?.member, event).await?))
 }
 
 /// Streams events as they are committed, starting now or after `Last-Event-ID`. An event's id is its block height and
 /// its position in the block.
-pub(in crate::http) async fn stream(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let last = asked.headers.get("last-event-id").map(|value| value.to_str().unwrap_or_default().to_owned());
-    let next = events::stream_start(&app.node, last.as_deref().or(asked.text("after")))?;
-    let watching = Watching { tip: app.node.ledger().tip(), app, next, headers: asked.headers };
-    let events = stream::unfold(watching, Watching::next);
+pub(in crate::http) async fn stream(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let last = context.headers.get("last-event-id").map(|value| value.to_str().unwrap_or_default().to_owned());
+    let next = events::stream_start(&app.node, last.as_deref().or(context.text("after")))?;
+    let event_stream = EventStream { tip: app.node.ledger().tip(), app, next, headers: context.headers };
+    let events = stream::unfold(event_stream, EventStream::next);
     Ok(Sse::new(events).keep_alive(KeepAlive::new().interval(KEEP_ALIVE)).into_response())
 }
 
-struct Watching {
+struct EventStream {
     app: Shared,
     tip: watch::Receiver<Header>,
     next: u64,
@@ -55,7 +55,7 @@ struct Watching {
     headers: HeaderMap,
 }
 
-impl Watching {
+impl EventStream {
     async fn next(mut self) -> Option<(Result<sse::Event, Infallible>, Self)> {
         loop {
             self.app.gate.authenticate(&self.headers).ok()?;

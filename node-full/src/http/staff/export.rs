@@ -1,9 +1,9 @@
 //! Export of lists as spreadsheets.
 
 use super::super::{
-    answer,
     app_state::Shared,
-    ask::{Asked, parameter},
+    request::{RequestContext, parameter},
+    response,
 };
 use crate::{api::problem::Problem, service::export::Export};
 use axum::{
@@ -18,15 +18,15 @@ use tokio::task::block_in_place;
 pub(in crate::http) async fn export(
     State(app): State<Shared>,
     Path(name): Path<String>,
-    asked: Asked,
+    context: RequestContext,
 ) -> Result<Response, Problem> {
     let export = Export::ALL.into_iter().find(|export| export.name() == name).ok_or_else(|| parameter("list"))?;
-    let ending = asked.text("format").unwrap_or("xlsx");
+    let ending = context.text("format").unwrap_or("xlsx");
     let format = Format::of_name(ending).ok_or_else(|| parameter("format"))?;
-    let member = asked.caller()?.member;
-    let bytes = block_in_place(|| export.file(&app.node, member, asked.language, format))?;
+    let member = context.caller()?.member;
+    let bytes = block_in_place(|| export.file(&app.node, member, context.language, format))?;
     let media_type = if format == Format::Csv { CSV } else { XLSX };
-    let mut response = answer::bytes(bytes, media_type);
+    let mut response = response::bytes(bytes, media_type);
     if let Ok(name) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{}\"", ending.to_lowercase())) {
         response.headers_mut().insert(header::CONTENT_DISPOSITION, name);
     }

@@ -3,9 +3,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer,
         app_state::Shared,
-        ask::{self, Asked},
+        request::{self, RequestContext},
+        response,
     },
     service::goods,
 };
@@ -14,41 +14,52 @@ use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 /// Releases a lot.
 pub(in crate::http) async fn release(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::with_status(StatusCode::CREATED, &goods::release_lot(&app, &ask::call(&asked)?, request).await?))
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &goods::release_lot(&app, &request::call(&context)?, request).await?))
 }
 
 /// Registers serials of a lot.
 pub(in crate::http) async fn register(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::with_status(StatusCode::CREATED, &goods::register_packs(&app, &ask::call(&asked)?, request).await?))
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &goods::register_packs(&app, &request::call(&context)?, request).await?,
+    ))
 }
 
 /// Registers alternative codes for packs. The codes must belong to an alias of the product.
-pub(in crate::http) async fn alias(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::with_status(StatusCode::CREATED, &goods::add_aliases(&app, &ask::call(&asked)?, request).await?))
+pub(in crate::http) async fn alias(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &goods::add_aliases(&app, &request::call(&context)?, request).await?))
 }
 
 /// Puts packs and units into a unit, creating it if needed.
-pub(in crate::http) async fn pack(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::with_status(StatusCode::CREATED, &goods::pack(&app, &ask::call(&asked)?, request).await?))
+pub(in crate::http) async fn pack(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &goods::pack(&app, &request::call(&context)?, request).await?))
 }
 
 /// Takes the given packs and units out of a unit, or all of them.
 pub(in crate::http) async fn unpack(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::with_status(StatusCode::CREATED, &goods::unpack(&app, &ask::call(&asked)?, request).await?))
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &goods::unpack(&app, &request::call(&context)?, request).await?))
 }

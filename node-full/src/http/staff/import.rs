@@ -3,11 +3,11 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer,
         app_state::{AppState, Shared},
-        ask::{self, Asked, parameter},
+        request::{self, RequestContext, parameter},
+        response,
     },
-    service::import::{self, Part, Plan},
+    service::import::{self, ListPart, Plan},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{DateOrder, List, Options};
@@ -21,63 +21,63 @@ static READING: Mutex<()> = Mutex::const_new(());
 /// Previews importing the list in the body. With `parts`, also returns the list split into bodies for [`register`].
 pub(in crate::http) async fn preview(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let _reading = READING.lock().await;
-    let plan = block_in_place(|| plan(&app, &asked, &bytes))?;
-    let most = asked.optional("most")?.unwrap_or(MOST_ROWS).min(MOST_ROWS);
-    let mut answer = import::preview(&plan, asked.language, most);
-    if asked.text("parts") == Some("true") {
+    let plan = block_in_place(|| plan(&app, &context, &bytes))?;
+    let limit = context.optional("most")?.unwrap_or(MAX_ROWS).min(MAX_ROWS);
+    let mut answer = import::preview(&plan, context.language, limit);
+    if context.text("parts") == Some("true") {
         answer.parts = Some(json!(import::parts(plan.list())));
     }
-    Ok(answer::json(&answer))
+    Ok(response::json(&answer))
 }
 
 /// Imports the list in the body. With `proceed`, skips the rows that cannot be registered.
 pub(in crate::http) async fn register(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let reading = READING.lock().await;
-    let plan = block_in_place(|| plan(&app, &asked, &bytes))?;
+    let plan = block_in_place(|| plan(&app, &context, &bytes))?;
     drop((bytes, reading));
-    let proceed = asked.text("proceed") == Some("true");
-    let registered = import::apply(&app, &ask::call(&asked)?, &plan, proceed, asked.language).await?;
+    let proceed = context.text("proceed") == Some("true");
+    let registered = import::apply(&app, &request::call(&context)?, &plan, proceed, context.language).await?;
     let status = if registered.failed.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
-    Ok(answer::with_status(status, &registered))
+    Ok(response::with_status(status, &registered))
 }
 
-fn plan(app: &AppState, asked: &Asked, bytes: &[u8]) -> Result<Plan, Problem> {
-    let list = list(asked, bytes)?;
-    import::prepare(&app.node, asked.caller()?.member, list)
+fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<Plan, Problem> {
+    let list = list(context, bytes)?;
+    import::prepare(&app.node, context.caller()?.member, list)
 }
 
 /// Parses the body as a list: either an uploaded file or a JSON part from a preview.
-fn list(asked: &Asked, bytes: &[u8]) -> Result<List, Problem> {
-    let list = if ask::require_json(asked).is_ok() {
-        ask::json::<Part>(asked, bytes)?.into_list()
+fn list(context: &RequestContext, bytes: &[u8]) -> Result<List, Problem> {
+    let list = if request::require_json(context).is_ok() {
+        request::json::<ListPart>(context, bytes)?.into_list()
     } else {
-        medproof_lists::read(bytes, &options(asked)?)
+        medproof_lists::read(bytes, &options(context)?)
     };
-    list.map_err(|fault| {
-        let row = fault.row();
-        let problem = Problem::from(import::fault(&fault));
+    list.map_err(|error| {
+        let row = error.row();
+        let problem = Problem::from(import::to_node_error(&error));
         row.into_iter().fold(problem, |problem, row| problem.extra("row", row))
     })
 }
 
-fn options(asked: &Asked) -> Result<Options, Problem> {
-    let dates = asked.text("dates").map(|name| DateOrder::from_name(name).ok_or_else(|| parameter("dates")));
+fn options(context: &RequestContext) -> Result<Options, Problem> {
+    let dates = context.text("dates").map(|name| DateOrder::from_name(name).ok_or_else(|| parameter("dates")));
     Ok(Options {
-        product: asked.text("product").map(ask::product).transpose()?,
-        lot: asked.text("lot").map(ask::lot).transpose()?,
-        expiry: asked.text("expiry").map(ask::day).transpose()?,
+        product: context.text("product").map(request::product).transpose()?,
+        lot: context.text("lot").map(request::lot).transpose()?,
+        expiry: context.text("expiry").map(request::day).transpose()?,
         dates: dates.transpose()?,
-        sheet: asked.text("sheet").map(str::to_owned),
+        sheet: context.text("sheet").map(str::to_owned),
     })
 }
 
 /// Maximum number of rows in a preview.
-const MOST_ROWS: usize = 1_000;
+const MAX_ROWS: usize = 1_000;

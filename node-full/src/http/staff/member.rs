@@ -6,9 +6,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer,
         app_state::Shared,
-        ask::{self, Asked, parameter},
+        request::{self, RequestContext, parameter},
+        response,
     },
     service::members::{self, ChangeOutcome},
 };
@@ -21,37 +21,41 @@ use axum::{
 use medproof_core::identity::MemberId;
 
 /// Admits a member with its first key.
-pub(in crate::http) async fn admit(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(respond(members::admit(&app, &ask::call(&asked)?, request, asked.text("approval")).await?))
+pub(in crate::http) async fn admit(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(respond(members::admit(&app, &request::call(&context)?, request, context.text("approval")).await?))
 }
 
 /// Changes a member's details, roles or status.
 pub(in crate::http) async fn change(
     State(app): State<Shared>,
     Path(member): Path<String>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let (member, update) = (number(&member)?, ask::json(&asked, &bytes)?);
-    Ok(respond(members::change(&app, &ask::call(&asked)?, member, update, asked.text("approval")).await?))
+    let (member, update) = (number(&member)?, request::json(&context, &bytes)?);
+    Ok(respond(members::change(&app, &request::call(&context)?, member, update, context.text("approval")).await?))
 }
 
 /// Changes a member's keys.
 pub(in crate::http) async fn keys(
     State(app): State<Shared>,
     Path(member): Path<String>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let (member, update) = (number(&member)?, ask::json(&asked, &bytes)?);
-    Ok(respond(members::change_keys(&app, &ask::call(&asked)?, member, update, asked.text("approval")).await?))
+    let (member, update) = (number(&member)?, request::json(&context, &bytes)?);
+    Ok(respond(members::change_keys(&app, &request::call(&context)?, member, update, context.text("approval")).await?))
 }
 
 fn respond(outcome: ChangeOutcome) -> Response {
     match outcome {
-        ChangeOutcome::Recorded(recorded) => answer::with_status(StatusCode::CREATED, &recorded),
-        ChangeOutcome::ApprovalRequest(request) => answer::json(&request),
+        ChangeOutcome::Recorded(recorded) => response::with_status(StatusCode::CREATED, &recorded),
+        ChangeOutcome::ApprovalRequest(request) => response::json(&request),
     }
 }
 

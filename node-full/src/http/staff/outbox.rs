@@ -2,12 +2,12 @@
 
 use crate::{
     api::problem::Problem,
-    http::{answer, app_state::Shared, ask::Asked},
+    http::{app_state::Shared, request::RequestContext, response},
     service::events,
 };
 use axum::{extract::State, response::Response};
 
 /// Lists the packs that the caller's member dispensed or set aside and that the ledger does not have yet.
-pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    Ok(answer::json(&events::pending(&app, asked.caller()?.member)?))
+pub(in crate::http) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&events::pending(&app, context.caller()?.member)?))
 }

@@ -2,22 +2,22 @@
 
 use crate::{
     api::{
-        packs::{ItemDone, PackItem, PacksDone},
+        packs::{ItemResult, PackItem, PacksResult},
         problem::Problem,
         recorded::Recorded,
     },
     http::{
-        action_params::Query,
-        answer,
+        action_params::QueryParams,
         app_state::Shared,
-        ask::{self, Asked, call},
-        replay::Passing,
+        idempotency::DoNotCache,
+        request::{self, RequestContext, call},
+        response,
     },
-    ledger::{keyring::to_hex, node::Acted},
+    ledger::{keyring::to_hex, node::SubmitStatus},
     service::{
         call::recorded,
         dispensing,
-        packs::{self, Asks, Done},
+        packs::{self, ActionRequest, ActionResult},
     },
 };
 use axum::{
@@ -35,57 +35,66 @@ use tokio::task::block_in_place;
 pub(in crate::http) async fn act(
     kind: EventKind,
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let items: Vec<PackItem> = ask::json(&asked, &bytes)?;
-    let said = Query::new(&app, &asked);
-    let asks = Asks { kind, call: call(&asked)?, capacity: asked.text("capacity"), said };
+    let items: Vec<PackItem> = request::json(&context, &bytes)?;
+    let params = QueryParams::new(&app, &context);
+    let request = ActionRequest { kind, call: call(&context)?, capacity: context.text("capacity"), params };
     let items: Vec<_> = items.into_iter().map(packs::Item::from).collect();
     if kind != number::UNDO {
-        return Ok(answer(&asked, kind, packs::act(&app, asks, items).await?));
+        return Ok(build_response(&context, kind, packs::act(&app, request, items).await?));
     }
-    let default_undone = block_in_place(|| dispensing::default_kind(&app, asks.call.caller, &items));
-    let asks = Asks { said: said.with_default_undone(default_undone), ..asks };
-    let (kind, done) = dispensing::undo_items(&app, asks, items).await?;
-    Ok(answer(&asked, kind, done))
+    let default_undone = block_in_place(|| dispensing::default_kind(&app, request.call.caller, &items));
+    let request = ActionRequest { params: params.with_default_undone(default_undone), ..request };
+    let (kind, done) = dispensing::undo_items(&app, request, items).await?;
+    Ok(build_response(&context, kind, done))
 }
 
-fn answer(asked: &Asked, kind: EventKind, Done { acted, left_out }: Done) -> Response {
+fn build_response(
+    context: &RequestContext,
+    kind: EventKind,
+    ActionResult { acted, left_out }: ActionResult,
+) -> Response {
     let (mut refused, mut first) = (0_usize, None);
-    let well = if matches!(acted, Some(Acted::Waiting(_))) { StatusCode::ACCEPTED } else { StatusCode::OK };
+    let success_status =
+        if matches!(acted, Some(SubmitStatus::Waiting(_))) { StatusCode::ACCEPTED } else { StatusCode::OK };
     let items = left_out.into_iter().map(|problem| match problem {
-        None => ItemDone { status: well.as_u16(), problem: Map::new() },
+        None => ItemResult { status: success_status.as_u16(), problem: Map::new() },
         Some(problem) => {
             refused += 1;
-            let told = members(problem.to_item(asked.language));
-            let item = ItemDone { status: problem.status().as_u16(), problem: told };
+            let fields = members(problem.to_item(context.language));
+            let item = ItemResult { status: problem.status().as_u16(), problem: fields };
             first.get_or_insert(problem);
             item
         }
     });
-    let items: Vec<ItemDone> = items.collect();
+    let items: Vec<ItemResult> = items.collect();
     let Some(acted) = acted else {
         let problem = first.unwrap_or_else(|| Problem::new(Rule::EventBody));
         return problem.extra("items", json!(items)).into_response();
     };
-    let done = done(&acted, kind, items);
-    let mut response = answer::with_status(if refused == 0 { well } else { StatusCode::MULTI_STATUS }, &done);
-    if matches!(acted, Acted::Waiting(_)) {
-        response.extensions_mut().insert(Passing);
+    let done = packs_result(&acted, kind, items);
+    let mut response =
+        response::with_status(if refused == 0 { success_status } else { StatusCode::MULTI_STATUS }, &done);
+    if matches!(acted, SubmitStatus::Waiting(_)) {
+        response.extensions_mut().insert(DoNotCache);
     }
     response
 }
 
 /// Builds the result with the event's position on the ledger, or marks it as pending.
-fn done(acted: &Acted, kind: EventKind, items: Vec<ItemDone>) -> PacksDone {
-    let done = |event| PacksDone { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };
+fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -> PacksResult {
+    let done =
+        |event| PacksResult { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };
     match acted {
-        Acted::Accepted(receipt) => {
+        SubmitStatus::Accepted(receipt) => {
             let Recorded { event, height, index, time_ms } = recorded(receipt);
-            PacksDone { height: Some(height), index: Some(index), time_ms: Some(time_ms), ..done(event) }
+            PacksResult { height: Some(height), index: Some(index), time_ms: Some(time_ms), ..done(event) }
         }
-        Acted::Waiting(event) => PacksDone { ledger: Some("pending".into()), ..done(to_hex(&event.head().id().0)) },
+        SubmitStatus::Waiting(event) => {
+            PacksResult { ledger: Some("pending".into()), ..done(to_hex(&event.head().id().0)) }
+        }
     }
 }
 

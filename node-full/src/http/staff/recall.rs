@@ -3,33 +3,33 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer,
         app_state::Shared,
-        ask::{self, Asked, parameter},
+        request::{self, RequestContext, parameter},
+        response,
     },
     service::recalls,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
 /// Imposes or lifts a restriction.
-pub(in crate::http) async fn measure(
+pub(in crate::http) async fn restrict(
     State(app): State<Shared>,
-    asked: Asked,
+    context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = ask::json(&asked, &bytes)?;
-    Ok(answer::with_status(StatusCode::CREATED, &recalls::apply(&app, &ask::call(&asked)?, &request).await?))
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &recalls::apply(&app, &request::call(&context)?, &request).await?))
 }
 
 /// Lists the restrictions in force.
 pub(in crate::http) async fn list(State(app): State<Shared>) -> Result<Response, Problem> {
-    Ok(answer::json(&recalls::in_force(&app.node)?))
+    Ok(response::json(&recalls::in_force(&app.node)?))
 }
 
 /// Returns pack counts by member for a product or lot. The regulator and the issuer see all members; others see only
 /// their own.
-pub(in crate::http) async fn impact(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let product = ask::product(asked.text("product").ok_or_else(|| parameter("product"))?)?;
-    let lot = asked.text("lot").map(ask::lot).transpose()?;
-    Ok(answer::json(&recalls::impact(&app.node, asked.caller()?, &product, lot.as_ref())?))
+pub(in crate::http) async fn impact(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
+    let lot = context.text("lot").map(request::lot).transpose()?;
+    Ok(response::json(&recalls::impact(&app.node, context.caller()?, &product, lot.as_ref())?))
 }

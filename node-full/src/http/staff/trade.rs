@@ -6,33 +6,40 @@
 use crate::{
     api::problem::Problem,
     http::{
-        answer,
         app_state::Shared,
-        ask::{self, Asked},
+        request::{self, RequestContext},
+        response,
     },
-    service::{parties::Which, trade},
+    service::{parties::StepFilter, trade},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_core::log::LeafIndex;
 
 /// Records a trade step: stores its document and puts a commitment to it on the ledger.
-pub(in crate::http) async fn step(State(app): State<Shared>, asked: Asked, bytes: Bytes) -> Result<Response, Problem> {
-    let request = ask::json_with_names(&asked, &bytes)?;
-    Ok(answer::with_status(StatusCode::CREATED, &trade::record_step(&app, &ask::call(&asked)?, &request).await?))
+pub(in crate::http) async fn step(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json_with_names(&context, &bytes)?;
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &trade::record_step(&app, &request::call(&context)?, &request).await?,
+    ))
 }
 
 /// Lists the trade steps that involve the caller's member, newest first, with the documents that this node has. `most`
 /// and `before` select the page. `awaited` returns only despatches with no reported delivery, and `unsent` only orders
 /// with no shipment.
-pub(in crate::http) async fn list(State(app): State<Shared>, asked: Asked) -> Result<Response, Problem> {
-    let member = asked.caller()?.member;
-    let before = asked.optional("before")?.map_or(LeafIndex(u64::MAX), LeafIndex);
-    let limit = asked.optional("most")?;
-    let is = |name| Ok::<bool, Problem>(asked.optional(name)?.unwrap_or_default());
-    let which = match (is("awaited")?, is("unsent")?) {
-        (true, _) => Which::Awaited,
-        (_, true) => Which::Unsent,
-        _ => Which::All,
+pub(in crate::http) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
+    let before = context.optional("before")?.map_or(LeafIndex(u64::MAX), LeafIndex);
+    let limit = context.optional("most")?;
+    let is = |name| Ok::<bool, Problem>(context.optional(name)?.unwrap_or_default());
+    let filter = match (is("awaited")?, is("unsent")?) {
+        (true, _) => StepFilter::Awaited,
+        (_, true) => StepFilter::Unsent,
+        _ => StepFilter::All,
     };
-    Ok(answer::json(&trade::list(&app, member, which, before, limit)?))
+    Ok(response::json(&trade::list(&app, member, filter, before, limit)?))
 }

@@ -5,7 +5,7 @@ use super::{
     segment::{self, Span},
 };
 use crate::{
-    api::{code::Code, fault::Result},
+    api::{code::Code, error::Result},
     ledger::chain::{self, Ledger, tip},
 };
 use medproof_consensus::Block;
@@ -22,7 +22,7 @@ impl Archive {
             let stored = segment::stored(&view)?;
             let next = if stored < newest { self.next_segment(&view, stored + 1)? } else { None };
             let Some(span) = next else { return Ok(Height(stored)) };
-            self.note(store, span)?;
+            self.record_segment(store, span)?;
         }
     }
 
@@ -31,13 +31,13 @@ impl Archive {
         loop {
             let first = segment::stored(&ledger.view())? + 1;
             let Some(blocks) = self.segment(first)? else { return self.require_end(first) };
-            let span = self.compared(&ledger.view(), first, &blocks)?;
+            let span = self.verify_segment(&ledger.view(), first, &blocks)?;
             let own = tip(&ledger.view())?.height();
             for (block, certificate) in blocks.into_iter().filter(|(block, _)| block.header.height() > own) {
                 ledger.apply(&block, certificate)?;
                 progress(block.header.height().0);
             }
-            self.note(ledger.store(), span)?;
+            self.record_segment(ledger.store(), span)?;
         }
     }
 
@@ -47,8 +47,8 @@ impl Archive {
             if self.segment(span.first)?.is_some_and(|blocks| blocks.len() as u64 == span.last + 1 - span.first) {
                 break;
             }
-            if Height(span.first) < chain::first_whole(&store.view())? {
-                return Err(self.objects.fault(Code::NodeObjectsAbsent, &segment::name(span.first)));
+            if Height(span.first) < chain::first_local_height(&store.view())? {
+                return Err(self.objects.error(Code::NodeObjectsAbsent, &segment::name(span.first)));
             }
             store.replace_rows(&[SENT_TABLE], &[Row { value: None, ..span.row() }])?;
         }
@@ -58,18 +58,18 @@ impl Archive {
     pub(super) fn segment(&self, first: u64) -> Result<Option<Vec<(Block, Certificate)>>> {
         let name = segment::name(first);
         let read = |bytes: Vec<u8>| {
-            segment::read(&bytes, first).ok_or_else(|| self.objects.fault(Code::NodeObjectsSealed, &name))
+            segment::read(&bytes, first).ok_or_else(|| self.objects.error(Code::NodeObjectsSealed, &name))
         };
         self.get(&name)?.map(read).transpose()
     }
 
     /// Checks a segment's blocks against those that `view` has, and returns its span. Certificates may have different
     /// signers.
-    pub(super) fn compared(&self, view: &View, first: u64, blocks: &[(Block, Certificate)]) -> Result<Span> {
+    pub(super) fn verify_segment(&self, view: &View, first: u64, blocks: &[(Block, Certificate)]) -> Result<Span> {
         for (block, _) in blocks {
             let own = chain::decided(view, block.header.height())?;
             if own.is_some_and(|own| own.block.header != block.header || own.block.body != block.body) {
-                return Err(self.objects.fault(Code::NodeObjectsDiffers, &segment::name(first)));
+                return Err(self.objects.error(Code::NodeObjectsDiffers, &segment::name(first)));
             }
         }
         Ok(Span { first, last: first + blocks.len() as u64 - 1 })
@@ -85,11 +85,11 @@ impl Archive {
             }
         }
         let Some(blocks) = self.segment(first)? else { return Ok(None) };
-        let span = self.compared(view, first, &blocks)?;
+        let span = self.verify_segment(view, first, &blocks)?;
         Ok((span.last <= tip(view)?.height().0).then_some(span))
     }
 
-    fn note(&self, store: &Store, span: Span) -> Result {
+    fn record_segment(&self, store: &Store, span: Span) -> Result {
         let view = store.view();
         if self.writes() {
             self.store_full_tiles(
@@ -105,7 +105,7 @@ impl Archive {
     fn require_end(&self, first: u64) -> Result {
         let name = segment::name(first);
         if !self.objects.list("blocks", &name)?.is_empty() && self.objects.get(&name)?.is_none() {
-            return Err(self.objects.fault(Code::NodeObjectsAbsent, &name));
+            return Err(self.objects.error(Code::NodeObjectsAbsent, &name));
         }
         Ok(())
     }

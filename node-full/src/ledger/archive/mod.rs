@@ -11,13 +11,13 @@
 //! Only `log/checkpoint` is ever overwritten.
 
 mod blocks;
-mod moving;
+mod offload;
 mod segment;
 mod snapshot;
 mod tiles;
 
 use crate::{
-    api::{code::Code, fault::Result},
+    api::{code::Code, error::Result},
     ledger::{
         config::{self, ServerRole},
         folder::Folder,
@@ -39,7 +39,7 @@ pub struct Archive {
     folder: Folder,
     chain_id: Digest,
     /// The most recently fetched segment, cached because most readers go through events in order.
-    fetched: Mutex<Option<Arc<moving::Fetched>>>,
+    fetched: Mutex<Option<Arc<offload::CachedSegment>>>,
 }
 
 impl Archive {
@@ -64,13 +64,13 @@ impl Archive {
         }
         let id = self.require(ID)?;
         if self.writes() && self.create(ID, &id)? {
-            return Err(self.objects.fault(Code::NodeObjectsOverwrites, ID));
+            return Err(self.objects.error(Code::NodeObjectsOverwrites, ID));
         }
         Ok(id)
     }
 
     /// Fails if there is no archive at the location, for example because it is mistyped.
-    pub(crate) fn require_begun(&self) -> Result {
+    pub(crate) fn require_exists(&self) -> Result {
         self.require(ID).map(drop)
     }
 
@@ -80,7 +80,7 @@ impl Archive {
         if view.row(ID_TABLE, ID.as_bytes())?.as_ref() != Some(&id) {
             // Events that were moved out exist only in the previous archive.
             if view.moved_before().0 > 0 {
-                return Err(self.objects.fault(Code::NodeObjectsDiffers, ID));
+                return Err(self.objects.error(Code::NodeObjectsDiffers, ID));
             }
             store.replace_rows(
                 &[segment::TABLE, SENT_TABLE],
@@ -97,11 +97,11 @@ impl Archive {
     fn get(&self, name: &str) -> Result<Option<Vec<u8>>> {
         let Some(object) = self.objects.get(name)? else { return Ok(None) };
         let opened = if self.folder.keys().join(KEY).exists() { self.seal()?.open(name, &object) } else { None };
-        opened.map(Some).ok_or_else(|| self.objects.fault(Code::NodeObjectsSealed, name))
+        opened.map(Some).ok_or_else(|| self.objects.error(Code::NodeObjectsSealed, name))
     }
 
     fn require(&self, name: &str) -> Result<Vec<u8>> {
-        self.get(name)?.ok_or_else(|| self.objects.fault(Code::NodeObjectsAbsent, name))
+        self.get(name)?.ok_or_else(|| self.objects.error(Code::NodeObjectsAbsent, name))
     }
 
     fn create(&self, name: &str, bytes: &[u8]) -> Result<bool> {

@@ -6,7 +6,7 @@
 //! ```
 
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{chain, index::decoded},
 };
 use medproof_consensus::Block;

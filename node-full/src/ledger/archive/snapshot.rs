@@ -4,11 +4,11 @@
 //! genesis. No certificate covers the index, so for that the node trusts the holders of `keys/objects.key`. A node's
 //! own rows, such as patients and accounts, are never in a snapshot.
 
-use super::{Archive, ID_TABLE, moving::may_leave, segment};
+use super::{Archive, ID_TABLE, offload::can_offload, segment};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         chain::tip,
@@ -44,15 +44,15 @@ impl Archive {
             return Ok(height);
         }
         // Use a random suffix, because two attempts at one height can differ in their certificates and segment lists.
-        let place = format!("parts/{:020}-{}", height.0, keyring::readable(10)?);
+        let prefix = format!("parts/{:020}-{}", height.0, keyring::readable(10)?);
         let (moved_before, mut parts) = (segment::log_size(&view, segment::stored(&view)?)?, Vec::new());
-        let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !may_leave(event);
+        let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !can_offload(event);
         view.export(&shared_tables(), stays, |table, part| {
-            let name = format!("{place}/{:08}", parts.len());
+            let name = format!("{prefix}/{:08}", parts.len());
             self.create(&name, &part)?;
             parts.push((table.to_owned(), name));
             progress(parts.len() as u64);
-            Ok::<_, Fault>(())
+            Ok::<_, NodeError>(())
         })?;
         self.create(
             &name,
@@ -73,11 +73,11 @@ impl Archive {
         let path = scratch.file("ledger");
         self.import(&name, &Store::create(&path, key, &Options::default())?, wants_items)?;
         let new = Store::open(&path, key, &Options::default()).map_err(|cause| match cause {
-            StoreError::Damaged { .. } => self.objects.fault(Code::NodeObjectsDiffers, &name),
+            StoreError::Damaged { .. } => self.objects.error(Code::NodeObjectsDiffers, &name),
             cause => cause.into(),
         })?;
         if new.view().header(Height(0))? != Some(genesis) || !new.check(&mut |_| {}).is_clean() {
-            return Err(self.objects.fault(Code::NodeObjectsDiffers, &name));
+            return Err(self.objects.error(Code::NodeObjectsDiffers, &name));
         }
         new.copy_rows(&old.view(), |table| !shared_tables().contains(&table))?;
         folder::replace(&path, &self.folder.store())?;
@@ -86,7 +86,7 @@ impl Archive {
 
     fn import(&self, name: &str, store: &Store, wants_items: bool) -> Result {
         let manifest: Manifest = serde_json::from_slice(&self.require(name)?)
-            .map_err(|_| self.objects.fault(Code::NodeObjectsSealed, name))?;
+            .map_err(|_| self.objects.error(Code::NodeObjectsSealed, name))?;
         if manifest.version > STORE_VERSION.0 {
             return Err(StoreError::NewerVersion { found: StoreVersion(manifest.version), known: STORE_VERSION }.into());
         }
@@ -94,9 +94,9 @@ impl Archive {
             match named_table(table) {
                 // Reject private tables, so that a snapshot's author cannot inject accounts into this node.
                 Some(named) if !shared_tables().contains(&named) => {
-                    return Err(self.objects.fault(Code::NodeObjectsDiffers, name));
+                    return Err(self.objects.error(Code::NodeObjectsDiffers, name));
                 }
-                Some(named) if !wants_items && tables::OF_ITEMS.contains(&named) => {}
+                Some(named) if !wants_items && tables::ITEM_TABLES.contains(&named) => {}
                 _ => store.import(table, &self.require(part)?)?,
             }
         }
@@ -106,7 +106,7 @@ impl Archive {
 }
 
 fn shared_tables() -> Vec<&'static str> {
-    [&tables::OF_ITEMS[..], &tables::OF_EVENTS, &[tables::WITHOUT_ITEMS, segment::TABLE, ID_TABLE]].concat()
+    [&tables::ITEM_TABLES[..], &tables::EVENT_TABLES, &[tables::WITHOUT_ITEMS, segment::TABLE, ID_TABLE]].concat()
 }
 
 const FOLDER: &str = "snapshots";

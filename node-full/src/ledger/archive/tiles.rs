@@ -3,7 +3,7 @@
 use super::Archive;
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use medproof_store::View;
 use std::ops::Range;
@@ -27,13 +27,13 @@ impl Archive {
     }
 
     fn store_tiles(&self, view: &View, tiles: impl Iterator<Item = (u8, u64, u16)>) -> Result {
-        let (mut objects, absent) = (Vec::new(), || Fault::new(Code::NodeIndex).with("table", "tile"));
+        let (mut objects, absent) = (Vec::new(), || NodeError::new(Code::NodeIndex).with("table", "tile"));
         for (level, index, width) in tiles {
-            let place = place(index, width);
-            objects.push((format!("log/tile/{level}/{place}"), view.tile(level, index, width)?.ok_or_else(absent)?));
+            let path = tile_path(index, width);
+            objects.push((format!("log/tile/{level}/{path}"), view.tile(level, index, width)?.ok_or_else(absent)?));
             if level == 0 {
                 objects
-                    .push((format!("log/tile/entries/{place}"), view.entry_bundle(index, width)?.ok_or_else(absent)?));
+                    .push((format!("log/tile/entries/{path}"), view.entry_bundle(index, width)?.ok_or_else(absent)?));
             }
         }
         self.objects.create_all(&objects)
@@ -45,13 +45,13 @@ const fn hashes(size: u64, level: u8) -> u64 {
     size >> (8 * level)
 }
 
-fn place(mut index: u64, width: u16) -> String {
-    let mut place = format!("{:03}", index % 1_000);
+fn tile_path(mut index: u64, width: u16) -> String {
+    let mut path = format!("{:03}", index % 1_000);
     while index >= 1_000 {
         index /= 1_000;
-        place = format!("x{:03}/{place}", index % 1_000);
+        path = format!("x{:03}/{path}", index % 1_000);
     }
-    if u64::from(width) == WIDTH { place } else { format!("{place}.p/{width}") }
+    if u64::from(width) == WIDTH { path } else { format!("{path}.p/{width}") }
 }
 
 const LEVELS: Range<u8> = 0..8;
@@ -59,10 +59,13 @@ const WIDTH: u64 = 256;
 
 #[cfg(test)]
 mod tests {
-    use super::place;
+    use super::tile_path;
 
     #[test]
     fn tiles_are_named_as_in_the_specification() {
-        assert_eq!([place(0, 256), place(1_234_067, 256), place(1_000, 7)], ["000", "x001/x234/067", "x001/000.p/7"]);
+        assert_eq!(
+            [tile_path(0, 256), tile_path(1_234_067, 256), tile_path(1_000, 7)],
+            ["000", "x001/x234/067", "x001/000.p/7"]
+        );
     }
 }

@@ -4,18 +4,20 @@ use super::{Candidate, Ledger, require_known_rules, signing_set, tip};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         index::Index,
         peers::CLOCK_BOUND_MS,
         pool::Bundle,
-        report::{Signed, claim},
+        report::{SignedReport, claim},
     },
 };
 use async_trait::async_trait;
 use bytes::Bytes;
-use medproof_consensus::{Block, Chain, ChainError, Decided, Judgement, Kept, Next, NodeName, Origin, Round};
+use medproof_consensus::{
+    Block, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, NodeName, Origin, Round, StoredProposal,
+};
 use medproof_core::{
     certificate::Certificate,
     encoding::{Reader, put_bytes16},
@@ -35,13 +37,13 @@ impl Chain for Ledger {
         *self.chain_id()
     }
 
-    async fn next(&self) -> std::result::Result<Next, ChainError> {
+    async fn next(&self) -> std::result::Result<NextHeight, ChainError> {
         let view = self.view();
-        Ok(Next { height: Height(tip(&view)?.height().0 + 1), set: signing_set(&view)? })
+        Ok(NextHeight { height: Height(tip(&view)?.height().0 + 1), set: signing_set(&view)? })
     }
 
     async fn first_height(&self) -> std::result::Result<Height, ChainError> {
-        Ok(first_whole(&self.view())?)
+        Ok(first_local_height(&self.view())?)
     }
 
     async fn ready(&self, height: Height) {
@@ -49,7 +51,7 @@ impl Chain for Ledger {
             let due = tokio::time::sleep(self.until_heartbeat());
             tokio::select! {
                 () = due => return,
-                () = self.pool().some() => {}
+                () = self.pool().wait_for_events() => {}
             }
             if tokio::task::block_in_place(|| self.has_work_for_several()) == Ok(true) {
                 return;
@@ -58,7 +60,7 @@ impl Chain for Ledger {
                 // All events were refused and their senders notified, so there is nothing to propose.
                 Ok(candidate) if candidate.events.is_empty() => {}
                 Ok(candidate) if candidate.header.height() == height => {
-                    self.remember(candidate);
+                    self.cache_candidate(candidate);
                     return;
                 }
                 // Any error will surface in `propose`.
@@ -79,36 +81,36 @@ impl Chain for Ledger {
         }
         let candidate = tokio::task::block_in_place(|| self.build(round))?;
         let block = block_of(&candidate);
-        self.remember(candidate);
+        self.cache_candidate(candidate);
         Ok(block)
     }
 
-    async fn check(&self, block: &Block, origin: Origin) -> std::result::Result<Judgement, ChainError> {
-        Ok(self.judge(&block.header, &block.body, origin)?)
+    async fn check(&self, block: &Block, origin: Origin) -> std::result::Result<BlockValidity, ChainError> {
+        Ok(self.validate_block(&block.header, &block.body, origin)?)
     }
 
     async fn keep(&self, height: Height, round: Round, block: &Block) -> std::result::Result<(), ChainError> {
         let mut bytes = Vec::with_capacity(block.body.len() + 256);
         put_bytes16(&mut bytes, block.header.raw());
         bytes.extend_from_slice(&block.body);
-        let kept = Undecided { round: round.0, header_hash: block.header.hash(), bytes };
-        Ok(self.store().put_undecided(height, &kept)?)
+        let undecided = Undecided { round: round.0, header_hash: block.header.hash(), bytes };
+        Ok(self.store().put_undecided(height, &undecided)?)
     }
 
-    async fn kept(&self, height: Height) -> std::result::Result<Vec<Kept>, ChainError> {
-        Ok(self.view().undecided(height)?.iter().filter_map(read_kept).collect())
+    async fn kept(&self, height: Height) -> std::result::Result<Vec<StoredProposal>, ChainError> {
+        Ok(self.view().undecided(height)?.iter().filter_map(decode_undecided).collect())
     }
 
-    async fn decided(&self, block: Block, certificate: Certificate) -> std::result::Result<Next, ChainError> {
+    async fn decided(&self, block: Block, certificate: Certificate) -> std::result::Result<NextHeight, ChainError> {
         let set = tokio::task::block_in_place(|| self.apply(&block, certificate))?;
-        Ok(Next { height: Height(block.header.height().0 + 1), set })
+        Ok(NextHeight { height: Height(block.header.height().0 + 1), set })
     }
 
-    async fn decided_range(&self, from: Height, to: Height) -> std::result::Result<Vec<Decided>, ChainError> {
+    async fn decided_range(&self, from: Height, to: Height) -> std::result::Result<Vec<DecidedBlock>, ChainError> {
         let view = self.view();
         let mut blocks = Vec::new();
         // Consensus never waits for object storage.
-        if from < first_whole(&view)? {
+        if from < first_local_height(&view)? {
             return Ok(blocks);
         }
         for height in from.0..=to.0 {
@@ -121,9 +123,9 @@ impl Chain for Ledger {
     }
 
     async fn gossiped(&self, publisher: NodeName, message: Bytes) {
-        if let Some(signed) = Signed::from_bytes(&message) {
+        if let Some(signed) = SignedReport::from_bytes(&message) {
             let owner = signed.owner(&claim(self.chain_id(), publisher), &Index::new(&self.view()));
-            return self.peers().hear(publisher, owner, signed.report, (Instant::now(), self.clock.now()));
+            return self.peers().record_report(publisher, owner, signed.report, (Instant::now(), self.clock.now()));
         }
         let Ok(events) = crate::ledger::block::split(&message) else { return };
         let bundle = Bundle::new(events);
@@ -139,31 +141,31 @@ impl Chain for Ledger {
 }
 
 impl Ledger {
-    fn judge(&self, header: &Header, body: &[u8], origin: Origin) -> Result<Judgement> {
+    fn validate_block(&self, header: &Header, body: &[u8], origin: Origin) -> Result<BlockValidity> {
         let view = self.view();
         let parent = tip(&view)?;
         if header.height().0 > parent.height().0 + 1 {
-            return Ok(Judgement::NotYet);
+            return Ok(BlockValidity::NotYet);
         }
         let follows = parent.fields().is_some() && header.time() > parent.time();
         let is_late = origin == Origin::First && self.clock.now().0.abs_diff(header.time().0) > CLOCK_BOUND_MS;
         if !follows || is_late {
-            return Ok(Judgement::Invalid);
+            return Ok(BlockValidity::Invalid);
         }
         let hash = header.hash();
         if self.lock().contains_key(&hash) {
-            return Ok(Judgement::Valid);
+            return Ok(BlockValidity::Valid);
         }
         match tokio::task::block_in_place(|| Candidate::execute(self.store(), &view, header, body))? {
             Some(candidate) => {
-                self.remember(candidate);
-                Ok(Judgement::Valid)
+                self.cache_candidate(candidate);
+                Ok(BlockValidity::Valid)
             }
             None if origin == Origin::Synced => {
                 let approved = tokio::task::block_in_place(|| Candidate::approved_rules(&view, header, body))?;
-                approved.map_or(Ok(()), require_known_rules).map(|()| Judgement::Invalid)
+                approved.map_or(Ok(()), require_known_rules).map(|()| BlockValidity::Invalid)
             }
-            None => Ok(Judgement::Invalid),
+            None => Ok(BlockValidity::Invalid),
         }
     }
 
@@ -194,29 +196,29 @@ fn block_of(candidate: &Candidate) -> Block {
 }
 
 /// Returns the first height from which the local store has every event.
-pub(crate) fn first_whole(view: &View) -> Result<Height> {
+pub(crate) fn first_local_height(view: &View) -> Result<Height> {
     let Some(last) = view.moved_before().0.checked_sub(1) else { return Ok(Height(1)) };
     Ok(Height(view.height_of(LeafIndex(last))?.map_or(1, |height| height.0 + 1)))
 }
 
 /// Loads a decided block with its certificate and validator set.
-pub(crate) fn decided(view: &View, height: Height) -> Result<Option<Decided>> {
+pub(crate) fn decided(view: &View, height: Height) -> Result<Option<DecidedBlock>> {
     let (Some(header), Some(certificate)) = (view.header(height)?, view.certificate(height)?) else { return Ok(None) };
     let Some(set) = view.set(header.set_hash())? else { return Ok(None) };
     let mut events = Vec::new();
     for place in view.block_entries(height)?.unwrap_or_default() {
         let event = view.event(LeafIndex(place))?;
-        events.push(event.ok_or_else(|| Fault::new(Code::NodeIndex).with("table", "events"))?.event);
+        events.push(event.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", "events"))?.event);
     }
     let body = crate::ledger::block::join_bytes(&events);
-    Ok(Some(Decided { block: Block { header, body: body.into() }, certificate, set }))
+    Ok(Some(DecidedBlock { block: Block { header, body: body.into() }, certificate, set }))
 }
 
 /// Decodes a block written by [`Ledger::keep`]: header ‖ body.
-fn read_kept(kept: &Undecided) -> Option<Kept> {
-    let mut reader = Reader::new(&kept.bytes);
+fn decode_undecided(undecided: &Undecided) -> Option<StoredProposal> {
+    let mut reader = Reader::new(&undecided.bytes);
     let header = Header::from_bytes(reader.bytes16(0..=1_024).ok()?).ok()?;
-    Some(Kept { round: Round(kept.round), block: Block { header, body: reader.rest().to_vec().into() } })
+    Some(StoredProposal { round: Round(undecided.round), block: Block { header, body: reader.rest().to_vec().into() } })
 }
 
 /// The fallback if the parameters cannot be read.

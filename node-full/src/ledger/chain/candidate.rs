@@ -4,7 +4,7 @@ use super::signing_set;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         block,
@@ -21,10 +21,10 @@ use medproof_core::{
     state::Path,
 };
 use medproof_rules::{
-    Applied, Changes, Executor, Fault as Refused, ReadError, Rule,
+    AppliedEvent, Changes, ExecutionError as Refused, Executor, ReadError, Rule,
     body::{Act, Body},
 };
-use medproof_store::{LogTail, Staged, Store, StoreError, View};
+use medproof_store::{LogTail, StagedChanges, Store, StoreError, View};
 use std::time::{Duration, Instant};
 
 /// A block with everything needed to commit it.
@@ -33,19 +33,19 @@ pub(crate) struct Candidate {
     pub(crate) header: Header,
     pub(crate) body: Vec<u8>,
     pub(crate) events: Vec<Event>,
-    pub(crate) applied: Vec<Applied>,
-    pub(crate) staged: Staged,
+    pub(crate) applied: Vec<AppliedEvent>,
+    pub(crate) staged: StagedChanges,
     /// Bundles that the rules refused when the block was built.
     pub(crate) refused: Vec<RefusedBundle>,
 }
 
 /// A bundle's name, the index of the event that the rules refused, and the reason.
-pub(crate) type RefusedBundle = (Digest, usize, Fault);
+pub(crate) type RefusedBundle = (Digest, usize, NodeError);
 
 /// The result of executing events.
 struct Executed {
     events: Vec<Event>,
-    applied: Vec<Applied>,
+    applied: Vec<AppliedEvent>,
     refused: Vec<RefusedBundle>,
     changes: Changes,
 }
@@ -80,7 +80,7 @@ impl Candidate {
     pub(crate) fn approved_rules(view: &View, header: &Header, body: &[u8]) -> Result<Option<u32>> {
         let bundle = Bundle::new(block::split(body).unwrap_or_default());
         let refused = execute(view, std::slice::from_ref(&bundle), header.time(), &Limits::NONE)?.refused.pop();
-        let refused = refused.filter(|(.., fault)| fault.code() == Code::Rule(Rule::GovernanceVersion));
+        let refused = refused.filter(|(.., error)| error.code() == Code::Rule(Rule::GovernanceVersion));
         let event = refused.and_then(|(_, place, _)| bundle.events().get(place));
         Ok(match event.map(|event| Body::decode(event.head().kind, event.body())) {
             Some(Ok(Body { act: Act::RulesVersion(fields), .. })) => Some(fields.version),
@@ -95,7 +95,7 @@ impl Candidate {
         let paths = Paths::new(parent.chain_id());
         let leaf = |path: Path| match executed.changes.leaves.get(&path) {
             Some(value) => Ok(value.clone()),
-            None => view.leaf(&path).map_err(Fault::from),
+            None => view.leaf(&path).map_err(NodeError::from),
         };
         let fields = HeaderFields {
             chain_id: *parent.chain_id(),
@@ -104,7 +104,7 @@ impl Candidate {
             set_hash: *parent.next_set_hash(),
             next_set_hash: match decoded(leaf(paths.validators())?) {
                 Some(Leaf::Validators(hash)) => hash,
-                _ => return Err(Fault::new(Code::NodeState).with("leaf", "validators")),
+                _ => return Err(NodeError::new(Code::NodeState).with("leaf", "validators")),
             },
             parent_hash: parent.hash(),
             log_size: log.size(),
@@ -112,7 +112,7 @@ impl Candidate {
             state_root: staged.state_root(),
             rules_version: match decoded(leaf(paths.rules())?) {
                 Some(Leaf::Rules(version)) => version,
-                _ => return Err(Fault::new(Code::NodeState).with("leaf", "rules")),
+                _ => return Err(NodeError::new(Code::NodeState).with("leaf", "rules")),
             },
         };
         Ok(Self {
@@ -129,29 +129,33 @@ impl Candidate {
 /// Limits on a block that this node builds.
 struct Limits {
     /// The deadline for starting any bundle but the first.
-    begin: Option<Instant>,
+    start_deadline: Option<Instant>,
     /// The deadline for finishing a bundle. A slower one would always be too old for the other validators, and would
     /// block everything queued after it.
-    end: Option<Instant>,
+    finish_deadline: Option<Instant>,
     /// The number of leaves after which no bundle but the first is started.
     leaves: usize,
 }
 
 impl Limits {
     /// No limits, for other validators' blocks: their validity must not depend on this node's speed.
-    const NONE: Self = Self { begin: None, end: None, leaves: usize::MAX };
+    const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX };
 
     fn of(view: &View) -> Result<Self> {
         let now = Instant::now();
         if is_alone(view)? {
-            return Ok(Self { begin: Some(now + TIME_ALONE), ..Self::NONE });
+            return Ok(Self { start_deadline: Some(now + SOLO_TIME_BUDGET), ..Self::NONE });
         }
-        Ok(Self { begin: Some(now + TIME), end: Some(now + MOST_TIME), leaves: LEAVES })
+        Ok(Self {
+            start_deadline: Some(now + TIME_BUDGET),
+            finish_deadline: Some(now + MAX_BUNDLE_TIME),
+            leaves: MAX_BLOCK_LEAVES,
+        })
     }
 
     /// Returns true if no further bundle may start, given that `leaves` have been read or written.
     fn are_reached(&self, leaves: usize) -> bool {
-        leaves > self.leaves || is_over(self.begin)
+        leaves > self.leaves || is_over(self.start_deadline)
     }
 }
 
@@ -173,8 +177,8 @@ fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -
         if number > 0 && limits.are_reached(executor.touched()) {
             break;
         }
-        match executor.apply_all_while(bundle.events(), || !is_over(limits.end)) {
-            Ok(None) if number == 0 => refused.push((*bundle.name(), 0, Fault::new(Code::NodeCaptureBlock))),
+        match executor.apply_all_while(bundle.events(), || !is_over(limits.finish_deadline)) {
+            Ok(None) if number == 0 => refused.push((*bundle.name(), 0, NodeError::new(Code::NodeCaptureBlock))),
             // It can still be the first bundle of the next block.
             Ok(None) => break,
             Ok(Some(effects)) => {
@@ -182,23 +186,23 @@ fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -
                 events.extend_from_slice(bundle.events());
             }
             Err((place, Refused::Refused(refusal))) => refused.push((*bundle.name(), place, refusal.into())),
-            Err((_, Refused::Read(cause))) => return Err(unread(&cause)),
+            Err((_, Refused::Read(cause))) => return Err(read_error(&cause)),
         }
     }
     Ok(Executed { events, applied, refused, changes: executor.finish() })
 }
 
 /// Converts a state read error, preserving the store's own error if there is one.
-fn unread(cause: &ReadError) -> Fault {
+fn read_error(cause: &ReadError) -> NodeError {
     let store = match cause {
         ReadError::Store(cause) => cause.downcast_ref::<StoreError>(),
         _ => None,
     };
-    store.map_or_else(|| Fault::new(Code::NodeStore).with("cause", cause), |cause| cause.clone().into())
+    store.map_or_else(|| NodeError::new(Code::NodeStore).with("cause", cause), |cause| cause.clone().into())
 }
 
 /// Returns the log with a block's entries appended.
-fn appended(view: &View, applied: &[Applied]) -> Result<LogTail> {
+fn appended(view: &View, applied: &[AppliedEvent]) -> Result<LogTail> {
     let entries: Vec<Vec<u8>> = applied.iter().map(|applied| applied.entry.to_wire()).collect();
     Ok(view.log_tail()?.append(entries.iter().map(Vec::as_slice))?)
 }
@@ -208,14 +212,14 @@ fn decoded(value: Option<Vec<u8>>) -> Option<Leaf> {
 }
 
 /// The execution time budget for a block with a single validator.
-const TIME_ALONE: Duration = Duration::from_secs(2);
+const SOLO_TIME_BUDGET: Duration = Duration::from_secs(2);
 
 /// The budget with several validators. They wait three seconds for a block, including transfer and execution, and
 /// hashing takes several times as long as the rules.
-const TIME: Duration = Duration::from_millis(400);
+const TIME_BUDGET: Duration = Duration::from_millis(400);
 
 /// Maximum execution time of a single bundle with several validators.
-const MOST_TIME: Duration = Duration::from_secs(2);
+const MAX_BUNDLE_TIME: Duration = Duration::from_secs(2);
 
 /// The number of leaves that fills a block with several validators: about a second of hashing.
-pub(crate) const LEAVES: usize = 30_000;
+pub(crate) const MAX_BLOCK_LEAVES: usize = 30_000;

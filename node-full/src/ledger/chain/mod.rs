@@ -6,18 +6,18 @@
 
 mod application;
 mod candidate;
+mod deduplication;
 mod own_rows;
-mod repeats;
 
 pub(crate) use crate::ledger::state::ViewState;
 pub use crate::ledger::state::{chain_id, tip};
-pub(crate) use application::{decided, first_whole};
-pub(crate) use candidate::{Candidate, LEAVES, is_alone};
+pub(crate) use application::{decided, first_local_height};
+pub(crate) use candidate::{Candidate, MAX_BLOCK_LEAVES, is_alone};
 
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
@@ -29,7 +29,7 @@ use crate::{
         postgres::feed,
     },
 };
-use medproof_consensus::{Block, Next, Round, Standing};
+use medproof_consensus::{Block, ChainStatus, NextHeight, Round};
 use medproof_core::{
     certificate::Certificate,
     encoding::{Message, Wire},
@@ -114,7 +114,7 @@ impl Ledger {
         let value = view.leaf(&Paths::new(&self.chain_id).parameters())?;
         match value.map(|value| Leaf::from_value(&value)) {
             Some(Ok(Leaf::Parameters(parameters))) => Ok(parameters),
-            _ => Err(Fault::new(Code::NodeState).with("leaf", "parameters")),
+            _ => Err(NodeError::new(Code::NodeState).with("leaf", "parameters")),
         }
     }
 
@@ -123,7 +123,7 @@ impl Ledger {
         let value = view.leaf(&Paths::new(&self.chain_id).rules())?;
         match value.map(|value| Leaf::from_value(&value)) {
             Some(Ok(Leaf::Rules(version))) => Ok(version),
-            _ => Err(Fault::new(Code::NodeState).with("leaf", "rules")),
+            _ => Err(NodeError::new(Code::NodeState).with("leaf", "rules")),
         }
     }
 
@@ -135,7 +135,7 @@ impl Ledger {
         let view = self.view();
         let halves = if is_alone(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
         let bundles = self.pool.first(MAX_PROPOSED_BYTES >> halves, MAX_BLOCK_EVENTS >> halves);
-        let bundles = repeats::left_out(&view, &self.pool, bundles)?;
+        let bundles = deduplication::deduplicate(&view, &self.pool, bundles)?;
         let parent = tip(&view)?.time();
         let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
         let mut candidate = Candidate::build(&self.store, &view, &bundles, time)?;
@@ -144,8 +144,8 @@ impl Ledger {
             candidate.refused.clear();
         }
         if candidate.events.is_empty() {
-            for (name, place, refusal) in std::mem::take(&mut candidate.refused) {
-                self.pool.refuse(&name, place, refusal);
+            for (name, position, refusal) in std::mem::take(&mut candidate.refused) {
+                self.pool.refuse(&name, position, refusal);
             }
         }
         Ok(candidate)
@@ -160,30 +160,30 @@ impl Ledger {
 
     /// Checks a bundle against the newest state, and returns the index of the refused event and the reason. A later
     /// block may change the result.
-    pub fn refusal(&self, bundle: &Bundle) -> Result<Option<(usize, Fault)>> {
+    pub fn refusal(&self, bundle: &Bundle) -> Result<Option<(usize, NodeError)>> {
         let view = self.view();
-        if let Some(fault) = repeats::refusal(&view, bundle)? {
-            return Ok(Some((0, fault)));
+        if let Some(error) = deduplication::refusal(&view, bundle)? {
+            return Ok(Some((0, error)));
         }
         let time = UnixMillis(self.clock.now().0.max(tip(&view)?.time().0 + 1));
         let refused = Candidate::refused(&view, bundle, time)?.pop();
-        Ok(refused.map(|(_, place, refusal)| (place, refusal)))
+        Ok(refused.map(|(_, position, refusal)| (position, refusal)))
     }
 
     /// Rechecks a bundle, and notifies its waiters if the newest state refuses it.
     pub fn reconsider(&self, bundle: &Bundle) -> Result {
-        if let Some((place, refusal)) = self.refusal(bundle)? {
-            self.pool.refuse(bundle.name(), place, refusal);
+        if let Some((position, refusal)) = self.refusal(bundle)? {
+            self.pool.refuse(bundle.name(), position, refusal);
         }
         Ok(())
     }
 
     /// Caches an executed block until the height is decided, evicting the oldest when full. An evicted block is
     /// executed again if it is decided.
-    fn remember(&self, candidate: Candidate) {
+    fn cache_candidate(&self, candidate: Candidate) {
         let mut known = self.lock();
         let oldest = known.iter().min_by_key(|(_, known)| known.header.time()).map(|(hash, _)| *hash);
-        if let Some(oldest) = oldest.filter(|_| known.len() >= MOST_CANDIDATES) {
+        if let Some(oldest) = oldest.filter(|_| known.len() >= MAX_CANDIDATES) {
             known.remove(&oldest);
         }
         known.insert(candidate.header.hash(), candidate);
@@ -196,8 +196,8 @@ impl Ledger {
         let is_reader = self.postgres == Some(ServerRole::Read);
         let mut projection = if is_reader { Projection::without_items(&view) } else { Projection::new(&view) };
         let mut next_set = None;
-        for ((place, event), applied) in (first..).zip(&candidate.events).zip(&candidate.applied) {
-            projection.add(LeafIndex(place), event, applied)?;
+        for ((position, event), applied) in (first..).zip(&candidate.events).zip(&candidate.applied) {
+            projection.add(LeafIndex(position), event, applied)?;
             for effect in &applied.effects {
                 if let Effect::Validators(set) = effect {
                     next_set = Some(set.clone());
@@ -222,12 +222,12 @@ impl Ledger {
         self.lock().clear();
         let (height, time) = (candidate.header.height(), candidate.header.time());
         self.tip.send_replace(candidate.header);
-        for (place, event) in (first..).zip(&candidate.events) {
+        for (position, event) in (first..).zip(&candidate.events) {
             let id = event.head().id();
-            self.pool.accept(Receipt { id, height, time, index: LeafIndex(place) });
+            self.pool.accept(Receipt { id, height, time, index: LeafIndex(position) });
         }
-        for (name, place, refusal) in candidate.refused {
-            self.pool.refuse(&name, place, refusal);
+        for (name, position, refusal) in candidate.refused {
+            self.pool.refuse(&name, position, refusal);
         }
         signing_set(&view)
     }
@@ -236,7 +236,7 @@ impl Ledger {
     pub fn apply(&self, block: &Block, certificate: Certificate) -> Result<ValidatorSet> {
         let Some(candidate) = self.executed(&block.header, &block.body)? else {
             Candidate::approved_rules(&self.view(), &block.header, &block.body)?.map_or(Ok(()), require_known_rules)?;
-            return Err(Fault::new(Code::NodeBlock).with("height", block.header.height().0));
+            return Err(NodeError::new(Code::NodeBlock).with("height", block.header.height().0));
         };
         self.commit(candidate, certificate)
     }
@@ -267,7 +267,7 @@ pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<Row>) -> Result<View> {
 /// Fails on a rules version newer than this program's, because the old rules would reject valid blocks.
 pub(crate) fn require_known_rules(version: u32) -> Result {
     if version > RULES_VERSION {
-        return Err(Fault::new(Code::NodeRulesNewer).with("found", version).with("known", RULES_VERSION));
+        return Err(NodeError::new(Code::NodeRulesNewer).with("found", version).with("known", RULES_VERSION));
     }
     Ok(())
 }
@@ -275,16 +275,16 @@ pub(crate) fn require_known_rules(version: u32) -> Result {
 /// Returns the validator set that signs the next block.
 pub fn signing_set(view: &View) -> Result<ValidatorSet> {
     let set = view.set(tip(view)?.next_set_hash())?;
-    set.ok_or_else(|| Fault::new(Code::NodeState).with("leaf", "validators"))
+    set.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "validators"))
 }
 
 /// Returns the chain's progress, for checking a validator that is not running.
-pub fn standing(view: &View) -> Result<Standing> {
+pub fn standing(view: &View) -> Result<ChainStatus> {
     let tip = tip(view)?;
-    let next = Next { height: Height(tip.height().0 + 1), set: signing_set(view)? };
-    let kept = view.undecided(next.height)?.iter().map(|kept| kept.header_hash).collect();
-    Ok(Standing { chain_id: *tip.chain_id(), next, kept })
+    let next = NextHeight { height: Height(tip.height().0 + 1), set: signing_set(view)? };
+    let undecided = view.undecided(next.height)?.iter().map(|undecided| undecided.header_hash).collect();
+    Ok(ChainStatus { chain_id: *tip.chain_id(), next, kept: undecided })
 }
 
 /// Maximum number of cached blocks per height. Each may hold hundreds of thousands of leaves.
-const MOST_CANDIDATES: usize = 8;
+const MAX_CANDIDATES: usize = 8;

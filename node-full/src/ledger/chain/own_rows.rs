@@ -2,31 +2,31 @@
 
 use super::Ledger;
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::rows::{Change, Pair, Rows},
 };
 use medproof_store::RowRange;
 use std::ops::Bound;
 
 impl Rows for Ledger {
-    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], most: usize) -> Result<Vec<Pair>> {
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], max: usize) -> Result<Vec<Pair>> {
         Ok(self
             .view()
-            .rows(table, &RowRange { from: Bound::Included(key.to_vec()), ..RowRange::prefix(prefix, most) })?)
+            .rows(table, &RowRange { from: Bound::Included(key.to_vec()), ..RowRange::prefix(prefix, max) })?)
     }
 
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.view().row(table, key)?)
     }
 
-    fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>> {
-        let range = RowRange { from: Bound::Included(key.to_vec()), to: Bound::Unbounded, reverse: false, limit: most };
+    fn from(&self, table: &'static str, key: &[u8], max: usize) -> Result<Vec<Pair>> {
+        let range = RowRange { from: Bound::Included(key.to_vec()), to: Bound::Unbounded, reverse: false, limit: max };
         Ok(self.view().rows(table, &range)?)
     }
 
-    fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>> {
+    fn last(&self, table: &'static str, end: Option<&[u8]>, max: usize) -> Result<Vec<Pair>> {
         let to = end.map_or(Bound::Unbounded, |end| Bound::Excluded(end.to_vec()));
-        let range = RowRange { from: Bound::Unbounded, to, reverse: true, limit: most };
+        let range = RowRange { from: Bound::Unbounded, to, reverse: true, limit: max };
         Ok(self.view().rows(table, &range)?)
     }
 

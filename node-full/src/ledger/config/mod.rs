@@ -9,7 +9,7 @@ pub use timeouts::{Seconds, Timeouts};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::folder::{self, Folder},
 };
@@ -189,7 +189,7 @@ impl Config {
         let config: Self = folder::read_toml(&path)?;
         // In a reserved lane, this system's counters would collide with those of document events and approved events.
         if config.member.lane & (DOCUMENT_LANES | APPROVED_LANES) != 0 {
-            return Err(Fault::new(Code::NodeMemberLane).with("found", config.member.lane));
+            return Err(NodeError::new(Code::NodeMemberLane).with("found", config.member.lane));
         }
         Ok(config)
     }
@@ -197,7 +197,7 @@ impl Config {
     /// Saves the configuration to the data folder.
     pub fn save(&self, folder: &Folder) -> Result {
         let path = folder.config();
-        let text = toml::to_string(self).map_err(|cause| Fault::invalid_file(&path, cause))?;
+        let text = toml::to_string(self).map_err(|cause| NodeError::invalid_file(&path, cause))?;
         folder::write_public(&path, text.as_bytes())
     }
 }
@@ -277,7 +277,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_saved_is_loaded_and_an_unknown_field_is_named() {
+    fn round_trips_and_reports_unknown_fields() {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path());
         assert_eq!(Config::load(&folder), Ok(Config::default()));
@@ -285,13 +285,13 @@ mod tests {
         config.save(&folder).expect("written");
         assert_eq!(Config::load(&folder), Ok(config));
         folder::write_public(&folder.config(), b"[api]\nlisen = 1\n").expect("written");
-        let fault = Config::load(&folder).expect_err("a typing error");
-        assert_eq!(fault.code().as_str(), "node.file.contents");
-        assert!(fault.to_string().contains("lisen"));
+        let error = Config::load(&folder).expect_err("a typing error");
+        assert_eq!(error.code().as_str(), "node.file.contents");
+        assert!(error.to_string().contains("lisen"));
     }
 
     #[test]
-    fn a_wrong_value_is_told_with_its_line() {
+    fn invalid_value_is_reported_with_its_line() {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path());
         for (text, line) in [
@@ -300,13 +300,13 @@ mod tests {
             ("[api]\nbehind_proxy = true\nlisten = 127.0.0.1:7410\n", 3),
         ] {
             folder::write_public(&folder.config(), text.as_bytes()).expect("written");
-            let told = Config::load(&folder).expect_err("a wrong value").to_string();
-            assert!(told.contains(&format!("line {line}: ")), "{told}");
+            let message = Config::load(&folder).expect_err("a wrong value").to_string();
+            assert!(message.contains(&format!("line {line}: ")), "{message}");
         }
     }
 
     #[test]
-    fn a_lane_that_others_take_is_refused() {
+    fn rejects_reserved_lanes() {
         let place = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(place.path());
         for (lane, found) in
@@ -314,7 +314,7 @@ mod tests {
         {
             folder::write_public(&folder.config(), format!("[member]\nlane = {lane}\n").as_bytes()).expect("written");
             let loaded = Config::load(&folder);
-            assert_eq!(loaded.as_ref().err().map(|fault| fault.code().as_str()), found, "{lane}");
+            assert_eq!(loaded.as_ref().err().map(|error| error.code().as_str()), found, "{lane}");
             assert!(loaded.map_or(true, |config| config.member.lane == lane));
         }
     }

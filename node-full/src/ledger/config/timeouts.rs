@@ -36,14 +36,14 @@ impl Seconds {
         Duration::from_secs(self.0.get() as u64)
     }
 
-    const fn at_least_one(count: u8) -> Self {
+    const fn saturating_new(count: u8) -> Self {
         Self(NonZeroU8::MIN.saturating_add(count.saturating_sub(1)))
     }
 }
 
 impl Default for Timeouts {
     fn default() -> Self {
-        let [header_s, body_s, write_s, change_s] = [10, 15, 20, 20].map(Seconds::at_least_one);
+        let [header_s, body_s, write_s, change_s] = [10, 15, 20, 20].map(Seconds::saturating_new);
         Self { header_s, body_s, write_s, change_s }
     }
 }

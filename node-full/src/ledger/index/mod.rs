@@ -7,19 +7,19 @@ pub(crate) mod project;
 mod read;
 pub(crate) mod tables;
 
-pub(crate) use read::{Above, stock_row};
 pub use read::{Index, Stock, Whereabouts};
+pub(crate) use read::{Overlay, stock_row};
 pub use tables::{ItemRow, Opening, Standing};
 
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use medproof_core::encoding::DecodeError;
 
 /// Converts a row's decode error into an index error that names the table.
 pub(crate) fn decoded<T>(table: &'static str, value: std::result::Result<T, DecodeError>) -> Result<T> {
     value.map_err(|cause| {
-        Fault::new(Code::NodeIndex).with("table", table).with("cause", cause.code()).with_source(cause)
+        NodeError::new(Code::NodeIndex).with("table", table).with("cause", cause.code()).with_source(cause)
     })
 }

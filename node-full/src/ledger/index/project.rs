@@ -4,7 +4,7 @@ use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::state::chain_id,
 };
@@ -18,7 +18,7 @@ use medproof_core::{
     state::Path,
 };
 use medproof_rules::{
-    Applied, Effect, ItemName, PackEffect, UnitEffect,
+    AppliedEvent, Effect, ItemName, PackEffect, UnitEffect,
     body::{Act, TradeId, TradeStep},
 };
 use medproof_store::{Row, View};
@@ -39,12 +39,12 @@ type Holding = (MemberId, Standing);
 
 /// An item's parent unit, and its standing according to its own leaf.
 #[derive(Clone, Copy)]
-struct Seat {
+struct Placement {
     parent: Option<Parent>,
     standing: Standing,
 }
 
-impl Seat {
+impl Placement {
     /// Returns the unit whose contents include this item. An item that has left circulation counts in none.
     fn counted_in(self) -> Option<Parent> {
         self.parent.filter(|_| self.standing != Standing::Out)
@@ -57,27 +57,27 @@ impl<'a> Projection<'a> {
         Self { view, paths, rows: BTreeMap::new(), units: BTreeMap::new(), has_items: true }
     }
 
-    /// Creates a projection that neither reads nor writes [`tables::OF_ITEMS`].
+    /// Creates a projection that neither reads nor writes [`tables::ITEM_TABLES`].
     pub(crate) fn without_items(view: &'a View) -> Self {
         Self { has_items: false, ..Self::new(view) }
     }
 
     /// Adds the changes of `event`, which is at `index` in the log.
-    pub(crate) fn add(&mut self, index: LeafIndex, event: &Event, applied: &Applied) -> Result {
+    pub(crate) fn add(&mut self, index: LeafIndex, event: &Event, applied: &AppliedEvent) -> Result {
         let head = event.head();
-        let place = index.0.to_be_bytes();
-        self.put(tables::SALT, &place, head.salt.to_vec());
-        self.put(tables::EVENT, &head.id().0, place.to_vec());
-        let kind = tables::pair_key(&head.kind.0.to_be_bytes(), &place);
+        let position = index.0.to_be_bytes();
+        self.put(tables::SALT, &position, head.salt.to_vec());
+        self.put(tables::EVENT, &head.id().0, position.to_vec());
+        let kind = tables::pair_key(&head.kind.0.to_be_bytes(), &position);
         self.put(tables::KIND, &kind, head.member.0.to_be_bytes().to_vec());
         if applied.body.idempotency != Digest::ZERO {
-            let call = tables::call_key(head.member, &applied.body.idempotency);
+            let call = tables::request_key(head.member, &applied.body.idempotency);
             if self.view.row(tables::IDEMPOTENCY, &call)?.is_none() {
-                self.rows.entry((tables::IDEMPOTENCY, call)).or_insert_with(|| Some(place.to_vec()));
+                self.rows.entry((tables::IDEMPOTENCY, call)).or_insert_with(|| Some(position.to_vec()));
             }
         }
         if let Some(TradeId(trade)) = trade_of(&applied.body.act) {
-            self.put(tables::TRADE, &tables::pair_key(&trade, &place), Vec::new());
+            self.put(tables::TRADE, &tables::pair_key(&trade, &position), Vec::new());
         }
         self.effects(index, head.member, &applied.effects)
     }
@@ -170,8 +170,8 @@ impl<'a> Projection<'a> {
 
     fn pack_moved(&mut self, effect: &PackEffect, before: Option<Holding>) -> Result {
         let one = [LotCount { product: effect.pack.product.clone(), lot: effect.lot.clone(), count: 1 }];
-        let seat = |pack: &leaf::Pack| Seat { parent: pack_parent(pack), standing: pack_standing(pack) };
-        self.move_inside(&effect.path, effect.before.as_ref().map(seat), seat(&effect.after), &one)?;
+        let placement = |pack: &leaf::Pack| Placement { parent: pack_parent(pack), standing: pack_standing(pack) };
+        self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &one)?;
         let after = self.pack_holding(&effect.path, &effect.after)?;
         self.restock(before, after, &one)
     }
@@ -191,8 +191,8 @@ impl<'a> Projection<'a> {
 
     fn unit_moved(&mut self, effect: &UnitEffect, before: Option<Holding>) -> Result {
         let contents = self.contents(&effect.path)?;
-        let seat = |unit: &leaf::Unit| Seat { parent: unit_parent(unit), standing: unit_standing(unit) };
-        self.move_inside(&effect.path, effect.before.as_ref().map(seat), seat(&effect.after), &contents)?;
+        let placement = |unit: &leaf::Unit| Placement { parent: unit_parent(unit), standing: unit_standing(unit) };
+        self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &contents)?;
         // The items put into a new unit are counted by their own effects.
         let Some(before) = before else { return Ok(()) };
         let after = self.unit_holding(&effect.path, &effect.after)?;
@@ -212,14 +212,14 @@ impl<'a> Projection<'a> {
 
     fn steps(&mut self, path: &Path, index: LeafIndex, events_after: u32, steps: &[medproof_core::custody::Step]) {
         let first = events_after.saturating_sub(steps.len() as u32);
-        for (place, step) in (first..).zip(steps) {
-            self.put(tables::STEP, &tables::step_key(path, place), StepRow::new(index, step).to_wire());
+        for (position, step) in (first..).zip(steps) {
+            self.put(tables::STEP, &tables::step_key(path, position), StepRow::new(index, step).to_wire());
         }
     }
 
     /// Updates units' children and contents when an item enters or leaves a unit, or leaves circulation in place.
-    fn move_inside(&mut self, child: &Path, from: Option<Seat>, to: Seat, what: &[LotCount]) -> Result {
-        let (was_in, is_in) = (from.and_then(|seat| seat.parent), to.parent);
+    fn move_inside(&mut self, child: &Path, from: Option<Placement>, to: Placement, counts: &[LotCount]) -> Result {
+        let (was_in, is_in) = (from.and_then(|placement| placement.parent), to.parent);
         if was_in != is_in {
             for (parent, is_in) in [(was_in, false), (is_in, true)] {
                 let Some(parent) = parent else { continue };
@@ -227,11 +227,11 @@ impl<'a> Projection<'a> {
                 self.rows.insert((tables::INSIDE, key), is_in.then(Vec::new));
             }
         }
-        let (was_counted, is_counted) = (from.and_then(Seat::counted_in), to.counted_in());
+        let (was_counted, is_counted) = (from.and_then(Placement::counted_in), to.counted_in());
         if was_counted != is_counted {
-            for (parent, is_more) in [(was_counted, false), (is_counted, true)] {
+            for (parent, is_increase) in [(was_counted, false), (is_counted, true)] {
                 if let Some(parent) = parent {
-                    self.change_contents_upward(parent, what, is_more)?;
+                    self.change_contents_upward(parent, counts, is_increase)?;
                 }
             }
         }
@@ -239,28 +239,28 @@ impl<'a> Projection<'a> {
     }
 
     /// Adds to or subtracts from the contents of a unit and of each ancestor in which it counts.
-    fn change_contents_upward(&mut self, first: Parent, what: &[LotCount], is_more: bool) -> Result {
+    fn change_contents_upward(&mut self, first: Parent, counts: &[LotCount], is_increase: bool) -> Result {
         let mut next = Some(first);
         while let Some(parent) = next {
             let path = self.paths.unit(parent);
             let mut contents = self.contents(&path)?;
-            what.iter().for_each(|change| change_count(&mut contents, change, is_more));
+            counts.iter().for_each(|change| change_count(&mut contents, change, is_increase));
             let bytes: Vec<u8> = contents.iter().flat_map(Wire::to_wire).collect();
             self.put(tables::CONTENTS, path.as_bytes(), bytes);
             let unit = self.unit_leaf(&path)?;
-            next = Seat { parent: unit_parent(&unit), standing: unit_standing(&unit) }.counted_in();
+            next = Placement { parent: unit_parent(&unit), standing: unit_standing(&unit) }.counted_in();
         }
         Ok(())
     }
 
-    fn restock(&mut self, before: Option<Holding>, after: Holding, what: &[LotCount]) -> Result {
+    fn restock(&mut self, before: Option<Holding>, after: Holding, counts: &[LotCount]) -> Result {
         if before == Some(after) {
             return Ok(());
         }
-        for (holding, is_more) in [(before, false), (Some(after), true)] {
+        for (holding, is_increase) in [(before, false), (Some(after), true)] {
             let Some((member, standing)) = holding else { continue };
-            for LotCount { product, lot, count } in what {
-                self.change_stock(product, lot, (member, standing), *count, is_more)?;
+            for LotCount { product, lot, count } in counts {
+                self.change_stock(product, lot, (member, standing), *count, is_increase)?;
             }
         }
         Ok(())
@@ -272,12 +272,12 @@ impl<'a> Projection<'a> {
         lot: &Lot,
         (member, standing): Holding,
         count: u32,
-        is_more: bool,
+        is_increase: bool,
     ) -> Result {
         let key = tables::stock_key(product, lot, member, standing);
         let old = self.get(tables::STOCK, &key)?.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?)));
         let (old, count) = (old.unwrap_or(0), u64::from(count));
-        let new = if is_more { old.saturating_add(count) } else { old.saturating_sub(count) };
+        let new = if is_increase { old.saturating_add(count) } else { old.saturating_sub(count) };
         self.rows.insert((tables::STOCK, key), (new > 0).then(|| new.to_be_bytes().to_vec()));
         Ok(())
     }
@@ -307,7 +307,7 @@ impl<'a> Projection<'a> {
         let row = self.item_row(path)?;
         row.and_then(|row| row.held)
             .map(|held| held.member)
-            .ok_or_else(|| Fault::new(Code::NodeIndex).with("table", tables::ITEM))
+            .ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))
     }
 
     fn unit_leaf(&mut self, path: &Path) -> Result<leaf::Unit> {
@@ -320,7 +320,7 @@ impl<'a> Projection<'a> {
                 self.units.insert(*path, unit.clone());
                 Ok(unit)
             }
-            _ => Err(Fault::new(Code::NodeState).with("leaf", "unit")),
+            _ => Err(NodeError::new(Code::NodeState).with("leaf", "unit")),
         }
     }
 
@@ -411,12 +411,12 @@ pub(crate) const fn unit_parent(unit: &leaf::Unit) -> Option<Parent> {
     }
 }
 
-fn change_count(contents: &mut Vec<LotCount>, change: &LotCount, is_more: bool) {
+fn change_count(contents: &mut Vec<LotCount>, change: &LotCount, is_increase: bool) {
     let known = contents.iter_mut().find(|known| known.product == change.product && known.lot == change.lot);
     match known {
-        Some(known) if is_more => known.count = known.count.saturating_add(change.count),
+        Some(known) if is_increase => known.count = known.count.saturating_add(change.count),
         Some(known) => known.count = known.count.saturating_sub(change.count),
-        None if is_more => contents.push(change.clone()),
+        None if is_increase => contents.push(change.clone()),
         None => {}
     }
     contents.retain(|known| known.count > 0);

@@ -4,7 +4,7 @@ use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::state::chain_id,
 };
@@ -28,11 +28,11 @@ use std::ops::Bound;
 pub struct Index<'a> {
     view: &'a View,
     paths: Paths<'a>,
-    above: Option<&'a dyn Above>,
+    overlay: Option<&'a dyn Overlay>,
 }
 
 /// An overlay of leaves and rows from events that are not in a block yet.
-pub(crate) trait Above {
+pub(crate) trait Overlay {
     /// Returns the leaf at `path`.
     fn leaf(&self, path: &Path) -> Result<Option<Leaf>>;
 
@@ -69,12 +69,12 @@ pub struct Stock {
 impl<'a> Index<'a> {
     /// Opens the index at `view`.
     pub fn new(view: &'a View) -> Self {
-        Self { view, paths: Paths::new(chain_id(view)), above: None }
+        Self { view, paths: Paths::new(chain_id(view)), overlay: None }
     }
 
     /// Opens the index with `above` layered over `view`. Listings, such as a unit's children, come from `view` alone.
-    pub(crate) fn over(view: &'a View, above: &'a dyn Above) -> Self {
-        Self { above: Some(above), ..Self::new(view) }
+    pub(crate) fn with_overlay(view: &'a View, overlay: &'a dyn Overlay) -> Self {
+        Self { overlay: Some(overlay), ..Self::new(view) }
     }
 
     /// Returns the underlying view.
@@ -89,11 +89,11 @@ impl<'a> Index<'a> {
 
     /// Returns the leaf at `path`.
     pub fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
-        if let Some(above) = self.above {
-            return above.leaf(path);
+        if let Some(overlay) = self.overlay {
+            return overlay.leaf(path);
         }
         let Some(value) = self.view.leaf(path)? else { return Ok(None) };
-        Leaf::from_value(&value).map(Some).map_err(|_| Fault::new(Code::NodeState).with("leaf", "unread"))
+        Leaf::from_value(&value).map(Some).map_err(|_| NodeError::new(Code::NodeState).with("leaf", "unread"))
     }
 
     /// Returns a product's canonical code and leaf, resolving an alias if necessary.
@@ -151,7 +151,7 @@ impl<'a> Index<'a> {
     pub fn pack_whereabouts(&self, path: &Path, pack: &leaf::Pack) -> Result<Whereabouts> {
         match pack.place {
             Place::Holder(_) => self.opened(path, None),
-            Place::Inside(parent) => self.above(parent),
+            Place::Inside(parent) => self.whereabouts_via_parent(parent),
         }
     }
 
@@ -159,7 +159,7 @@ impl<'a> Index<'a> {
     pub fn unit_whereabouts(&self, path: &Path, unit: &leaf::Unit) -> Result<Whereabouts> {
         match unit.place {
             UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => self.opened(path, None),
-            UnitPlace::Inside(parent) => self.above(parent),
+            UnitPlace::Inside(parent) => self.whereabouts_via_parent(parent),
         }
     }
 
@@ -178,7 +178,7 @@ impl<'a> Index<'a> {
     pub fn salt(&self, index: LeafIndex) -> Result<EventSalt> {
         let bytes = self.row(tables::SALT, &index.0.to_be_bytes())?;
         let salt = bytes.and_then(|bytes| bytes.try_into().ok()).map(EventSalt);
-        salt.ok_or_else(|| Fault::new(Code::NodeIndex).with("table", tables::SALT))
+        salt.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::SALT))
     }
 
     /// Returns the member and salt that open an item's undo commitment.
@@ -194,7 +194,7 @@ impl<'a> Index<'a> {
         for (key, _) in self.rows(tables::INSIDE, &prefix)? {
             let path: Option<[u8; 32]> = key.get(prefix.len()..).and_then(|path| path.try_into().ok());
             let row = path.map(|path| self.item(&Path::new(path))).transpose()?.flatten();
-            children.push(row.ok_or_else(|| Fault::new(Code::NodeIndex).with("table", tables::INSIDE))?);
+            children.push(row.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::INSIDE))?);
         }
         Ok(children)
     }
@@ -236,7 +236,7 @@ impl<'a> Index<'a> {
         for (_, value) in self.rows(tables::STEP, path.as_bytes())? {
             let row = super::decoded(tables::STEP, StepRow::from_wire(&value))?;
             let entry = self.view.entry(row.index)?;
-            let entry = entry.ok_or_else(|| Fault::new(Code::NodeIndex).with("table", tables::STEP))?;
+            let entry = entry.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::STEP))?;
             let entry = super::decoded("entries", LogEntry::from_wire(&entry))?;
             steps.push((row.index, row.step(entry)));
         }
@@ -320,48 +320,48 @@ impl<'a> Index<'a> {
 
     /// Returns the log index of the first event of `member` that carries this request digest. Returns `None` for a
     /// request without an idempotency key.
-    pub fn of_call(&self, member: MemberId, call: &Digest) -> Result<Option<LeafIndex>> {
-        let bytes = self.row(tables::IDEMPOTENCY, &tables::call_key(member, call))?;
+    pub fn find_by_request(&self, member: MemberId, call: &Digest) -> Result<Option<LeafIndex>> {
+        let bytes = self.row(tables::IDEMPOTENCY, &tables::request_key(member, call))?;
         Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))
     }
 
     /// Returns the log indexes of all events of one kind, oldest first.
     pub fn of_kind(&self, kind: EventKind) -> Result<Vec<LeafIndex>> {
-        self.places(tables::KIND, &kind.0.to_be_bytes())
+        self.log_indexes(tables::KIND, &kind.0.to_be_bytes())
     }
 
-    /// Returns the log indexes of up to `most` events of these kinds, starting at `first`, oldest first.
-    pub(crate) fn of_kinds_since(&self, kinds: &[EventKind], first: LeafIndex, most: usize) -> Result<Vec<LeafIndex>> {
-        let mut places = Vec::new();
+    /// Returns the log indexes of up to `limit` events of these kinds, starting at `first`, oldest first.
+    pub(crate) fn of_kinds_since(&self, kinds: &[EventKind], first: LeafIndex, limit: usize) -> Result<Vec<LeafIndex>> {
+        let mut positions = Vec::new();
         for prefix in kinds.iter().map(|kind| kind.0.to_be_bytes()) {
             let from = Bound::Included(tables::pair_key(&prefix, &first.0.to_be_bytes()));
-            let range = RowRange { from, ..RowRange::prefix(&prefix, most) };
-            places.extend(placed(tables::KIND, &prefix, &self.view.rows(tables::KIND, &range)?)?);
+            let range = RowRange { from, ..RowRange::prefix(&prefix, limit) };
+            positions.extend(parse_log_indexes(tables::KIND, &prefix, &self.view.rows(tables::KIND, &range)?)?);
         }
-        places.sort_by_key(|place| place.0);
-        places.truncate(most);
-        Ok(places)
+        positions.sort_by_key(|position| position.0);
+        positions.truncate(limit);
+        Ok(positions)
     }
 
-    /// Returns the log indexes of the newest `most` events of one kind, newest first.
-    pub fn newest_of_kind(&self, kind: EventKind, most: usize) -> Result<Vec<LeafIndex>> {
+    /// Returns the log indexes of the newest `limit` events of one kind, newest first.
+    pub fn newest_of_kind(&self, kind: EventKind, limit: usize) -> Result<Vec<LeafIndex>> {
         let prefix = kind.0.to_be_bytes();
-        let newest = RowRange { reverse: true, ..RowRange::prefix(&prefix, most) };
-        placed(tables::KIND, &prefix, &self.view.rows(tables::KIND, &newest)?)
+        let newest = RowRange { reverse: true, ..RowRange::prefix(&prefix, limit) };
+        parse_log_indexes(tables::KIND, &prefix, &self.view.rows(tables::KIND, &newest)?)
     }
 
     /// Returns the log indexes of a trade step and of the movements that refer to it, oldest first.
     pub fn of_trade(&self, trade: &[u8; 32]) -> Result<Vec<LeafIndex>> {
-        self.places(tables::TRADE, trade)
+        self.log_indexes(tables::TRADE, trade)
     }
 
-    fn places(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<LeafIndex>> {
-        placed(table, prefix, &self.rows(table, prefix)?)
+    fn log_indexes(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<LeafIndex>> {
+        parse_log_indexes(table, prefix, &self.rows(table, prefix)?)
     }
 
     fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        match self.above {
-            Some(above) => above.row(table, key),
+        match self.overlay {
+            Some(overlay) => overlay.row(table, key),
             None => Ok(self.view.row(table, key)?),
         }
     }
@@ -370,12 +370,12 @@ impl<'a> Index<'a> {
         Ok(self.view.rows_under(table, prefix)?)
     }
 
-    fn above(&self, parent: Parent) -> Result<Whereabouts> {
+    fn whereabouts_via_parent(&self, parent: Parent) -> Result<Whereabouts> {
         let mut next = parent;
         loop {
             let path = self.paths.unit(next);
             let Some(Leaf::Unit(unit)) = self.leaf(&path)? else {
-                return Err(Fault::new(Code::NodeState).with("leaf", "unit"));
+                return Err(NodeError::new(Code::NodeState).with("leaf", "unit"));
             };
             match unit.place {
                 UnitPlace::Inside(above) => next = above,
@@ -387,15 +387,15 @@ impl<'a> Index<'a> {
 
     fn opened(&self, path: &Path, inside: Option<Parent>) -> Result<Whereabouts> {
         let held: Option<Opening> = self.item(path)?.and_then(|row| row.held);
-        let held = held.ok_or_else(|| Fault::new(Code::NodeIndex).with("table", tables::ITEM))?;
+        let held = held.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))?;
         Ok(Whereabouts { member: held.member, salt: self.salt(held.index)?, inside })
     }
 }
 
 /// Parses the log indexes at the end of these rows' keys.
-fn placed(table: &'static str, prefix: &[u8], rows: &[KeyValue]) -> Result<Vec<LeafIndex>> {
-    let place = |key: &[u8]| Reader::new(key.get(prefix.len()..).unwrap_or_default()).u64();
-    rows.iter().map(|(key, _)| super::decoded(table, place(key)).map(LeafIndex)).collect()
+fn parse_log_indexes(table: &'static str, prefix: &[u8], rows: &[KeyValue]) -> Result<Vec<LeafIndex>> {
+    let position = |key: &[u8]| Reader::new(key.get(prefix.len()..).unwrap_or_default()).u64();
+    rows.iter().map(|(key, _)| super::decoded(table, position(key)).map(LeafIndex)).collect()
 }
 
 pub(crate) fn stock_row(key: &[u8], value: &[u8]) -> Result<Stock> {
@@ -408,6 +408,6 @@ pub(crate) fn stock_row(key: &[u8], value: &[u8]) -> Result<Stock> {
     let packs = value.try_into().ok().map(u64::from_be_bytes);
     match (standing, packs) {
         (Some(standing), Some(packs)) => Ok(Stock { product, lot, member, standing, packs }),
-        _ => Err(Fault::new(Code::NodeIndex).with("table", tables::STOCK)),
+        _ => Err(NodeError::new(Code::NodeIndex).with("table", tables::STOCK)),
     }
 }

@@ -45,12 +45,12 @@ pub(crate) const IDEMPOTENCY: &str = "idempotency";
 pub(crate) const TRADE: &str = "trade";
 
 /// The tables that grow with the packs. Consensus and proofs need none of them.
-pub(crate) const OF_ITEMS: [&str; 5] = [ITEM, STEP, INSIDE, CONTENTS, STOCK];
+pub(crate) const ITEM_TABLES: [&str; 5] = [ITEM, STEP, INSIDE, CONTENTS, STOCK];
 
 /// The tables that every node stores locally.
-pub(crate) const OF_EVENTS: [&str; 9] = [SALT, PRODUCT, LOT, ALIAS, MEMBER, EVENT, KIND, IDEMPOTENCY, TRADE];
+pub(crate) const EVENT_TABLES: [&str; 9] = [SALT, PRODUCT, LOT, ALIAS, MEMBER, EVENT, KIND, IDEMPOTENCY, TRADE];
 
-/// A marker table, which has a row while the store lacks [`OF_ITEMS`].
+/// A marker table, which has a row while the store lacks [`ITEM_TABLES`].
 pub(crate) const WITHOUT_ITEMS: &str = "without-items";
 
 /// The indexed data of a pack or unit that is not in its leaf.
@@ -250,7 +250,7 @@ pub(crate) fn step_key(path: &Path, place: u32) -> Vec<u8> {
 }
 
 /// Builds the idempotency table's key for a request digest.
-pub(crate) fn call_key(member: MemberId, call: &Digest) -> Vec<u8> {
+pub(crate) fn request_key(member: MemberId, call: &Digest) -> Vec<u8> {
     pair_key(&member.0.to_be_bytes(), &call.0)
 }
 
@@ -277,7 +277,7 @@ mod tests {
     use medproof_core::identity::Serial;
 
     #[test]
-    fn rows_are_read_as_they_were_written() {
+    fn rows_round_trip() {
         let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
         let pack = PackId { product: product.clone(), serial: Serial::new("A1").expect("a serial") };
         let opening = Opening { member: MemberId(3), index: LeafIndex(9) };
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hold_leaves_a_pack_where_it_is() {
+    fn hold_does_not_change_standing() {
         let code = StateCode::from;
         assert_eq!(Standing::of(code(State::Quarantined), Some(code(State::InTransit))), Standing::InTransit);
         assert_eq!(Standing::of(code(State::Locked), Some(code(State::Active))), Standing::Held);

@@ -9,9 +9,9 @@ pub(crate) use seal::Seal;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
-    ledger::{aside, config},
+    ledger::{blocking, config},
 };
 use bytes::Bytes;
 use futures_util::TryStreamExt;
@@ -38,7 +38,7 @@ impl Objects {
             None if folder.starts_with('/') => {
                 Box::new(LocalFileSystem::new_with_prefix(folder).map_err(|cause| failed(url, cause))?.with_fsync(true))
             }
-            None => return Err(Fault::new(Code::NodeObjectsUrl).with("address", url)),
+            None => return Err(NodeError::new(Code::NodeObjectsUrl).with("address", url)),
         };
         Ok(Self { store, url: url.trim_end_matches('/').to_owned(), fetched_bytes: AtomicU64::new(0) })
     }
@@ -48,7 +48,9 @@ impl Objects {
         let found = self.call(async {
             match self.store.get(&name.into()).await {
                 Err(Error::NotFound { .. }) => Ok(None),
-                Ok(found) if found.meta.size > MOST_BYTES => Err(Error::Generic { store: "size", source: name.into() }),
+                Ok(found) if found.meta.size > MAX_OBJECT_BYTES => {
+                    Err(Error::Generic { store: "size", source: name.into() })
+                }
                 found => found?.bytes().await.map(Some),
             }
         })?;
@@ -77,9 +79,9 @@ impl Objects {
             some.iter().try_for_each(|(name, bytes)| self.create(name, bytes.clone()).map(drop))
         };
         thread::scope(|scope| {
-            let shares = objects.chunks(objects.len().div_ceil(AT_ONCE).max(1));
+            let shares = objects.chunks(objects.len().div_ceil(MAX_PARALLEL_UPLOADS).max(1));
             let workers: Vec<_> = shares.map(|some| scope.spawn(move || each(some))).collect();
-            workers.into_iter().try_for_each(|worker| worker.join().map_err(|_| Fault::new(Code::NodeStopped))?)
+            workers.into_iter().try_for_each(|worker| worker.join().map_err(|_| NodeError::new(Code::NodeStopped))?)
         })
     }
 
@@ -103,23 +105,23 @@ impl Objects {
     }
 
     /// Builds an error about the object `name`.
-    pub(crate) fn fault(&self, code: Code, name: &str) -> Fault {
-        Fault::new(code).with("address", format!("{}/{name}", self.url))
+    pub(crate) fn error(&self, code: Code, name: &str) -> NodeError {
+        NodeError::new(code).with("address", format!("{}/{name}", self.url))
     }
 
     fn call<T>(&self, call: impl Future<Output = object_store::Result<T>>) -> Result<T> {
-        aside::wait(call)?.map_err(|cause| failed(&self.url, cause))
+        blocking::wait(call)?.map_err(|cause| failed(&self.url, cause))
     }
 }
 
-fn failed(url: &str, cause: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> Fault {
-    Fault::new(Code::NodeObjects).with("address", url).caused_by(cause)
+fn failed(url: &str, cause: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> NodeError {
+    NodeError::new(Code::NodeObjects).with("address", url).caused_by(cause)
 }
 
 /// The URL prefix of a bucket.
 const S3: &str = "s3://";
 
 /// Maximum size of an object that the node stores or reads.
-const MOST_BYTES: u64 = 256 << 20;
+const MAX_OBJECT_BYTES: u64 = 256 << 20;
 
-const AT_ONCE: usize = 8;
+const MAX_PARALLEL_UPLOADS: usize = 8;

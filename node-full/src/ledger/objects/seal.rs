@@ -7,7 +7,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::keyring,
 };
@@ -46,7 +46,8 @@ impl Seal {
     pub(crate) fn close(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
         let [nonce @ .., _, _, _, _, _, _, _, _] = keyring::random()?;
         let sealed = self.cipher.encrypt(&nonce.into(), Payload { msg: bytes, aad: name.as_bytes() });
-        Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| Fault::new(Code::NodeStore).caused_by(cause))?].concat())
+        Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?]
+            .concat())
     }
 
     /// Decrypts an object. Returns `None` unless it was sealed with this key, for this chain and under this name.
@@ -64,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_other_key_chain_name_bit_or_length_passes() {
+    fn rejects_wrong_key_chain_or_name_and_any_tampering() {
         let seal = Seal::new(&[1; 32], &Digest::ZERO);
         let object = seal.close("a", b"bytes").unwrap();
         assert_eq!(seal.open("a", &object).unwrap(), b"bytes");

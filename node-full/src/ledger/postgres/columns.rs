@@ -2,7 +2,7 @@
 
 use crate::{
     api::{
-        fault::Result,
+        error::Result,
         identifiers::{product_text, state_name},
     },
     ledger::{
@@ -175,24 +175,24 @@ fn item(view: &View, row: ItemRow, leaf: &[u8]) -> Vec<Cell> {
 fn event(view: &View, key: &[u8], value: &[u8]) -> Result<Vec<Cell>> {
     let mut key = Reader::new(key);
     let mut read = || Ok((EventKind(key.u16()?), key.u64()?, Reader::new(value).u32()?));
-    let (kind, place, member) = decoded(tables::KIND, read())?;
-    let header = view.height_of(LeafIndex(place))?.map(|height| view.header(height)).transpose()?.flatten();
+    let (kind, log_index, member) = decoded(tables::KIND, read())?;
+    let header = view.height_of(LeafIndex(log_index))?.map(|height| view.header(height)).transpose()?.flatten();
     let (height, time) = header.map(|header| (header.height().0.cast_signed(), header.time().0.cast_signed())).unzip();
     let kind = medproof_rules::kind::find(kind).map_or("other", |kind| kind.name);
-    Ok(vec![number(place), Cell::Number(height), Cell::Number(time), text(kind), number(member)])
+    Ok(vec![number(log_index), Cell::Number(height), Cell::Number(time), text(kind), number(member)])
 }
 
 fn trade(view: &View, key: &[u8]) -> Result<Vec<Cell>> {
     let mut key = Reader::new(key);
-    let (trade, place) = (decoded(tables::TRADE, key.take(32))?, decoded(tables::TRADE, key.u64())?);
+    let (trade, log_index) = (decoded(tables::TRADE, key.take(32))?, decoded(tables::TRADE, key.u64())?);
     // A movement may have been offloaded, but it has neither of the last two columns anyway.
-    let event = view.own_event(LeafIndex(place))?.and_then(|bytes| Event::from_bytes(&bytes).ok());
+    let event = view.own_event(LeafIndex(log_index))?.and_then(|bytes| Event::from_bytes(&bytes).ok());
     let body = event.and_then(|event| Body::decode(event.head().kind, event.body()).ok());
     let step = body.as_ref().and_then(|body| project::trade_step(&body.act));
     let follows = step.and_then(|step| step.follows).map(|follows| to_hex(&follows.0));
     Ok(vec![
         text(&to_hex(trade)),
-        number(place),
+        number(log_index),
         Cell::Text(follows),
         Cell::Number(step.map(|step| step.counterparty.0.into())),
     ])

@@ -1,8 +1,8 @@
 //! Connections to PostgreSQL: verified TLS, unless the server is on this machine or the URL says `sslmode=disable`.
 
-use super::{PATIENCE, failed};
+use super::{QUERY_TIMEOUT, database_error};
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::{config::Postgres, outgoing},
 };
 use deadpool_postgres::{Manager, Pool, Runtime};
@@ -22,41 +22,49 @@ pub(super) fn pool(settings: &Postgres, size: usize, limit: Duration) -> Result<
     }
     let options =
         format!("{} -c jit=off -c statement_timeout={}", config.get_options().unwrap_or_default(), limit.as_millis());
-    config.options(options).application_name("medproof").keepalives_idle(SILENCE).tcp_user_timeout(2 * SILENCE);
+    config
+        .options(options)
+        .application_name("medproof")
+        .keepalives_idle(KEEPALIVE_IDLE)
+        .tcp_user_timeout(2 * KEEPALIVE_IDLE);
     let mut roots = RootCertStore::empty();
     let authorities = outgoing::certificates(settings.authorities.as_deref())?;
     roots.add_parsable_certificates(authorities.iter().map(|certificate| certificate.der().into()));
     let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
-    let tls =
-        tls.with_safe_default_protocol_versions().map_err(failed)?.with_root_certificates(roots).with_no_client_auth();
+    let tls = tls
+        .with_safe_default_protocol_versions()
+        .map_err(database_error)?
+        .with_root_certificates(roots)
+        .with_no_client_auth();
     let pool = Pool::builder(Manager::new(config, MakeRustlsConnect::new(tls)));
-    pool.max_size(size).runtime(Runtime::Tokio1).create_timeout(Some(PATIENCE)).build().map_err(failed)
+    pool.max_size(size).runtime(Runtime::Tokio1).create_timeout(Some(QUERY_TIMEOUT)).build().map_err(database_error)
 }
 
 fn parsed(url: &str) -> Result<Config> {
     // The client does not recognise these two modes, but always verifies fully.
     let url = url.replace("sslmode=verify-full", "sslmode=require").replace("sslmode=verify-ca", "sslmode=require");
     let mut config: Config = url.parse()?;
-    let is_here = |host: &Host| match host {
+    let is_local = |host: &Host| match host {
         Host::Tcp(name) => outgoing::is_loopback(name),
         Host::Unix(_) => true,
     };
     if config.get_ssl_mode() == SslMode::Prefer {
-        let is_here = config.get_hosts().iter().all(is_here) && config.get_hostaddrs().iter().all(IpAddr::is_loopback);
-        config.ssl_mode(if is_here { SslMode::Disable } else { SslMode::Require });
+        let is_local =
+            config.get_hosts().iter().all(is_local) && config.get_hostaddrs().iter().all(IpAddr::is_loopback);
+        config.ssl_mode(if is_local { SslMode::Disable } else { SslMode::Require });
     }
     Ok(config)
 }
 
 /// The idle time before TCP keep-alive probes start.
-const SILENCE: Duration = Duration::from_secs(15);
+const KEEPALIVE_IDLE: Duration = Duration::from_secs(15);
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn nothing_leaves_the_machine_in_the_clear_unless_the_url_says_so() {
+    fn remote_hosts_require_tls_unless_the_url_disables_it() {
         for (url, mode) in [
             ("postgresql://u@db.example/d", SslMode::Require),
             ("postgresql://u@localhost,db.example/d?sslmode=prefer", SslMode::Require),

@@ -1,19 +1,19 @@
 //! EPCIS events in the database. They are not in blocks: each node adds its own, and readers see those of all nodes.
 
-use super::{Database, columns::storable, failed, read::last_under};
+use super::{Database, columns::storable, database_error, read::prefix_upper_bound};
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::rows::{Change, Pair},
 };
 use medproof_consensus::NodeName;
 use medproof_core::identity::MemberId;
 
 /// An event's arrival number at one node, and its key.
-pub(crate) type Sent = (u64, Vec<u8>);
+pub(crate) type EventCursor = (u64, Vec<u8>);
 
 /// An event with the index rows that nodes use to find it.
 pub(crate) struct SharedEvent {
-    pub(crate) place: Sent,
+    pub(crate) cursor: EventCursor,
     pub(crate) id: String,
     pub(crate) event_ms: u64,
     pub(crate) record_ms: u64,
@@ -23,8 +23,8 @@ pub(crate) struct SharedEvent {
 
 impl Database {
     /// Returns the last event of `member` that `node` has added.
-    pub(crate) async fn last_sent(&self, node: NodeName, member: MemberId) -> Result<Option<Sent>> {
-        let client = self.writing.get().await.map_err(failed)?;
+    pub(crate) async fn last_sent(&self, node: NodeName, member: MemberId) -> Result<Option<EventCursor>> {
+        let client = self.write_pool.get().await.map_err(database_error)?;
         let sql = "SELECT arrival, key FROM medproof_rows.epcis_sent WHERE node = $1 AND member = $2";
         let row = client.query_opt(&client.prepare_cached(sql).await?, &[&&node.0[..], &i64::from(member.0)]).await?;
         row.map(|row| Ok((i64::cast_unsigned(row.try_get(0)?), row.try_get(1)?))).transpose()
@@ -32,34 +32,37 @@ impl Database {
 
     /// Adds the events that the database lacks, and records the last one.
     pub(crate) async fn send(&self, node: NodeName, member: MemberId, events: &[SharedEvent]) -> Result {
-        let Some(SharedEvent { place: (arrival, key), .. }) = events.last() else { return Ok(()) };
-        let (mut client, member) = (self.writing.get().await.map_err(failed)?, i64::from(member.0));
-        let work = client.transaction().await?;
-        let (add_event, add_rows) = (work.prepare_cached(ADD_EVENT).await?, work.prepare_cached(ADD_ROWS).await?);
+        let Some(SharedEvent { cursor: (arrival, key), .. }) = events.last() else { return Ok(()) };
+        let (mut client, member) = (self.write_pool.get().await.map_err(database_error)?, i64::from(member.0));
+        let transaction = client.transaction().await?;
+        let (add_event, add_rows) =
+            (transaction.prepare_cached(ADD_EVENT).await?, transaction.prepare_cached(ADD_ROWS).await?);
         for event in events {
             let [happened, recorded] = [event.event_ms, event.record_ms].map(u64::cast_signed);
-            work.execute(
-                &add_event,
-                &[&member, &event.place.1, &storable(&event.id), &happened, &recorded, &storable(&event.text)],
-            )
-            .await?;
+            transaction
+                .execute(
+                    &add_event,
+                    &[&member, &event.cursor.1, &storable(&event.id), &happened, &recorded, &storable(&event.text)],
+                )
+                .await?;
             let (names, keys, values): (Vec<_>, Vec<_>, Vec<_>) =
                 event.rows.iter().map(|row| (row.table, &row.key, &row.value)).collect();
-            work.execute(&add_rows, &[&names, &keys, &values]).await?;
+            transaction.execute(&add_rows, &[&names, &keys, &values]).await?;
         }
-        work.execute(NOTE, &[&&node.0[..], &member, &arrival.cast_signed(), key]).await?;
-        Ok(work.commit().await?)
+        transaction.execute(SAVE_CURSOR, &[&&node.0[..], &member, &arrival.cast_signed(), key]).await?;
+        Ok(transaction.commit().await?)
     }
 
-    /// Returns up to `most` rows under `prefix`, starting at the key `from`.
-    pub(crate) fn shared_rows(&self, table: &str, prefix: &[u8], from: &[u8], most: usize) -> Result<Vec<Pair>> {
-        let found = self.ask(async |client| {
-            let (statement, most) = (client.prepare_cached(FIND).await?, i64::try_from(most).ok());
-            let rows =
-                client.query(&statement, &[&table, &from, &last_under(prefix), &most, &&self.chain_id.0[..]]).await?;
+    /// Returns up to `limit` rows under `prefix`, starting at the key `from`.
+    pub(crate) fn shared_rows(&self, table: &str, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<Pair>> {
+        let found = self.query(async |client| {
+            let (statement, limit) = (client.prepare_cached(FIND).await?, i64::try_from(limit).ok());
+            let rows = client
+                .query(&statement, &[&table, &from, &prefix_upper_bound(prefix), &limit, &&self.chain_id.0[..]])
+                .await?;
             rows.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?))).collect()
         });
-        Ok(found.map_err(|fault| self.away(fault))?)
+        Ok(found.map_err(|error| self.unavailable(error))?)
     }
 }
 
@@ -68,7 +71,7 @@ const ADD_EVENT: &str = "INSERT INTO medproof_rows.epcis_event VALUES ($1, $2, $
 const ADD_ROWS: &str =
     "INSERT INTO medproof_rows.epcis SELECT * FROM unnest($1::text[], $2::bytea[], $3::bytea[]) ON CONFLICT DO NOTHING";
 
-const NOTE: &str = "INSERT INTO medproof_rows.epcis_sent VALUES ($1, $2, $3, $4)
+const SAVE_CURSOR: &str = "INSERT INTO medproof_rows.epcis_sent VALUES ($1, $2, $3, $4)
     ON CONFLICT (node, member) DO UPDATE SET arrival = $3, key = $4";
 
 /// Checks the chain id, because the same member number means a different member on another chain.

@@ -6,12 +6,12 @@
 //! ```
 
 use super::columns::{TABLES, leaf_path};
-use crate::{api::fault::Result, ledger::index::decoded};
+use crate::{api::error::Result, ledger::index::decoded};
 use medproof_core::{
     encoding::{DecodeError, Reader},
     header::Height,
 };
-use medproof_store::{Row, RowRange, Staged, Store, View, field, put_field};
+use medproof_store::{Row, RowRange, StagedChanges, Store, View, field, put_field};
 
 /// One row's change.
 pub(super) struct Change<'a> {
@@ -24,7 +24,7 @@ pub(super) struct Change<'a> {
 }
 
 /// Builds the feed row for the block that applies `staged` and `rows` to `view`.
-pub(crate) fn row(view: &View, height: Height, staged: &Staged, rows: &[Row]) -> Result<Row> {
+pub(crate) fn row(view: &View, height: Height, staged: &StagedChanges, rows: &[Row]) -> Result<Row> {
     let mut feed = Vec::new();
     for Row { table, key, value } in rows.iter().filter(|row| TABLES.contains(&row.table)) {
         let replaces = view.row(table, key)?.is_some();
@@ -44,7 +44,7 @@ pub(crate) fn row(view: &View, height: Height, staged: &Staged, rows: &[Row]) ->
 }
 
 /// Returns a block's feed, or `None` if the node never stored it or has pruned it.
-pub(super) fn of(view: &View, height: Height) -> Result<Option<Vec<u8>>> {
+pub(super) fn load(view: &View, height: Height) -> Result<Option<Vec<u8>>> {
     if view.block_entries(height)?.is_some_and(|entries| entries.is_empty()) {
         return Ok(Some(Vec::new()));
     }
@@ -60,7 +60,7 @@ pub(super) fn changes(feed: &[u8]) -> Result<Vec<Change<'_>>> {
 }
 
 /// Removes the feed up to the block `last`.
-pub(super) fn forget(store: &Store, last: Height) -> Result {
+pub(super) fn prune(store: &Store, last: Height) -> Result {
     let Some((first, _)) = store.view().rows(TABLE, &RowRange::prefix(&[], 1))?.pop() else { return Ok(()) };
     let heights = decoded(TABLE, Reader::new(&first).u64())?..=last.0;
     let rows: Vec<Row> =

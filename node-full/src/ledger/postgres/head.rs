@@ -2,7 +2,7 @@
 
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use medproof_core::{hash::Digest, header::Height};
 use medproof_store::View;
@@ -19,9 +19,9 @@ pub(super) struct Head {
 
 impl Head {
     /// Parses the head row. Returns `None` while the tables are being rebuilt.
-    pub(super) fn of(row: &Row, chain_id: &Digest) -> Result<Option<Self>> {
+    pub(super) fn from_row(row: &Row, chain_id: &Digest) -> Result<Option<Self>> {
         if row.try_get::<_, &[u8]>("chain")? != chain_id.0 || row.try_get::<_, i32>("version")? != VERSION {
-            return Err(Fault::new(Code::NodePostgresOther));
+            return Err(NodeError::new(Code::NodePostgresOther));
         }
         let Some(hash) = row.try_get("hash")? else { return Ok(None) };
         let number = |name: &str| row.try_get(name).map(i64::cast_unsigned);
@@ -35,9 +35,9 @@ impl Head {
 
     /// Fails if the database's newest block differs from the ledger's, for example after a single validator was
     /// restored from a backup.
-    pub(super) fn require_same(&self, view: &View) -> Result {
+    pub(super) fn check_matches_ledger(&self, view: &View) -> Result {
         if view.header(self.height)?.is_some_and(|header| self.hash != header.hash().0) {
-            return Err(Fault::new(Code::NodePostgresDiffers).with("height", self.height.0));
+            return Err(NodeError::new(Code::NodePostgresDiffers).with("height", self.height.0));
         }
         Ok(())
     }

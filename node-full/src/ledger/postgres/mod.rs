@@ -15,15 +15,15 @@ mod head;
 mod read;
 mod write;
 
-pub(crate) use epcis::{Sent, SharedEvent};
+pub(crate) use epcis::{EventCursor, SharedEvent};
 pub use write::Writer;
 
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
-    ledger::{aside, config, lag::Lag},
+    ledger::{blocking, config, lag::Lag},
 };
 use deadpool_postgres::{Object, Pool};
 use medproof_core::hash::Digest;
@@ -33,39 +33,46 @@ use tokio::sync::Semaphore;
 /// The database of one chain.
 pub struct Database {
     chain_id: Digest,
-    /// Pool for queries. Runs on the [`aside`] runtime.
-    asking: Pool,
+    /// Pool for queries. Runs on the [`blocking`] runtime.
+    query_pool: Pool,
     /// Pool for long-running work. Runs on the caller's runtime.
-    writing: Pool,
+    write_pool: Pool,
     /// Limits concurrent queries while the database is unhealthy.
-    trying: Semaphore,
+    probe_permits: Semaphore,
     pub(crate) lag: Lag,
 }
 
 impl Database {
     /// Validates the settings. The connection is opened on first use.
     pub fn new(settings: &config::Postgres, chain_id: Digest) -> Result<Self> {
-        let (asking, writing) = (connect::pool(settings, 16, PATIENCE)?, connect::pool(settings, 2, Duration::ZERO)?);
-        Ok(Self { chain_id, asking, writing, trying: Semaphore::new(4), lag: Lag::new(NAME, Duration::ZERO) })
+        let (query_pool, write_pool) =
+            (connect::pool(settings, 16, QUERY_TIMEOUT)?, connect::pool(settings, 2, Duration::ZERO)?);
+        Ok(Self {
+            chain_id,
+            query_pool,
+            write_pool,
+            probe_permits: Semaphore::new(4),
+            lag: Lag::new(NAME, Duration::ZERO),
+        })
     }
 
-    fn ask<T>(&self, question: impl AsyncFnOnce(&Object) -> Result<T>) -> Result<T> {
-        let asked = async { question(&self.asking.get().await.map_err(failed)?).await };
-        aside::wait(async { tokio::time::timeout(PATIENCE, asked).await.map_err(failed)? })?
+    fn query<T>(&self, run: impl AsyncFnOnce(&Object) -> Result<T>) -> Result<T> {
+        let request = async { run(&self.query_pool.get().await.map_err(database_error)?).await };
+        blocking::wait(async { tokio::time::timeout(QUERY_TIMEOUT, request).await.map_err(database_error)? })?
     }
 }
 
-impl From<tokio_postgres::Error> for Fault {
+impl From<tokio_postgres::Error> for NodeError {
     fn from(error: tokio_postgres::Error) -> Self {
-        failed(error)
+        database_error(error)
     }
 }
 
 /// Converts an error, keeping its two innermost causes: what failed, and why.
-fn failed(error: impl Error + Send + Sync + 'static) -> Fault {
+fn database_error(error: impl Error + Send + Sync + 'static) -> NodeError {
     let causes = std::iter::successors(Some(&error as &dyn Error), |error| (*error).source());
     let causes: Vec<String> = causes.map(ToString::to_string).collect();
-    Fault::new(Code::NodePostgres)
+    NodeError::new(Code::NodePostgres)
         .with("cause", causes.rchunks(2).next().unwrap_or_default().join(": "))
         .with_source(error)
 }
@@ -73,4 +80,4 @@ fn failed(error: impl Error + Send + Sync + 'static) -> Fault {
 const NAME: &str = "postgres";
 
 /// Timeout for one query.
-const PATIENCE: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);

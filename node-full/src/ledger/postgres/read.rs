@@ -8,7 +8,7 @@ use super::{
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{index::tables, state::tip},
 };
@@ -24,13 +24,13 @@ impl Database {
 
     /// Waits until the database can serve `view`, then returns its height.
     pub fn height_for(&self, view: &View) -> Result<Height> {
-        patiently(|| Ok(fitting(self.head()?, view)?.map(|head| head.height)))
+        wait_for_writer(|| Ok(usable_head(self.head()?, view)?.map(|head| head.height)))
     }
 
     fn head(&self) -> Result<Option<Head>> {
-        self.ask(async |client| match client.query_one(head::SELECT, &[]).await {
+        self.query(async |client| match client.query_one(head::SELECT, &[]).await {
             Err(error) if error.code() == Some(&tokio_postgres::error::SqlState::UNDEFINED_TABLE) => Ok(None),
-            row => Head::of(&row?, &self.chain_id),
+            row => Head::from_row(&row?, &self.chain_id),
         })
     }
 
@@ -44,12 +44,14 @@ impl Database {
             head::SELECT
         );
         let height = tip(view)?.height().0.cast_signed();
-        let rows = self.ask(async |client| {
+        let rows = self.query(async |client| {
             let statement = client.prepare_cached(&sql).await?;
-            Ok(client.query(&statement, &[&shard(table, prefix), &prefix, &last_under(prefix), &height]).await?)
+            Ok(client
+                .query(&statement, &[&shard(table, prefix), &prefix, &prefix_upper_bound(prefix), &height])
+                .await?)
         })?;
         let Some(first) = rows.first() else { return Ok(None) };
-        if fitting(Head::of(first, &self.chain_id)?, view)?.is_none() {
+        if usable_head(Head::from_row(first, &self.chain_id)?, view)?.is_none() {
             return Ok(None);
         }
         let mut found = Vec::with_capacity(rows.len());
@@ -60,50 +62,50 @@ impl Database {
     }
 
     /// Logs the cause, which may contain host and user names, and returns an error that is safe to show to callers.
-    pub(super) fn away(&self, fault: Fault) -> StoreError {
-        self.lag.note(&Err(fault));
+    pub(super) fn unavailable(&self, error: NodeError) -> StoreError {
+        self.lag.record(&Err(error));
         StoreError::Away(NAME)
     }
 }
 
 impl RemoteRows for Database {
     fn holds(&self, table: &str) -> bool {
-        tables::OF_ITEMS.contains(&table)
+        tables::ITEM_TABLES.contains(&table)
     }
 
     fn under(&self, view: &View, table: &str, prefix: &[u8]) -> std::result::Result<Vec<KeyValue>, StoreError> {
         // Limit requests that wait for an unhealthy database, so that they cannot starve proof requests.
         let _waiting = if self.lag.is_late() {
-            Some(self.trying.try_acquire().map_err(|_| StoreError::Away(NAME))?)
+            Some(self.probe_permits.try_acquire().map_err(|_| StoreError::Away(NAME))?)
         } else {
             None
         };
-        patiently(|| self.rows(view, table, prefix)).map_err(|fault| self.away(fault))
+        wait_for_writer(|| self.rows(view, table, prefix)).map_err(|error| self.unavailable(error))
     }
 }
 
 /// Returns an upper bound for keys that start with `prefix`. No key continues with this many 0xff bytes.
-pub(super) fn last_under(prefix: &[u8]) -> Vec<u8> {
+pub(super) fn prefix_upper_bound(prefix: &[u8]) -> Vec<u8> {
     [prefix, &[u8::MAX; 64]].concat()
 }
 
 /// Returns the head if the database can serve `view`. Empty blocks change no rows, so the database may lack them.
-fn fitting(head: Option<Head>, view: &View) -> Result<Option<Head>> {
+fn usable_head(head: Option<Head>, view: &View) -> Result<Option<Head>> {
     let Some(head) = head else { return Ok(None) };
-    head.require_same(view)?;
+    head.check_matches_ledger(view)?;
     Ok((head.events >= view.log_size().0 && head.oldest <= tip(view)?.height()).then_some(head))
 }
 
 /// Retries briefly, to give the writer time to copy a block that this node has just received.
-fn patiently<T>(ask: impl Fn() -> Result<Option<T>>) -> Result<T> {
+fn wait_for_writer<T>(attempt: impl Fn() -> Result<Option<T>>) -> Result<T> {
     let start = Instant::now();
-    while start.elapsed() < WRITER_TIME {
-        if let Some(answer) = ask()? {
+    while start.elapsed() < WRITER_TIMEOUT {
+        if let Some(answer) = attempt()? {
             return Ok(answer);
         }
         tokio::task::block_in_place(|| std::thread::sleep(Duration::from_millis(2) + start.elapsed() / 8));
     }
-    Err(Fault::new(Code::NodePostgresBehind))
+    Err(NodeError::new(Code::NodePostgresBehind))
 }
 
-const WRITER_TIME: Duration = Duration::from_secs(3);
+const WRITER_TIMEOUT: Duration = Duration::from_secs(3);

@@ -19,7 +19,7 @@ pub fn rows(path: &str) -> impl Iterator<Item = &'static Endpoint> {
 }
 
 /// The released pack actions: each path with the kind of event it records. New actions do not belong here.
-pub const DEEDS: [(&str, EventKind); 18] = [
+pub const PACK_ACTIONS: [(&str, EventKind); 18] = [
     ("/v1/packs/ship", number::SHIP),
     ("/v1/packs/ship-cancel", number::SHIP_CANCEL),
     ("/v1/packs/return", number::RETURN),

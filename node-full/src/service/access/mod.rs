@@ -8,7 +8,7 @@ mod page;
 pub(crate) mod permission;
 
 pub use crate::api::caller::{Caller, Purpose, Staff};
-pub use compat::{DEEDS, TABLE, find, rows};
+pub use compat::{PACK_ACTIONS, TABLE, find, rows};
 pub use page::{render, role_name as page_role};
 
 use crate::{api::code::Code, ledger::genesis_file::Role};
@@ -113,7 +113,7 @@ impl Endpoint {
 }
 
 /// Query parameters that clients sometimes use for tokens, which leaks them into logs and browser history.
-pub const CARRIES_TOKEN_IN_QUERY: [&str; 2] = ["access_token", "token"];
+pub const TOKEN_QUERY_PARAMS: [&str; 2] = ["access_token", "token"];
 
 #[cfg(test)]
 mod tests {
@@ -121,7 +121,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn no_row_stands_twice_and_only_bodies_that_are_read_have_a_limit() {
+    fn rows_are_unique_and_only_post_and_put_have_body_limits() {
         let keys: BTreeSet<_> = TABLE.iter().map(|row| (row.verb, row.path)).collect();
         assert_eq!(keys.len(), TABLE.len());
         for row in TABLE {
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_those_that_tokens_carry() {
+    fn names_match_token_serialization() {
         for staff in Staff::ALL {
             assert_eq!(serde_json::to_value(staff).ok(), Some(staff.name().into()));
         }

@@ -122,7 +122,7 @@ mod tests {
     use std::{env, fs};
 
     #[test]
-    fn the_page_says_what_the_table_says() {
+    fn committed_page_matches_table() {
         let path = "../docs/ACCESS.md";
         if env::var_os("MEDPROOF_WRITE_PAGES").is_some() {
             fs::write(path, render()).expect("written");

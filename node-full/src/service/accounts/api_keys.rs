@@ -11,7 +11,7 @@ use crate::{
     api::{
         api_key::{ApiKey, CreatedApiKey, KeyEvent, NewApiKey},
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         clock::Clock,
@@ -47,15 +47,15 @@ impl Accounts {
         call: &Digest,
         new: NewApiKey,
     ) -> Result<CreatedApiKey> {
-        self.created_keys.make(call, async { self.insert_key(admin, &new) }).await
+        self.created_keys.get_or_create(call, async { self.insert_key(admin, &new) }).await
     }
 
     /// Revokes the valid key with this name. Revoking a revoked key changes nothing.
     pub(crate) fn revoke_api_key(&self, admin: &Administrator<'_>, name: &str) -> Result<ApiKey> {
-        let _held = self.hold_for(admin)?;
+        let _held = self.lock_for(admin)?;
         let named = self.stored_keys(admin.caller.member)?.into_iter().filter(|(_, stored)| stored.is_named(name));
         let found = named.max_by_key(|(_, stored)| stored.revoked.is_none());
-        let (hash, mut stored) = found.ok_or_else(|| Fault::new(Code::RequestNotFound))?;
+        let (hash, mut stored) = found.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
         if stored.revoked.is_none() {
             stored.revoked = Some(event(admin));
             self.save_key(hash, &stored)?;
@@ -66,9 +66,9 @@ impl Accounts {
     /// Returns the program that holds `secret`.
     pub(super) fn key_holder(&self, secret: &str) -> Result<Caller> {
         let value = self.rows.get(TABLE, &Sha256::digest(secret))?;
-        let stored = decode(&value.ok_or_else(|| Fault::new(Code::TokenMalformed))?)?;
+        let stored = decode(&value.ok_or_else(|| NodeError::new(Code::TokenMalformed))?)?;
         if stored.revoked.is_some() {
-            return Err(Fault::new(Code::TokenRevoked));
+            return Err(NodeError::new(Code::TokenRevoked));
         }
         let StoredKey { name, member, staff, purpose, .. } = stored;
         Ok(Caller { subject: format!("key:{name}"), member: MemberId(member), staff, purpose })
@@ -83,10 +83,10 @@ impl Accounts {
             created: event(admin),
             revoked: None,
         };
-        let _held = self.hold_for(admin)?;
+        let _held = self.lock_for(admin)?;
         let others = self.stored_keys(admin.caller.member)?;
         if others.iter().any(|(_, other)| other.revoked.is_none() && other.is_named(&stored.name)) {
-            return Err(Fault::new(Code::AccountKeyTaken));
+            return Err(NodeError::new(Code::AccountKeyTaken));
         }
         let secret = format!("{PREFIX}{}", to_hex(&random()?));
         self.save_key(Sha256::digest(&secret).to_vec(), &stored)?;
@@ -134,27 +134,27 @@ fn parse_name(name: &str) -> Result<String> {
     let is_valid = name.starts_with(char::is_alphanumeric)
         && name.chars().all(|c| c.is_alphanumeric() || " -_.".contains(c))
         && name.chars().count() <= MAX_NAME;
-    if is_valid { Ok(name.to_owned()) } else { Err(Fault::new(Code::AccountKeyName).with("most", MAX_NAME)) }
+    if is_valid { Ok(name.to_owned()) } else { Err(NodeError::new(Code::AccountKeyName).with("most", MAX_NAME)) }
 }
 
 /// Parses staff roles. Rejects `admin`, because such a key would let its creator reopen their own closed account.
 fn parse_staff(names: &[String]) -> Result<Vec<Staff>> {
     let allowed = || Staff::ALL.into_iter().filter(|role| !matches!(role, Staff::Admin | Staff::Patient));
     let staff: Option<Vec<Staff>> = names.iter().map(|name| allowed().find(|role| role.name() == name)).collect();
-    staff.filter(|staff| !staff.is_empty()).ok_or_else(|| Fault::new(Code::AccountKeyStaff))
+    staff.filter(|staff| !staff.is_empty()).ok_or_else(|| NodeError::new(Code::AccountKeyStaff))
 }
 
 fn parse_purpose(name: &str) -> Result<Purpose> {
     let purpose = Purpose::ALL.into_iter().find(|purpose| purpose.name() == name);
-    purpose.ok_or_else(|| Fault::new(Code::RequestParameter).with("name", "purpose"))
+    purpose.ok_or_else(|| NodeError::new(Code::RequestParameter).with("name", "purpose"))
 }
 
 fn decode(value: &[u8]) -> Result<StoredKey> {
     serde_json::from_slice(value).map_err(|_| damaged())
 }
 
-fn damaged() -> Fault {
-    Fault::new(Code::NodeStore).with("cause", "an API key is damaged")
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeStore).with("cause", "an API key is damaged")
 }
 
 /// Prefix of every secret. It distinguishes API keys from tokens and lets secret scanners find them.

@@ -3,7 +3,7 @@
 
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use std::{
     collections::HashMap,
@@ -12,7 +12,7 @@ use std::{
 };
 
 /// A leaky bucket per address. Unlike the middleware's limiter, it can be checked without consuming quota.
-pub(super) struct Failures {
+pub(super) struct FailureLimiter {
     /// The time after which one failure is forgotten.
     interval: Duration,
     burst: u32,
@@ -20,7 +20,7 @@ pub(super) struct Failures {
     empty_at: Mutex<HashMap<u64, Instant>>,
 }
 
-impl Failures {
+impl FailureLimiter {
     /// Allows `per_minute` failures per minute, with a burst of half that number.
     pub(super) fn new(per_minute: u32) -> Self {
         let interval = Duration::from_secs(60) / per_minute.max(1);
@@ -31,7 +31,11 @@ impl Failures {
     pub(super) fn check(&self, address: u64, now: Instant) -> Result {
         let level = self.lock().get(&address).map_or(Duration::ZERO, |empty| empty.saturating_duration_since(now));
         let wait = level.saturating_sub(self.interval * (self.burst - 1));
-        if wait.is_zero() { Ok(()) } else { Err(Fault::new(Code::AccessLoginWait).with("seconds", wait.as_secs() + 1)) }
+        if wait.is_zero() {
+            Ok(())
+        } else {
+            Err(NodeError::new(Code::AccessLoginWait).with("seconds", wait.as_secs() + 1))
+        }
     }
 
     /// Counts a wrong password.
@@ -52,7 +56,7 @@ mod tests {
 
     #[test]
     fn only_failures_use_the_quota_and_it_refills() {
-        let (failures, start) = (Failures::new(60), Instant::now());
+        let (failures, start) = (FailureLimiter::new(60), Instant::now());
         for _ in 0..30 {
             assert!((0..10).all(|_| failures.check(1, start).is_ok()));
             failures.count(1, start);

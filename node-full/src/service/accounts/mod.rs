@@ -5,12 +5,12 @@
 //! Every request is checked against its session, and any change to an account ends its sessions.
 
 mod api_keys;
+mod backoff;
 mod failures;
-mod once;
 pub mod openid;
 mod password;
+mod response_cache;
 mod session;
-mod tries;
 
 pub(crate) use session::id as session_id;
 
@@ -20,22 +20,23 @@ use super::{
 };
 use crate::{
     api::{
-        account::{Account, AccountUpdate, Login, MadeAccount, NewAccount, NewPassword},
+        account::{Account, AccountUpdate, AccountWithCredentials, Login, NewAccount, NewPassword},
         api_key::CreatedApiKey,
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         config::Quotas,
         rows::{Change, Rows},
     },
 };
-use failures::Failures;
+use backoff::LoginBackoff;
+use failures::FailureLimiter;
 use icu_normalizer::ComposingNormalizerBorrowed;
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
-use once::Once;
 use openid::Identity;
 use password::{Hash, hash_of_badge, new_badge};
+use response_cache::ResponseCache;
 use serde::{Deserialize, Serialize};
 use session::Sessions;
 use std::{
@@ -44,17 +45,16 @@ use std::{
     time::Instant,
 };
 use tokio::sync::Semaphore;
-use tries::Tries;
 
 /// The accounts of one node.
 pub struct Accounts {
     rows: Arc<dyn Rows>,
     /// Held while an account is modified.
-    changing: Mutex<()>,
-    once: Once<MadeAccount>,
-    created_keys: Once<CreatedApiKey>,
-    tries: Arc<Tries>,
-    failures: Arc<Failures>,
+    write_lock: Mutex<()>,
+    changed_accounts: ResponseCache<AccountWithCredentials>,
+    created_keys: ResponseCache<CreatedApiKey>,
+    backoff: Arc<LoginBackoff>,
+    failures: Arc<FailureLimiter>,
     sessions: Sessions,
     /// Account names by badge hash, so that a wrong badge costs no table scan. Rebuilt after each change.
     badges: Mutex<Option<HashMap<String, String>>>,
@@ -64,11 +64,11 @@ pub struct Accounts {
 
 /// The result of a successful login.
 #[derive(Debug)]
-pub(crate) struct Entered {
+pub(crate) struct Authenticated {
     pub(crate) caller: Caller,
     pub(crate) is_initial: bool,
     /// The account as it was when the credentials were checked.
-    account: Kept,
+    account: StoredAccount,
 }
 
 /// An administrator who changes accounts or API keys.
@@ -81,7 +81,7 @@ pub(crate) struct Administrator<'a> {
 
 /// The stored form of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-struct Kept {
+struct StoredAccount {
     name: String,
     member: u32,
     staff: Vec<Staff>,
@@ -101,21 +101,21 @@ impl Accounts {
     pub fn new(rows: Arc<dyn Rows>) -> Self {
         Self {
             rows,
-            changing: Mutex::new(()),
-            once: Once::new(),
-            created_keys: Once::new(),
-            tries: Arc::default(),
-            failures: Arc::new(Failures::new(Quotas::default().report)),
+            write_lock: Mutex::new(()),
+            changed_accounts: ResponseCache::new(),
+            created_keys: ResponseCache::new(),
+            backoff: Arc::default(),
+            failures: Arc::new(FailureLimiter::new(Quotas::default().report)),
             sessions: Sessions::default(),
             badges: Mutex::default(),
-            hashing: Arc::new(Semaphore::new(MOST_HASHING)),
+            hashing: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
         }
     }
 
     /// Sets how many wrong passwords one address may send per minute.
     #[must_use]
     pub(crate) fn with_failure_quota(self, per_minute: u32) -> Self {
-        Self { failures: Arc::new(Failures::new(per_minute)), ..self }
+        Self { failures: Arc::new(FailureLimiter::new(per_minute)), ..self }
     }
 
     /// Returns the holder of a token or API key. Fails if the token's session has ended or the key was revoked.
@@ -125,36 +125,41 @@ impl Accounts {
         }
         let (caller, scope) = tokens.check_scoped(bearer, now)?;
         let is_live = scope.session.is_none_or(|id| self.sessions.is_live(&id, now.0));
-        if is_live { Ok(caller) } else { Err(Fault::new(Code::TokenRevoked)) }
+        if is_live { Ok(caller) } else { Err(NodeError::new(Code::TokenRevoked)) }
     }
 
     /// Lists the accounts of `member`, sorted by name.
-    pub(crate) fn of_member(&self, member: MemberId) -> Result<Vec<Account>> {
+    pub(crate) fn list(&self, member: MemberId) -> Result<Vec<Account>> {
         let mut accounts: Vec<Account> =
-            self.all()?.into_iter().filter(|kept| kept.member == member.0).map(|kept| kept.view()).collect();
+            self.all()?.into_iter().filter(|stored| stored.member == member.0).map(|stored| stored.view()).collect();
         accounts.sort_by(|a, b| a.name.cmp(&b.name));
         Ok(accounts)
     }
 
     /// Returns the member of the account with this name.
     pub(crate) fn member_of(&self, name: &str) -> Option<MemberId> {
-        self.kept(name).ok().flatten().map(|kept| MemberId(kept.member))
+        self.find(name).ok().flatten().map(|stored| MemberId(stored.member))
     }
 
     /// Creates an account with an initial password that the user should change. `call` is the request's idempotency
     /// value.
-    pub(crate) async fn add(&self, admin: &Administrator<'_>, call: &Digest, new: NewAccount) -> Result<MadeAccount> {
-        self.once.make(call, self.made(admin, new)).await
+    pub(crate) async fn add(
+        &self,
+        admin: &Administrator<'_>,
+        call: &Digest,
+        new: NewAccount,
+    ) -> Result<AccountWithCredentials> {
+        self.changed_accounts.get_or_create(call, self.insert_account(admin, new)).await
     }
 
-    async fn made(&self, admin: &Administrator<'_>, new: NewAccount) -> Result<MadeAccount> {
+    async fn insert_account(&self, admin: &Administrator<'_>, new: NewAccount) -> Result<AccountWithCredentials> {
         let name = new.name.trim();
         if name.is_empty() || name.chars().count() > MAX_NAME || name.chars().any(char::is_control) {
-            return Err(Fault::new(Code::AccountName).with("most", MAX_NAME));
+            return Err(NodeError::new(Code::AccountName).with("most", MAX_NAME));
         }
         let staff = staff(&new.staff)?;
         let first = password::new()?;
-        let kept = Kept {
+        let stored = StoredAccount {
             name: name.to_owned(),
             member: admin.caller.member.0,
             staff,
@@ -164,12 +169,12 @@ impl Accounts {
             is_closed: false,
             openid: None,
         };
-        let _held = self.hold_for(admin)?;
-        if self.kept(name)?.is_some() {
-            return Err(Fault::new(Code::AccountTaken));
+        let _held = self.lock_for(admin)?;
+        if self.find(name)?.is_some() {
+            return Err(NodeError::new(Code::AccountTaken));
         }
-        self.keep(&kept)?;
-        Ok(MadeAccount { account: kept.view(), password: Some(first), badge: None })
+        self.save(&stored)?;
+        Ok(AccountWithCredentials { account: stored.view(), password: Some(first), badge: None })
     }
 
     /// Changes an account of the administrator's member, and ends its sessions.
@@ -179,94 +184,99 @@ impl Accounts {
         call: &Digest,
         name: &str,
         update: AccountUpdate,
-    ) -> Result<MadeAccount> {
-        self.once.make(call, self.changed(admin, name, update)).await
+    ) -> Result<AccountWithCredentials> {
+        self.changed_accounts.get_or_create(call, self.update_account(admin, name, update)).await
     }
 
-    async fn changed(&self, admin: &Administrator<'_>, name: &str, update: AccountUpdate) -> Result<MadeAccount> {
+    async fn update_account(
+        &self,
+        admin: &Administrator<'_>,
+        name: &str,
+        update: AccountUpdate,
+    ) -> Result<AccountWithCredentials> {
         let password = if update.new_password { Some(password::new()?) } else { None };
         let hash = match &password {
             Some(password) => Some(self.hash(password).await?),
             None => None,
         };
         let badge = if update.new_badge { Some(new_badge()?) } else { None };
-        let _held = self.hold_for(admin)?;
-        let mut kept = self.managed_by(admin, name)?;
+        let _held = self.lock_for(admin)?;
+        let mut stored = self.managed_by(admin, name)?;
         if let Some(names) = update.staff {
-            kept.staff = staff(&names)?;
+            stored.staff = staff(&names)?;
         }
         if let Some(hash) = hash {
-            (kept.password, kept.is_initial) = (hash, true);
+            (stored.password, stored.is_initial) = (hash, true);
         }
-        kept.is_closed = update.closed.unwrap_or(kept.is_closed);
-        kept.badge = badge.as_deref().map(hash_of_badge).or(kept.badge);
-        self.save_and_end_sessions(&kept)?;
-        Ok(MadeAccount { account: kept.view(), password, badge })
+        stored.is_closed = update.closed.unwrap_or(stored.is_closed);
+        stored.badge = badge.as_deref().map(hash_of_badge).or(stored.badge);
+        self.save_and_end_sessions(&stored)?;
+        Ok(AccountWithCredentials { account: stored.view(), password, badge })
     }
 
     /// Removes an account's link to a person at the OpenID provider, and ends its sessions.
     pub(crate) fn unlink(&self, admin: &Administrator<'_>, name: &str) -> Result<Account> {
-        let _held = self.hold_for(admin)?;
-        let kept = Kept { openid: None, ..self.managed_by(admin, name)? };
-        self.save_and_end_sessions(&kept)?;
-        Ok(kept.view())
+        let _held = self.lock_for(admin)?;
+        let stored = StoredAccount { openid: None, ..self.managed_by(admin, name)? };
+        self.save_and_end_sessions(&stored)?;
+        Ok(stored.view())
     }
 
     /// Checks a user's credentials. `from` is the client address: wrong passwords increase the delay for that address
     /// only.
-    pub(crate) async fn enter(&self, login: &Login, from: u64) -> Result<Entered> {
-        let kept = match login {
+    pub(crate) async fn log_in(&self, login: &Login, from: u64) -> Result<Authenticated> {
+        let stored = match login {
             Login::Password { name, password } => self.by_password(name, password, from).await?,
-            Login::OpenId { .. } => return Err(Fault::new(Code::AccessLogin)),
+            Login::OpenId { .. } => return Err(NodeError::new(Code::AccessLogin)),
             Login::Badge { badge } => self.by_badge(badge)?,
         };
-        let kept = kept.filter(|kept| !kept.is_closed).ok_or_else(|| Fault::new(Code::AccessLogin))?;
+        let stored = stored.filter(|stored| !stored.is_closed).ok_or_else(|| NodeError::new(Code::AccessLogin))?;
         // Badge logins do not require a password change.
-        let is_initial = kept.is_initial && matches!(login, Login::Password { .. });
-        Ok(Entered { caller: kept.caller(), is_initial, account: kept })
+        let is_initial = stored.is_initial && matches!(login, Login::Password { .. });
+        Ok(Authenticated { caller: stored.caller(), is_initial, account: stored })
     }
 
     /// Logs in a user identified by the OpenID provider. The first login finds the account by name and links it to the
     /// subject. Later logins use only the subject, because a provider may reassign a name.
-    pub(crate) fn enter_as(&self, Identity { subject, name }: Identity) -> Result<Entered> {
-        let _held = self.hold();
-        let linked = self.all()?.into_iter().find(|kept| kept.openid.as_ref() == Some(&subject));
-        let kept = if linked.is_some() { linked } else { self.kept(&name)? };
-        let kept = kept.filter(|kept| !kept.is_closed);
-        let mut kept =
-            kept.ok_or_else(|| Fault::new(Code::AccessLoginAccount).with("name", openid::printable(&name)))?;
-        match &kept.openid {
+    pub(crate) fn log_in_with_identity(&self, Identity { subject, name }: Identity) -> Result<Authenticated> {
+        let _held = self.lock();
+        let linked = self.all()?.into_iter().find(|stored| stored.openid.as_ref() == Some(&subject));
+        let stored = if linked.is_some() { linked } else { self.find(&name)? };
+        let stored = stored.filter(|stored| !stored.is_closed);
+        let mut stored =
+            stored.ok_or_else(|| NodeError::new(Code::AccessLoginAccount).with("name", openid::printable(&name)))?;
+        match &stored.openid {
             Some(linked) if *linked == subject => {}
-            Some(linked) if linked.issuer == subject.issuer => return Err(Fault::new(Code::AccessLoginSubject)),
+            Some(linked) if linked.issuer == subject.issuer => return Err(NodeError::new(Code::AccessLoginSubject)),
             _ => {
-                kept.openid = Some(subject);
-                self.keep(&kept)?;
+                stored.openid = Some(subject);
+                self.save(&stored)?;
             }
         }
-        Ok(Entered { caller: kept.caller(), is_initial: false, account: kept })
+        Ok(Authenticated { caller: stored.caller(), is_initial: false, account: stored })
     }
 
     /// Changes a password for a caller who knows the old one, and ends the account's sessions.
-    pub(crate) async fn change_password(&self, asked: &NewPassword, from: u64) -> Result {
-        let NewPassword { name, password, new } = asked;
-        let kept = self.by_password(name, password, from).await?.filter(|kept| !kept.is_closed);
-        let kept = kept.ok_or_else(|| Fault::new(Code::AccessLogin))?;
-        password::check(new, &kept.name, password)?;
+    pub(crate) async fn change_password(&self, request: &NewPassword, from: u64) -> Result {
+        let NewPassword { name, password, new } = request;
+        let stored = self.by_password(name, password, from).await?.filter(|stored| !stored.is_closed);
+        let stored = stored.ok_or_else(|| NodeError::new(Code::AccessLogin))?;
+        password::check(new, &stored.name, password)?;
         let hash = self.hash(new).await?;
-        let _held = self.hold_unchanged(&kept)?;
-        self.save_and_end_sessions(&Kept { password: hash, is_initial: false, ..kept })
+        let _held = self.lock_if_unchanged(&stored)?;
+        self.save_and_end_sessions(&StoredAccount { password: hash, is_initial: false, ..stored })
     }
 
     /// Starts a session and returns its renewal secret.
-    pub(crate) fn begin(&self, entered: &Entered, now_ms: u64) -> Result<String> {
-        let _held = self.hold_unchanged(&entered.account)?;
-        self.sessions.begin(key(&entered.account.name), now_ms)
+    pub(crate) fn begin(&self, authenticated: &Authenticated, now_ms: u64) -> Result<String> {
+        let _held = self.lock_if_unchanged(&authenticated.account)?;
+        self.sessions.begin(key(&authenticated.account.name), now_ms)
     }
 
     /// Renews a session and returns its caller, with the account's current roles.
     pub(crate) fn renew(&self, renewal: &str, now_ms: u64) -> Result<Caller> {
-        let kept = self.read(&self.sessions.renew(renewal, now_ms)?)?.filter(|kept| !kept.is_closed);
-        Ok(kept.ok_or_else(|| Fault::new(Code::TokenExpired))?.caller())
+        let stored = self.read(&self.sessions.renew(renewal, now_ms)?)?.filter(|stored| !stored.is_closed);
+        Ok(stored.ok_or_else(|| NodeError::new(Code::TokenExpired))?.caller())
     }
 
     /// Ends a session.
@@ -274,33 +284,34 @@ impl Accounts {
         self.sessions.end(renewal);
     }
 
-    async fn by_password(&self, name: &str, password: &str, from: u64) -> Result<Option<Kept>> {
+    async fn by_password(&self, name: &str, password: &str, from: u64) -> Result<Option<StoredAccount>> {
         let name = key(name);
-        let kept = self.read(&name)?;
+        let stored = self.read(&name)?;
         // Use a dummy hash for unknown names, so that timing does not reveal which accounts exist.
-        let hash = kept.as_ref().map_or_else(Hash::of_nobody, |kept| kept.password.clone());
-        let (password, tries, failures) = (normal(password), Arc::clone(&self.tries), Arc::clone(&self.failures));
+        let hash = stored.as_ref().map_or_else(Hash::dummy, |stored| stored.password.clone());
+        let (password, backoff, failures) =
+            (normalize_password(password), Arc::clone(&self.backoff), Arc::clone(&self.failures));
         // Check and count under the permit: parallel guesses must not all pass before the first one is counted.
-        let is_right = self.blocking(move || {
-            tries.check(&name, from)?;
+        let is_correct = self.blocking(move || {
+            backoff.check(&name, from)?;
             failures.check(from, Instant::now())?;
-            let is_right = hash.is_of(&password);
-            tries.count(&name, from, is_right);
-            if !is_right {
+            let is_correct = hash.matches(&password);
+            backoff.count(&name, from, is_correct);
+            if !is_correct {
                 failures.count(from, Instant::now());
             }
-            Ok(is_right)
+            Ok(is_correct)
         });
-        Ok(if is_right.await? { kept } else { None })
+        Ok(if is_correct.await? { stored } else { None })
     }
 
-    fn by_badge(&self, badge: &str) -> Result<Option<Kept>> {
+    fn by_badge(&self, badge: &str) -> Result<Option<StoredAccount>> {
         let (hash, mut badges) = (hash_of_badge(badge), self.badges());
         if badges.is_none() {
-            *badges = Some(self.all()?.into_iter().filter_map(|kept| Some((kept.badge?, kept.name))).collect());
+            *badges = Some(self.all()?.into_iter().filter_map(|stored| Some((stored.badge?, stored.name))).collect());
         }
         let Some(name) = badges.as_ref().and_then(|badges| badges.get(&hash)) else { return Ok(None) };
-        Ok(self.kept(name)?.filter(|kept| kept.badge.as_ref() == Some(&hash)))
+        Ok(self.find(name)?.filter(|stored| stored.badge.as_ref() == Some(&hash)))
     }
 
     fn badges(&self) -> MutexGuard<'_, Option<HashMap<String, String>>> {
@@ -308,69 +319,73 @@ impl Accounts {
     }
 
     async fn hash(&self, password: &str) -> Result<Hash> {
-        let password = normal(password);
+        let password = normalize_password(password);
         self.blocking(move || Hash::new(&password)).await
     }
 
     /// Runs `work` with a hashing permit. The thread keeps the permit even if the caller disconnects.
     async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
-        let permit = Arc::clone(&self.hashing).acquire_owned().await.map_err(|_| Fault::new(Code::NodeStopped))?;
+        let permit = Arc::clone(&self.hashing).acquire_owned().await.map_err(|_| NodeError::new(Code::NodeStopped))?;
         let task = tokio::task::spawn_blocking(move || {
             let _permit = permit;
             work()
         });
-        task.await.map_err(|_| Fault::new(Code::NodeBusy))?
+        task.await.map_err(|_| NodeError::new(Code::NodeBusy))?
     }
 
-    fn managed_by(&self, admin: &Administrator<'_>, name: &str) -> Result<Kept> {
-        let kept = self.kept(name)?.filter(|kept| kept.member == admin.caller.member.0);
-        kept.ok_or_else(|| Fault::new(Code::RequestNotFound))
+    fn managed_by(&self, admin: &Administrator<'_>, name: &str) -> Result<StoredAccount> {
+        let stored = self.find(name)?.filter(|stored| stored.member == admin.caller.member.0);
+        stored.ok_or_else(|| NodeError::new(Code::RequestNotFound))
     }
 
-    fn save_and_end_sessions(&self, kept: &Kept) -> Result {
-        self.keep(kept)?;
-        self.sessions.end_of(&key(&kept.name));
+    fn save_and_end_sessions(&self, stored: &StoredAccount) -> Result {
+        self.save(stored)?;
+        self.sessions.end_all(&key(&stored.name));
         Ok(())
     }
 
-    fn all(&self) -> Result<Vec<Kept>> {
+    fn all(&self) -> Result<Vec<StoredAccount>> {
         let rows = self.rows.from(TABLE, &[], usize::MAX)?;
         rows.iter().map(|(_, value)| decoded(value)).collect()
     }
 
-    fn kept(&self, name: &str) -> Result<Option<Kept>> {
+    fn find(&self, name: &str) -> Result<Option<StoredAccount>> {
         self.read(&key(name))
     }
 
-    fn read(&self, key: &str) -> Result<Option<Kept>> {
+    fn read(&self, key: &str) -> Result<Option<StoredAccount>> {
         self.rows.get(TABLE, key.as_bytes())?.as_deref().map(decoded).transpose()
     }
 
-    fn keep(&self, kept: &Kept) -> Result {
-        let value = serde_json::to_vec(kept).map_err(|_| damaged())?;
-        self.rows.put(vec![Change { table: TABLE, key: key(&kept.name).into_bytes(), value: Some(value) }])?;
+    fn save(&self, stored: &StoredAccount) -> Result {
+        let value = serde_json::to_vec(stored).map_err(|_| damaged())?;
+        self.rows.put(vec![Change { table: TABLE, key: key(&stored.name).into_bytes(), value: Some(value) }])?;
         *self.badges() = None;
         Ok(())
     }
 
     /// Takes the lock, unless the administrator's access has ended since the request began.
-    fn hold_for(&self, admin: &Administrator<'_>) -> Result<MutexGuard<'_, ()>> {
-        let held = self.hold();
+    fn lock_for(&self, admin: &Administrator<'_>) -> Result<MutexGuard<'_, ()>> {
+        let held = self.lock();
         (admin.reauthenticate)().map(|()| held)
     }
 
     /// Takes the lock, unless the account has changed since its credentials were checked.
-    fn hold_unchanged(&self, checked: &Kept) -> Result<MutexGuard<'_, ()>> {
-        let held = self.hold();
-        if self.kept(&checked.name)?.as_ref() == Some(checked) { Ok(held) } else { Err(Fault::new(Code::AccessLogin)) }
+    fn lock_if_unchanged(&self, checked: &StoredAccount) -> Result<MutexGuard<'_, ()>> {
+        let held = self.lock();
+        if self.find(&checked.name)?.as_ref() == Some(checked) {
+            Ok(held)
+        } else {
+            Err(NodeError::new(Code::AccessLogin))
+        }
     }
 
-    fn hold(&self) -> MutexGuard<'_, ()> {
-        self.changing.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, ()> {
+        self.write_lock.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Kept {
+impl StoredAccount {
     fn view(&self) -> Account {
         Account {
             name: self.name.clone(),
@@ -395,15 +410,15 @@ fn staff(names: &[String]) -> Result<Vec<Staff>> {
     let fits = |staff: &Vec<Staff>| {
         !staff.is_empty() && !staff.iter().any(|role| matches!(role, Staff::Patient | Staff::Machine))
     };
-    staff.filter(fits).ok_or_else(|| Fault::new(Code::AccountStaff))
+    staff.filter(fits).ok_or_else(|| NodeError::new(Code::AccountStaff))
 }
 
-fn decoded(value: &[u8]) -> Result<Kept> {
+fn decoded(value: &[u8]) -> Result<StoredAccount> {
     serde_json::from_slice(value).map_err(|_| damaged())
 }
 
-fn damaged() -> Fault {
-    Fault::new(Code::NodeStore).with("cause", "an account is damaged")
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeStore).with("cause", "an account is damaged")
 }
 
 /// Normalizes a name for lookup, ignoring letter case and Unicode composition.
@@ -412,7 +427,7 @@ fn key(name: &str) -> String {
 }
 
 /// Normalizes a password to NFC, so that it matches on any keyboard.
-fn normal(password: &str) -> String {
+fn normalize_password(password: &str) -> String {
     ComposingNormalizerBorrowed::new_nfc().normalize(password).into_owned()
 }
 
@@ -422,7 +437,7 @@ const TABLE: &str = "account";
 const MAX_NAME: usize = 64;
 
 /// Maximum number of concurrent password hashes. Each needs 19 MiB.
-const MOST_HASHING: usize = 2;
+const MAX_CONCURRENT_HASHES: usize = 2;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -445,10 +460,10 @@ mod tests {
 
     async fn with_anna() -> (Accounts, String) {
         let accounts = Accounts::new(Arc::new(MemoryRows::default()));
-        let made = accounts
+        let result = accounts
             .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "Anna Zhāng".into(), staff: vec!["nurse".into()] })
             .await;
-        (accounts, made.expect("made").password.expect("a password"))
+        (accounts, result.expect("made").password.expect("a password"))
     }
 
     fn login(name: &str, password: &str) -> Login {
@@ -460,15 +475,15 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_name_is_known_however_it_is_typed_and_a_password_only_as_it_is() {
+    async fn names_are_normalized_but_passwords_must_match_exactly() {
         let (accounts, password) = with_anna().await;
         for name in ["Anna Zhāng", " anna zhāng", "ANNA ZHA\u{304}NG"] {
-            let entered = accounts.enter(&login(name, &password), 1).await.expect("let in");
-            assert_eq!((entered.caller.subject.as_str(), entered.is_initial), ("Anna Zhāng", true));
-            assert_eq!((entered.caller.member, entered.caller.purpose), (MEMBER, Some(Purpose::Treat)));
+            let authenticated = accounts.log_in(&login(name, &password), 1).await.expect("let in");
+            assert_eq!((authenticated.caller.subject.as_str(), authenticated.is_initial), ("Anna Zhāng", true));
+            assert_eq!((authenticated.caller.member, authenticated.caller.purpose), (MEMBER, Some(Purpose::Treat)));
         }
         for (name, tried) in [("Anna Zhāng", password.to_uppercase()), ("Anna", password.clone())] {
-            assert_eq!(code(accounts.enter(&login(name, &tried), 1).await), "access.login");
+            assert_eq!(code(accounts.log_in(&login(name, &tried), 1).await), "access.login");
         }
         let again = accounts
             .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "anna zhāng".into(), staff: vec!["qa".into()] })
@@ -477,35 +492,35 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn whoever_guesses_waits_and_nobody_else() {
+    async fn wrong_passwords_delay_only_the_same_address() {
         let (accounts, password) = with_anna().await;
         let wrong = login("Anna Zhāng", "wrong");
         for _ in 0..5 {
-            assert_eq!(code(accounts.enter(&wrong, 1).await), "access.login");
+            assert_eq!(code(accounts.log_in(&wrong, 1).await), "access.login");
         }
-        assert_eq!(code(accounts.enter(&login("Anna Zhāng", &password), 1).await), "access.login-wait");
-        assert!(accounts.enter(&login("Anna Zhāng", &password), 2).await.is_ok());
+        assert_eq!(code(accounts.log_in(&login("Anna Zhāng", &password), 1).await), "access.login-wait");
+        assert!(accounts.log_in(&login("Anna Zhāng", &password), 2).await.is_ok());
     }
 
     #[tokio::test]
-    async fn a_password_is_changed_by_whoever_knows_it() {
+    async fn changing_password_requires_the_old_one() {
         let (accounts, first) = with_anna().await;
-        let asked = |password: &str, new: &str| NewPassword {
+        let request = |password: &str, new: &str| NewPassword {
             name: "anna zhāng".into(),
             password: password.into(),
             new: new.into(),
         };
-        assert_eq!(code(accounts.change_password(&asked(&first, "short"), 1).await), "account.password");
-        assert_eq!(code(accounts.change_password(&asked(&first, &first), 1).await), "account.password");
-        assert_eq!(code(accounts.change_password(&asked("guess", "long enough words"), 1).await), "access.login");
-        assert_eq!(accounts.change_password(&asked(&first, "long enough words"), 1).await, Ok(()));
-        let entered = accounts.enter(&login("Anna Zhāng", "long enough words"), 1).await.expect("let in");
-        assert!(!entered.is_initial);
-        assert_eq!(code(accounts.enter(&login("Anna Zhāng", &first), 1).await), "access.login");
+        assert_eq!(code(accounts.change_password(&request(&first, "short"), 1).await), "account.password");
+        assert_eq!(code(accounts.change_password(&request(&first, &first), 1).await), "account.password");
+        assert_eq!(code(accounts.change_password(&request("guess", "long enough words"), 1).await), "access.login");
+        assert_eq!(accounts.change_password(&request(&first, "long enough words"), 1).await, Ok(()));
+        let authenticated = accounts.log_in(&login("Anna Zhāng", "long enough words"), 1).await.expect("let in");
+        assert!(!authenticated.is_initial);
+        assert_eq!(code(accounts.log_in(&login("Anna Zhāng", &first), 1).await), "access.login");
     }
 
     #[tokio::test]
-    async fn a_badge_lets_in_until_there_is_another_one() {
+    async fn new_badge_invalidates_the_old_one() {
         let (accounts, _) = with_anna().await;
         let badge = || AccountUpdate { new_badge: true, ..AccountUpdate::default() };
         let first = accounts
@@ -515,59 +530,60 @@ mod tests {
             .badge
             .expect("a badge");
         let shown = |badge: &str| Login::Badge { badge: badge.into() };
-        assert!(accounts.enter(&shown(&first), 1).await.is_ok());
+        assert!(accounts.log_in(&shown(&first), 1).await.is_ok());
         let second = accounts
             .change(&active(&ADMIN), &Digest::ZERO, "anna zhāng", badge())
             .await
             .expect("changed")
             .badge
             .expect("a badge");
-        assert_eq!(code(accounts.enter(&shown(&first), 1).await), "access.login");
-        assert!(accounts.enter(&shown(&second), 1).await.is_ok());
+        assert_eq!(code(accounts.log_in(&shown(&first), 1).await), "access.login");
+        assert!(accounts.log_in(&shown(&second), 1).await.is_ok());
     }
 
     #[tokio::test]
-    async fn a_closed_account_lets_nobody_in_and_ends_its_sessions() {
+    async fn closing_an_account_blocks_login_and_ends_sessions() {
         let (accounts, password) = with_anna().await;
-        let entered = accounts.enter(&login("Anna Zhāng", &password), 1).await.expect("let in");
-        let renewal = accounts.begin(&entered, 0).expect("begun");
-        assert_eq!(accounts.renew(&renewal, 1), Ok(entered.caller));
+        let authenticated = accounts.log_in(&login("Anna Zhāng", &password), 1).await.expect("let in");
+        let renewal = accounts.begin(&authenticated, 0).expect("begun");
+        assert_eq!(accounts.renew(&renewal, 1), Ok(authenticated.caller));
         let closed = AccountUpdate { closed: Some(true), ..AccountUpdate::default() };
         assert_eq!(
             code(accounts.change(&active(&admin_of(MemberId(8))), &Digest::ZERO, "Anna Zhāng", closed.clone()).await),
             "request.not-found"
         );
-        let made = accounts.change(&active(&ADMIN), &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
-        assert!(made.account.is_closed);
+        let result = accounts.change(&active(&ADMIN), &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
+        assert!(result.account.is_closed);
         assert_eq!(code(accounts.renew(&renewal, 2)), "token.expired");
-        assert_eq!(code(accounts.enter(&login("Anna Zhāng", &password), 1).await), "access.login");
+        assert_eq!(code(accounts.log_in(&login("Anna Zhāng", &password), 1).await), "access.login");
     }
 
     #[tokio::test]
     async fn a_login_that_races_with_a_change_gets_no_session() {
         let (accounts, password) = with_anna().await;
-        let entered = accounts.enter(&login("Anna Zhāng", &password), 1).await.expect("let in");
+        let authenticated = accounts.log_in(&login("Anna Zhāng", &password), 1).await.expect("let in");
         let closed = AccountUpdate { closed: Some(true), ..AccountUpdate::default() };
         accounts.change(&active(&ADMIN), &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
-        assert_eq!(code(accounts.begin(&entered, 0)), "access.login");
+        assert_eq!(code(accounts.begin(&authenticated, 0)), "access.login");
     }
 
     #[tokio::test]
     async fn an_administrator_who_is_closed_during_a_request_changes_nothing() {
         let (accounts, _) = with_anna().await;
-        let closed = Administrator { caller: &ADMIN, reauthenticate: Box::new(|| Err(Fault::new(Code::TokenRevoked))) };
+        let closed =
+            Administrator { caller: &ADMIN, reauthenticate: Box::new(|| Err(NodeError::new(Code::TokenRevoked))) };
         let account = NewAccount { name: "Bo".into(), staff: vec!["admin".into()] };
         let update = AccountUpdate { staff: Some(vec!["admin".into()]), ..AccountUpdate::default() };
         let key = NewApiKey { name: "his".into(), staff: vec!["machine".into()], purpose: None };
-        let before = accounts.of_member(MEMBER);
+        let before = accounts.list(MEMBER);
         assert_eq!(code(accounts.add(&closed, &Digest::ZERO, account).await), "token.revoked");
         assert_eq!(code(accounts.change(&closed, &Digest::ZERO, "Anna Zhāng", update).await), "token.revoked");
         assert_eq!(code(accounts.create_api_key(&closed, &Digest::ZERO, key).await), "token.revoked");
-        assert_eq!((accounts.of_member(MEMBER), accounts.api_keys(MEMBER)), (before, Ok(Vec::new())));
+        assert_eq!((accounts.list(MEMBER), accounts.api_keys(MEMBER)), (before, Ok(Vec::new())));
     }
 
     #[tokio::test]
-    async fn only_staff_has_an_account() {
+    async fn rejects_invalid_roles_and_names() {
         let accounts = Accounts::new(Arc::new(MemoryRows::default()));
         for staff in [&[][..], &["patient"], &["nurse", "machine"], &["doctor"]] {
             let new = NewAccount { name: "A".into(), staff: staff.iter().map(ToString::to_string).collect() };
@@ -575,6 +591,6 @@ mod tests {
         }
         let new = NewAccount { name: " \n".into(), staff: vec!["nurse".into()] };
         assert_eq!(code(accounts.add(&active(&ADMIN), &Digest::ZERO, new).await), "account.name");
-        assert_eq!(accounts.of_member(MEMBER), Ok(Vec::new()));
+        assert_eq!(accounts.list(MEMBER), Ok(Vec::new()));
     }
 }

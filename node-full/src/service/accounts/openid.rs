@@ -9,9 +9,9 @@ mod ring_provider;
 
 use crate::{
     api::{
-        account::OpenIdBegun,
+        account::OpenIdRedirect,
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         config::Login,
@@ -63,21 +63,21 @@ struct Pending {
     address: u64,
     since: Instant,
     /// Taken when the code comes back, so that a login can be completed only once.
-    begun: Option<Begun>,
+    begun: Option<AuthorizationRequest>,
 }
 
 /// The state of a login that was redirected to the provider.
 #[derive(Debug)]
-struct Begun {
-    service: Service,
+struct AuthorizationRequest {
+    service: ProviderMetadata,
     verifier: String,
     nonce: String,
-    back: String,
+    redirect_uri: String,
 }
 
 /// The provider's discovery metadata.
 #[derive(Clone, Debug, Deserialize)]
-struct Service {
+struct ProviderMetadata {
     issuer: String,
     authorization_endpoint: String,
     token_endpoint: String,
@@ -109,13 +109,13 @@ impl OpenId {
         self.settings.openid_issuer.is_some()
     }
 
-    /// Starts a login for the page at `back`. Contacts the provider, then returns the authorization URL and the `state`
+    /// Starts a login for the page at `redirect_uri`. Contacts the provider, then returns the authorization URL and the `state`
     /// value.
-    pub(crate) fn begin(&self, back: String, from: u64) -> Result<OpenIdBegun> {
-        let issuer = self.settings.openid_issuer.as_deref().ok_or_else(|| Fault::new(Code::RequestNotFound))?;
-        let word = || random().map(|bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes));
-        let (state, verifier, nonce) = (word()?, word()?, word()?);
-        let _permit = self.requests.try_acquire().map_err(|_| Fault::new(Code::NodeBusy))?;
+    pub(crate) fn begin(&self, redirect_uri: String, from: u64) -> Result<OpenIdRedirect> {
+        let issuer = self.settings.openid_issuer.as_deref().ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
+        let random_token = || random().map(|bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes));
+        let (state, verifier, nonce) = (random_token()?, random_token()?, random_token()?);
+        let _permit = self.requests.try_acquire().map_err(|_| NodeError::new(Code::NodeBusy))?;
         self.reserve(&state, from)?;
         let service = self.discover(issuer)?;
         let challenge = BASE64_URL_SAFE_NO_PAD.encode(Sha256::digest(verifier.as_bytes()));
@@ -124,7 +124,7 @@ impl OpenId {
                 ("response_type", "code"),
                 ("scope", &self.scope()),
                 ("client_id", &self.settings.openid_client),
-                ("redirect_uri", &back),
+                ("redirect_uri", &redirect_uri),
                 ("state", &state),
                 ("nonce", &nonce),
                 ("code_challenge", &challenge),
@@ -134,19 +134,19 @@ impl OpenId {
         let sign = if service.authorization_endpoint.contains('?') { '&' } else { '?' };
         let address = format!("{}{sign}{query}", service.authorization_endpoint);
         if let Some(pending) = self.lock().get_mut(&state) {
-            pending.begun = Some(Begun { service, verifier, nonce, back });
+            pending.begun = Some(AuthorizationRequest { service, verifier, nonce, redirect_uri });
         }
-        Ok(OpenIdBegun { address, state })
+        Ok(OpenIdRedirect { address, state })
     }
 
     /// Exchanges `code` with the provider and returns the identity in its ID token.
     pub(crate) fn identify(&self, code: &str, state: &str) -> Result<Identity> {
-        let _permit = self.requests.try_acquire().map_err(|_| Fault::new(Code::NodeBusy))?;
+        let _permit = self.requests.try_acquire().map_err(|_| NodeError::new(Code::NodeBusy))?;
         let begun =
             self.lock().get_mut(state).filter(|pending| pending.is_live()).and_then(|pending| pending.begun.take());
-        let begun = begun.ok_or_else(|| Fault::new(Code::AccessLoginOver))?;
+        let begun = begun.ok_or_else(|| NodeError::new(Code::AccessLoginOver))?;
         let tokens = self.exchange(code, &begun)?;
-        let Begun { service, nonce, .. } = begun;
+        let AuthorizationRequest { service, nonce, .. } = begun;
         let expected = Expected { issuer: &service.issuer, client: &self.settings.openid_client, nonce: &nonce };
         let claims = id_token::verify(&tokens.id_token, &self.get(&service.jwks_uri, None)?, &expected)?;
         let name = self.name(&claims, &service, &tokens.access_token)?;
@@ -161,30 +161,30 @@ impl OpenId {
             pending.values().filter(|other| other.address == address).map(|own| own.since).collect();
         if let Some(oldest) = own.iter().min().filter(|_| own.len() >= MAX_PENDING_PER_ADDRESS) {
             let wait = LOGIN_TIMEOUT.saturating_sub(oldest.elapsed());
-            return Err(Fault::new(Code::AccessLimit).with("seconds", wait.as_secs() + 1));
+            return Err(NodeError::new(Code::AccessLimit).with("seconds", wait.as_secs() + 1));
         }
         if pending.len() >= MAX_PENDING {
-            return Err(Fault::new(Code::NodeBusy));
+            return Err(NodeError::new(Code::NodeBusy));
         }
         pending.insert(state.to_owned(), Pending { address, since: Instant::now(), begun: None });
         Ok(())
     }
 
     /// Fetches the provider's metadata. The issuer and every endpoint must use TLS or loopback.
-    fn discover(&self, issuer: &str) -> Result<Service> {
+    fn discover(&self, issuer: &str) -> Result<ProviderMetadata> {
         if !is_safe(issuer) {
-            return Err(failed("`login.openid_issuer` must be an https address"));
+            return Err(provider_error("`login.openid_issuer` must be an https address"));
         }
-        let service: Service =
+        let service: ProviderMetadata =
             self.get(&format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/')), None)?;
         if service.issuer != issuer {
-            return Err(failed(format!("it calls itself `{}`, not `{issuer}`", service.issuer)));
+            return Err(provider_error(format!("it calls itself `{}`, not `{issuer}`", service.issuer)));
         }
         let required = [&service.authorization_endpoint, &service.token_endpoint, &service.jwks_uri];
         if let Some(endpoint) =
             required.into_iter().chain(&service.userinfo_endpoint).find(|endpoint| !is_safe(endpoint))
         {
-            return Err(failed(format!("its endpoint `{endpoint}` is not an https address")));
+            return Err(provider_error(format!("its endpoint `{endpoint}` is not an https address")));
         }
         Ok(service)
     }
@@ -195,25 +195,26 @@ impl OpenId {
         scopes.join(" ")
     }
 
-    fn exchange(&self, code: &str, begun: &Begun) -> Result<Tokens> {
+    fn exchange(&self, code: &str, begun: &AuthorizationRequest) -> Result<Tokens> {
         let client = self.settings.openid_client.as_str();
         let mut form = vec![
             ("grant_type", "authorization_code"),
             ("code", code),
-            ("redirect_uri", &begun.back),
+            ("redirect_uri", &begun.redirect_uri),
             ("client_id", client),
             ("code_verifier", &begun.verifier),
         ];
         let mut call = self.agent()?.post(&begun.service.token_endpoint).config().http_status_as_error(false).build();
         if let Some(path) = &self.settings.openid_secret {
-            let secret = String::from_utf8(folder::read(path)?).map_err(|cause| Fault::invalid_file(path, cause))?;
+            let secret =
+                String::from_utf8(folder::read(path)?).map_err(|cause| NodeError::invalid_file(path, cause))?;
             call = call.header("authorization", basic(client, secret.trim()));
             form.retain(|(name, _)| *name != "client_id");
         }
         read(call.send_form(form))
     }
 
-    fn name(&self, claims: &Claims, service: &Service, access_token: &str) -> Result<String> {
+    fn name(&self, claims: &Claims, service: &ProviderMetadata, access_token: &str) -> Result<String> {
         let claim = self.settings.openid_claim.as_str();
         if claim == "sub" {
             return Ok(claims.sub.clone());
@@ -226,17 +227,17 @@ impl OpenId {
         {
             userinfo = self.get(endpoint, Some(access_token))?;
             if userinfo.get("sub").and_then(Value::as_str) != Some(&claims.sub) {
-                return Err(failed("its user info is about somebody else"));
+                return Err(provider_error("its user info is about somebody else"));
             }
             source = &userinfo;
         }
         if claim == "email"
             && source.get("email_verified").is_some_and(|verified| *verified == false || *verified == "false")
         {
-            return Err(failed("it has not verified the email address"));
+            return Err(provider_error("it has not verified the email address"));
         }
         let name = source.get(claim).and_then(Value::as_str).map(str::to_owned);
-        name.ok_or_else(|| failed(format!("it sends no `{claim}`; check `login.openid_scopes`")))
+        name.ok_or_else(|| provider_error(format!("it sends no `{claim}`; check `login.openid_scopes`")))
     }
 
     fn get<T: DeserializeOwned>(&self, url: &str, access_token: Option<&str>) -> Result<T> {
@@ -264,24 +265,24 @@ impl Pending {
 
 /// Parses a JSON response, or fails with the provider's own error.
 fn read<T: DeserializeOwned>(response: std::result::Result<Response<Body>, ureq::Error>) -> Result<T> {
-    let mut response = response.map_err(failed)?;
-    let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec().map_err(failed)?;
+    let mut response = response.map_err(provider_error)?;
+    let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec().map_err(provider_error)?;
     match serde_json::from_slice(&body) {
-        Ok(ProviderError { error, error_description: Some(text) }) => Err(failed(format!("{error}: {text}"))),
-        Ok(ProviderError { error, .. }) => Err(failed(error)),
-        Err(_) if response.status().is_success() => serde_json::from_slice(&body).map_err(failed),
-        Err(_) => Err(failed(format!("HTTP {}", response.status()))),
+        Ok(ProviderError { error, error_description: Some(text) }) => Err(provider_error(format!("{error}: {text}"))),
+        Ok(ProviderError { error, .. }) => Err(provider_error(error)),
+        Err(_) if response.status().is_success() => serde_json::from_slice(&body).map_err(provider_error),
+        Err(_) => Err(provider_error(format!("HTTP {}", response.status()))),
     }
 }
 
 /// Encodes client credentials for HTTP Basic authentication (RFC 6749, section 2.3.1).
 fn basic(client: &str, secret: &str) -> String {
-    let word = |word: &str| form_urlencoded::byte_serialize(word.as_bytes()).collect::<String>();
-    format!("Basic {}", BASE64_STANDARD.encode(format!("{}:{}", word(client), word(secret))))
+    let encode = |encode: &str| form_urlencoded::byte_serialize(encode.as_bytes()).collect::<String>();
+    format!("Basic {}", BASE64_STANDARD.encode(format!("{}:{}", encode(client), encode(secret))))
 }
 
-fn failed(cause: impl ToString) -> Fault {
-    Fault::new(Code::AccessLoginService).with("cause", printable(&cause.to_string()))
+fn provider_error(cause: impl ToString) -> NodeError {
+    NodeError::new(Code::AccessLoginService).with("cause", printable(&cause.to_string()))
 }
 
 /// Truncates text from the provider and replaces control characters.
@@ -315,7 +316,7 @@ mod tests {
     fn one_address_cannot_take_every_pending_login() {
         let service = OpenId::new(Login::default());
         assert!((0..MAX_PENDING_PER_ADDRESS).all(|number| service.reserve(&number.to_string(), 1).is_ok()));
-        assert_eq!(service.reserve("more", 1).map_err(|fault| fault.code()), Err(Code::AccessLimit));
+        assert_eq!(service.reserve("more", 1).map_err(|error| error.code()), Err(Code::AccessLimit));
         assert_eq!(service.reserve("other", 2), Ok(()));
     }
 }

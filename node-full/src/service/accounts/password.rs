@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::keyring::{self, to_hex},
 };
@@ -19,15 +19,15 @@ pub(super) struct Hash(String);
 impl Hash {
     pub(super) fn new(password: &str) -> Result<Self> {
         let hash = Argon2::default().hash_password(password.as_bytes());
-        hash.map(|hash| Self(hash.to_string())).map_err(|_| Fault::new(Code::NodeRandom))
+        hash.map(|hash| Self(hash.to_string())).map_err(|_| NodeError::new(Code::NodeRandom))
     }
 
     /// Returns a dummy hash that matches no password.
-    pub(super) fn of_nobody() -> Self {
-        Self(NOBODY.into())
+    pub(super) fn dummy() -> Self {
+        Self(DUMMY_HASH.into())
     }
 
-    pub(super) fn is_of(&self, password: &str) -> bool {
+    pub(super) fn matches(&self, password: &str) -> bool {
         Argon2::default().verify_password(password.as_bytes(), self.0.as_str()).is_ok()
     }
 }
@@ -35,9 +35,9 @@ impl Hash {
 /// Rejects a password that has an invalid length, equals the old one or contains the account name.
 pub(super) fn check(new: &str, name: &str, old: &str) -> Result {
     let count = new.chars().count();
-    let is_guessed = new == old || new.to_lowercase().contains(&name.to_lowercase());
-    if !(SHORTEST..=LONGEST).contains(&count) || is_guessed {
-        return Err(Fault::new(Code::AccountPassword).with("least", SHORTEST));
+    let is_guessable = new == old || new.to_lowercase().contains(&name.to_lowercase());
+    if !(MIN_LENGTH..=MAX_LENGTH).contains(&count) || is_guessable {
+        return Err(NodeError::new(Code::AccountPassword).with("least", MIN_LENGTH));
     }
     Ok(())
 }
@@ -50,7 +50,7 @@ pub(super) fn new() -> Result<String> {
 
 /// Generates a badge code: 125 bits, in upper case so that its QR code is small.
 pub(super) fn new_badge() -> Result<String> {
-    Ok(format!("{BADGE}{}", keyring::readable(25)?).to_uppercase())
+    Ok(format!("{BADGE_PREFIX}{}", keyring::readable(25)?).to_uppercase())
 }
 
 /// Hashes a badge code for storage. The hash cannot be used to log in.
@@ -59,13 +59,13 @@ pub(super) fn hash_of_badge(code: &str) -> String {
 }
 
 /// Prefix that distinguishes badge codes from other scanned codes.
-const BADGE: &str = "MPB";
+const BADGE_PREFIX: &str = "MPB";
 
-const SHORTEST: usize = 10;
-const LONGEST: usize = 256;
+const MIN_LENGTH: usize = 10;
+const MAX_LENGTH: usize = 256;
 
 /// A hash with Argon2's default parameters that matches no password.
-const NOBODY: &str =
+const DUMMY_HASH: &str =
     "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 #[cfg(test)]
@@ -74,16 +74,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_has_a_hash_like_everybody() {
+    fn dummy_hash_has_the_same_parameters_as_real_hashes() {
         let hash = Hash::new("a password").expect("hashed");
-        assert!(hash.is_of("a password") && !hash.is_of("another"));
+        assert!(hash.matches("a password") && !hash.matches("another"));
         let parameters = |hash: &Hash| hash.0.rsplitn(3, '$').last().map(str::to_owned);
-        assert_eq!(parameters(&hash), parameters(&Hash::of_nobody()));
-        assert!(argon2::password_hash::phc::PasswordHash::new(NOBODY).is_ok() && !Hash::of_nobody().is_of(""));
+        assert_eq!(parameters(&hash), parameters(&Hash::dummy()));
+        assert!(argon2::password_hash::phc::PasswordHash::new(DUMMY_HASH).is_ok() && !Hash::dummy().matches(""));
     }
 
     #[test]
-    fn what_is_made_is_long_enough_and_never_the_same() {
+    fn generated_passwords_and_badges_are_valid_and_unique() {
         let [first, second] = [new().expect("made"), new().expect("made")];
         assert_ne!(first, second);
         assert_eq!(check(&first, "Anna", &second), Ok(()));

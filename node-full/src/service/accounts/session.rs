@@ -3,7 +3,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::keyring::{self, to_hex},
 };
@@ -27,7 +27,7 @@ struct Session {
 impl Sessions {
     pub(super) fn begin(&self, name: String, now_ms: u64) -> Result<String> {
         let renewal = to_hex(&keyring::random()?);
-        let mut open = self.open(now_ms);
+        let mut open = self.lock_live(now_ms);
         let own = || open.iter().filter(|(_, session)| session.name == name);
         if own().count() >= MAX_PER_ACCOUNT
             && let Some(oldest) = own().min_by_key(|(_, session)| session.renewed_ms).map(|(id, _)| id.clone())
@@ -40,8 +40,8 @@ impl Sessions {
 
     /// Resets the session's idle timeout and returns its account key.
     pub(super) fn renew(&self, renewal: &str, now_ms: u64) -> Result<String> {
-        let mut open = self.open(now_ms);
-        let session = open.get_mut(&id(renewal)).ok_or_else(|| Fault::new(Code::TokenExpired))?;
+        let mut open = self.lock_live(now_ms);
+        let session = open.get_mut(&id(renewal)).ok_or_else(|| NodeError::new(Code::TokenExpired))?;
         session.renewed_ms = now_ms;
         Ok(session.name.clone())
     }
@@ -56,12 +56,12 @@ impl Sessions {
     }
 
     /// Ends all sessions of an account.
-    pub(super) fn end_of(&self, name: &str) {
+    pub(super) fn end_all(&self, name: &str) {
         self.lock().retain(|_, session| session.name != name);
     }
 
     /// Locks the sessions and removes those that have expired.
-    fn open(&self, now_ms: u64) -> MutexGuard<'_, HashMap<String, Session>> {
+    fn lock_live(&self, now_ms: u64) -> MutexGuard<'_, HashMap<String, Session>> {
         let mut open = self.lock();
         open.retain(|_, session| session.is_live(now_ms));
         open
@@ -74,7 +74,7 @@ impl Sessions {
 
 impl Session {
     const fn is_live(&self, now_ms: u64) -> bool {
-        self.begun_ms + LONGEST_MS > now_ms && self.renewed_ms + IDLE_MS > now_ms
+        self.begun_ms + MAX_DURATION_MS > now_ms && self.renewed_ms + IDLE_TIMEOUT_MS > now_ms
     }
 }
 
@@ -87,10 +87,10 @@ pub(crate) fn id(renewal: &str) -> String {
 const MAX_PER_ACCOUNT: usize = 256;
 
 /// Maximum session duration: one shift.
-const LONGEST_MS: u64 = 12 * 3_600_000;
+const MAX_DURATION_MS: u64 = 12 * 3_600_000;
 
 /// A session and its token expire after this long without renewal.
-const IDLE_MS: u64 = 3_600_000;
+const IDLE_TIMEOUT_MS: u64 = 3_600_000;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -104,12 +104,12 @@ mod tests {
         let mut now_ms = 0;
         while let Ok(name) = sessions.renew(&renewal, now_ms) {
             assert_eq!(name, "anna");
-            now_ms += IDLE_MS / 2;
+            now_ms += IDLE_TIMEOUT_MS / 2;
         }
-        assert!((LONGEST_MS..LONGEST_MS + IDLE_MS).contains(&now_ms), "{now_ms}");
+        assert!((MAX_DURATION_MS..MAX_DURATION_MS + IDLE_TIMEOUT_MS).contains(&now_ms), "{now_ms}");
         let idle = sessions.begin("anna".into(), 0).expect("begun");
-        assert!(sessions.is_live(&id(&idle), IDLE_MS - 1) && !sessions.is_live(&id(&idle), IDLE_MS));
-        assert!(sessions.renew(&idle, IDLE_MS).is_err());
+        assert!(sessions.is_live(&id(&idle), IDLE_TIMEOUT_MS - 1) && !sessions.is_live(&id(&idle), IDLE_TIMEOUT_MS));
+        assert!(sessions.renew(&idle, IDLE_TIMEOUT_MS).is_err());
     }
 
     #[test]

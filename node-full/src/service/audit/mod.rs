@@ -17,7 +17,7 @@ use super::access::Caller;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         keyring::to_hex,
@@ -57,7 +57,7 @@ impl Audit {
     /// Opens the log stored in `rows`.
     pub fn open(rows: Arc<dyn Rows>) -> Result<Self> {
         let head = match rows.last(TABLE, None, 1)?.pop() {
-            Some((key, value)) => Head { count: number(&key)? + 1, hash: Digest(stored(&value)?.0) },
+            Some((key, value)) => Head { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
             None => Head { count: 0, hash: Digest::ZERO },
         };
         Ok(Self { rows, state: Mutex::new(State { head, refused: BTreeMap::new() }) })
@@ -114,10 +114,10 @@ impl Audit {
             Some(before) => self.rows.get(TABLE, &before.to_be_bytes())?,
             None => None,
         };
-        let before = before.map_or(Ok([0; 32]), |value| stored(&value).map(|(hash, _)| hash))?;
+        let before = before.map_or(Ok([0; 32]), |value| split_value(&value).map(|(hash, _)| hash))?;
         let (mut format, mut text) = (export::FORMAT, String::new());
         for (_, value) in self.rows.from(TABLE, &from.to_be_bytes(), MAX_EXPORT)? {
-            let (hash, mut json) = stored(&value)?;
+            let (hash, mut json) = split_value(&value)?;
             if !is_visible(&parse(json)?) {
                 (format, json) = (export::PARTIAL_FORMAT, export::WITHHELD);
             }
@@ -133,8 +133,8 @@ impl Audit {
         let earliest = start.saturating_sub(MAX_EXPORT as u64);
         while missing > 0 && start > earliest {
             start -= 1;
-            let value = self.rows.get(TABLE, &start.to_be_bytes())?.ok_or_else(|| Fault::new(Code::NodeAudit))?;
-            missing -= u64::from(is_visible(&parse(stored(&value)?.1)?));
+            let value = self.rows.get(TABLE, &start.to_be_bytes())?.ok_or_else(|| NodeError::new(Code::NodeAudit))?;
+            missing -= u64::from(is_visible(&parse(split_value(&value)?.1)?));
         }
         Ok(start)
     }
@@ -142,7 +142,8 @@ impl Audit {
     fn write(&self, state: &mut State, entries: Vec<Entry>, with: Vec<Change>) -> Result {
         let (mut head, mut changes) = (state.head, with);
         for entry in entries {
-            let json = serde_json::to_string(&entry).map_err(|cause| Fault::new(Code::NodeAudit).caused_by(cause))?;
+            let json =
+                serde_json::to_string(&entry).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
             let key = head.count.to_be_bytes().to_vec();
             head = Head { count: head.count + 1, hash: export::chained(&head.hash, &json) };
             let value = [&head.hash.0[..], json.as_bytes()].concat();
@@ -159,16 +160,16 @@ impl Audit {
 }
 
 fn number(key: &[u8]) -> Result<u64> {
-    key.try_into().map(u64::from_be_bytes).map_err(|_| Fault::new(Code::NodeAudit))
+    key.try_into().map(u64::from_be_bytes).map_err(|_| NodeError::new(Code::NodeAudit))
 }
 
 fn parse(json: &str) -> Result<Entry> {
-    serde_json::from_str(json).map_err(|cause| Fault::new(Code::NodeAudit).caused_by(cause))
+    serde_json::from_str(json).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))
 }
 
-fn stored(value: &[u8]) -> Result<([u8; 32], &str)> {
-    let (hash, json) = value.split_first_chunk::<32>().ok_or_else(|| Fault::new(Code::NodeAudit))?;
-    Ok((*hash, std::str::from_utf8(json).map_err(|_| Fault::new(Code::NodeAudit))?))
+fn split_value(value: &[u8]) -> Result<([u8; 32], &str)> {
+    let (hash, json) = value.split_first_chunk::<32>().ok_or_else(|| NodeError::new(Code::NodeAudit))?;
+    Ok((*hash, std::str::from_utf8(json).map_err(|_| NodeError::new(Code::NodeAudit))?))
 }
 
 const TABLE: &str = "audit";
@@ -206,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_goes_on_after_a_restart_and_verifies_offline() {
+    fn log_continues_after_restart_and_verifies_offline() {
         let rows: Arc<dyn Rows> = Arc::new(MemoryRows::default());
         let audit = Audit::open(Arc::clone(&rows)).expect("opened");
         audit.record(entry("POST /v1/recalls"), Vec::new()).expect("written");
@@ -238,13 +239,13 @@ mod tests {
             let byte = bytes.get_mut(place).expect("in range");
             *byte = if *byte == b'1' { b'2' } else { b'1' };
             let changed = String::from_utf8(bytes).expect("ASCII");
-            assert!(verify(&changed).is_none_or_head(&head), "{place}");
+            assert!(verify(&changed).detects_tampering(&head), "{place}");
         }
         let lines: Vec<&str> = text.lines().collect();
         for left_out in 1..lines.len() - 1 {
-            let kept: Vec<&str> =
+            let remaining: Vec<&str> =
                 lines.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, line)| *line).collect();
-            assert!(verify(&(kept.join("\n") + "\n")).is_err(), "{left_out}");
+            assert!(verify(&(remaining.join("\n") + "\n")).is_err(), "{left_out}");
         }
     }
 
@@ -263,13 +264,13 @@ mod tests {
         assert_eq!([0, 1, 2, 9].map(|count| audit.start_of_last(count, &is_own)), [5, 3, 1, 0].map(Ok));
     }
 
-    trait Refused {
-        fn is_none_or_head(&self, head: &Digest) -> bool;
+    trait TamperCheck {
+        fn detects_tampering(&self, head: &Digest) -> bool;
     }
 
-    impl Refused for std::result::Result<Verified, VerifyError> {
+    impl TamperCheck for std::result::Result<Verified, VerifyError> {
         /// Returns true if verification failed or gave a different head, which the ledger anchor would expose.
-        fn is_none_or_head(&self, head: &Digest) -> bool {
+        fn detects_tampering(&self, head: &Digest) -> bool {
             self.as_ref().map_or(true, |verified| verified.head != *head || verified.first != 0)
         }
     }

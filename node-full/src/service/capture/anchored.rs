@@ -4,11 +4,11 @@
 //! the event's bytes ‖ salt ─► commitment ─► body of the ledger's event ─► log entry ─► inclusion ─► header ─► quorum
 //! ```
 
-use super::{commitment, storage::Kept};
+use super::{commitment, storage::CapturedEvent};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{index::Index, keyring, proofs},
 };
@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 /// An anchoring proof. It contains the event itself, so the member decides who receives it.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Anchored {
+pub struct AnchoringProof {
     /// The event, byte for byte as it was received.
     pub event: String,
     /// The salt of its commitment, in hex.
@@ -48,7 +48,7 @@ pub struct Anchored {
 /// The facts established by a verified anchoring proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Shown {
+pub struct VerifiedAnchoring {
     /// The member that signed the ledger event.
     pub member: MemberId,
     /// The day stated in the ledger event.
@@ -59,18 +59,18 @@ pub struct Shown {
     pub time: UnixMillis,
 }
 
-impl Anchored {
-    /// Builds the proof for `kept`, from `anchor` to the newest header. Returns `None` if the event is not anchored
+impl AnchoringProof {
+    /// Builds the proof for `stored`, from `anchor` to the newest header. Returns `None` if the event is not anchored
     /// yet.
-    pub fn draw(view: &View, anchor: &Anchor, kept: &Kept) -> Result<Option<Self>> {
-        let Some(index) = kept.done.anchored else { return Ok(None) };
+    pub fn build(view: &View, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
+        let Some(index) = stored.done.anchored else { return Ok(None) };
         let Some(event) = Index::new(view).event(LeafIndex(index))? else { return Ok(None) };
         let update = proofs::update(view, anchor.header().height(), Some(TreeSize(0)))?;
         let Some((size, _)) = update.header.log() else { return Ok(None) };
         let Some(inclusion) = view.inclusion(LeafIndex(index), size)? else { return Ok(None) };
         Ok(Some(Self {
-            event: kept.bytes.clone(),
-            salt: kept.salt.clone(),
+            event: stored.bytes.clone(),
+            salt: stored.salt.clone(),
             index,
             ledger_event: STANDARD.encode(event.to_bytes()),
             inclusion: STANDARD.encode(inclusion.to_wire()),
@@ -79,20 +79,20 @@ impl Anchored {
     }
 
     /// Verifies every step from the event's bytes to `anchor`, trusting nothing else.
-    pub fn verify(&self, anchor: Anchor, now: UnixMillis) -> Result<Shown> {
+    pub fn verify(&self, anchor: Anchor, now: UnixMillis) -> Result<VerifiedAnchoring> {
         let salt = keyring::from_hex::<32>(&self.salt).ok_or_else(|| malformed("salt"))?;
-        let event = Event::from_bytes(&bytes(&self.ledger_event)?).map_err(undecoded)?;
+        let event = Event::from_bytes(&bytes(&self.ledger_event)?).map_err(decode_error)?;
         if !commits(&event, &commitment(&salt, &self.event)) {
-            return Err(Fault::new(Code::NodeAnchoredOtherEvent));
+            return Err(NodeError::new(Code::NodeAnchoredOtherEvent));
         }
-        let update = Update::from_bytes(&bytes(&self.update)?).map_err(undecoded)?;
-        Client::new(anchor).advance(&update, now).map_err(Fault::new)?;
+        let update = Update::from_bytes(&bytes(&self.update)?).map_err(decode_error)?;
+        Client::new(anchor).advance(&update, now).map_err(NodeError::new)?;
         let (size, root) = update.header.log().ok_or_else(|| malformed("header"))?;
-        let inclusion = LogProof::from_wire(&bytes(&self.inclusion)?).map_err(undecoded)?;
+        let inclusion = LogProof::from_wire(&bytes(&self.inclusion)?).map_err(decode_error)?;
         let entry = LogHash::leaf(&event.log_entry().to_wire());
-        verify_inclusion(&entry, LeafIndex(self.index), size, &inclusion, &root).map_err(Fault::new)?;
+        verify_inclusion(&entry, LeafIndex(self.index), size, &inclusion, &root).map_err(NodeError::new)?;
         let (head, header) = (event.head(), &update.header);
-        Ok(Shown { member: head.member, day: head.day, height: header.height(), time: header.time() })
+        Ok(VerifiedAnchoring { member: head.member, day: head.day, height: header.height(), time: header.time() })
     }
 }
 
@@ -109,10 +109,10 @@ fn bytes(text: &str) -> Result<Vec<u8>> {
     STANDARD.decode(text).map_err(|_| malformed("base64"))
 }
 
-fn undecoded(error: DecodeError) -> Fault {
-    Fault::new(error)
+fn decode_error(error: DecodeError) -> NodeError {
+    NodeError::new(error)
 }
 
-fn malformed(cause: &str) -> Fault {
-    Fault::new(Code::NodeAnchoredBroken).with("cause", cause)
+fn malformed(cause: &str) -> NodeError {
+    NodeError::new(Code::NodeAnchoredBroken).with("cause", cause)
 }

@@ -5,7 +5,7 @@
 
 use super::{request::CaptureRequest, storage};
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::rows::{Change, Rows},
 };
 
@@ -34,8 +34,8 @@ impl<'r> Attempt<'r> {
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
         let Some(restore) = self.restore.take().filter(|_| !std::thread::panicking()) else { return };
-        if let Err(fault) = self.rows.put(vec![restore]) {
-            tracing::error!(code = fault.code().as_str(), "a stopped capture job will count as a crash");
+        if let Err(error) = self.rows.put(vec![restore]) {
+            tracing::error!(code = error.code().as_str(), "a stopped capture job will count as a crash");
         }
     }
 }

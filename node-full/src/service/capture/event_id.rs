@@ -3,39 +3,39 @@
 //! There are two exceptions: hash IDs (`ni:`), which implementations compute differently, and error declarations, which
 //! reuse the ID of the event they correct.
 
-use super::storage::{places, possible_keys};
-use crate::{api::fault::Result, ledger::rows::Rows};
+use super::storage::{list_event_keys, possible_keys};
+use crate::{api::error::Result, ledger::rows::Rows};
 use medproof_core::identity::MemberId;
 use medproof_epcis::{
-    document::{Document, Received},
+    document::{Document, ReceivedEvent},
     event::Event,
     query::IndexField,
 };
 use std::collections::HashMap;
 
 /// Returns the events of `document` whose ID belongs to a different event, either in the document or in the store.
-pub(super) fn taken<'d>(
+pub(super) fn conflicts<'d>(
     rows: &dyn Rows,
     member: MemberId,
     document: &'d Document<'d>,
-) -> Result<Vec<&'d Received<'d>>> {
+) -> Result<Vec<&'d ReceivedEvent<'d>>> {
     let mut seen: HashMap<&str, &Event<'_>> = HashMap::new();
-    let mut taken = Vec::new();
+    let mut conflicting = Vec::new();
     for received in &document.events {
         let Ok(event) = &received.event else { continue };
         let Some(id) = unique_id(event) else { continue };
         let before = seen.insert(id, event);
-        let kept = places(rows, member, Some((IndexField::EventId, id)), 0, MOST_KEPT)?;
-        if before.is_none() && kept.is_empty() {
+        let stored = list_event_keys(rows, member, Some((IndexField::EventId, id)), 0, MAX_EVENTS_PER_ID)?;
+        if before.is_none() && stored.is_empty() {
             continue;
         }
         let own = possible_keys(event);
         let is_other = |key: &[u8]| own.iter().all(|own| own.as_slice() != key);
-        let is_taken = kept.iter().any(|(_, key)| is_other(key))
+        let is_conflict = stored.iter().any(|(_, key)| is_other(key))
             || before.is_some_and(|before| possible_keys(before).iter().all(|key| is_other(key)));
-        taken.extend(is_taken.then_some(received));
+        conflicting.extend(is_conflict.then_some(received));
     }
-    Ok(taken)
+    Ok(conflicting)
 }
 
 fn unique_id<'e>(event: &'e Event<'_>) -> Option<&'e str> {
@@ -43,4 +43,4 @@ fn unique_id<'e>(event: &'e Event<'_>) -> Option<&'e str> {
 }
 
 /// Maximum number of stored events checked per ID. Older versions allowed duplicates.
-const MOST_KEPT: usize = 100;
+const MAX_EVENTS_PER_ID: usize = 100;

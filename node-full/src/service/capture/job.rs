@@ -1,13 +1,13 @@
 //! Capture jobs and the outcome of each event.
 
-use crate::api::fault::Fault;
+use crate::api::error::NodeError;
 use medproof_epcis::mapping::{Kind, StoredOnly};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// The outcome of capturing one event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
-pub struct Done {
+pub struct EventOutcome {
     /// The kind and log index of each ledger event accepted for it.
     pub kinds: Vec<(u16, u64)>,
     /// The log index of the ledger event that carries its commitment.
@@ -40,7 +40,7 @@ pub struct Job {
     /// Errors in the document's events.
     pub errors: Vec<Value>,
     /// The error that rejected the document or stopped its processing.
-    pub refused: Option<Fault>,
+    pub refused: Option<NodeError>,
 }
 
 impl Job {
@@ -63,24 +63,24 @@ impl Job {
     }
 
     /// Rejects the whole document because of an error at `pointer`.
-    pub(super) fn refuse(&mut self, pointer: &str, fault: Fault) {
+    pub(super) fn refuse(&mut self, pointer: &str, error: NodeError) {
         self.events.clear();
         self.header = None;
-        self.fail(pointer, fault);
+        self.fail(pointer, error);
     }
 
     /// Records an error.
-    pub(super) fn fail(&mut self, pointer: &str, fault: Fault) {
-        let mut error = json!({ "pointer": pointer, "code": fault.code().as_str() });
+    pub(super) fn fail(&mut self, pointer: &str, failure: NodeError) {
+        let mut error = json!({ "pointer": pointer, "code": failure.code().as_str() });
         if let Value::Object(members) = &mut error {
-            members.extend(fault.values().iter().map(|(name, value)| ((*name).to_owned(), value.as_str().into())));
+            members.extend(failure.values().iter().map(|(name, value)| ((*name).to_owned(), value.as_str().into())));
         }
         self.errors.push(error);
-        self.refused = Some(fault);
+        self.refused = Some(failure);
     }
 }
 
-impl Done {
+impl EventOutcome {
     /// Serializes the outcome as an entry of the job.
     pub fn to_json(&self, pointer: &str, id: &str) -> Value {
         let kinds = self.kinds.iter().map(|(kind, index)| json!({ "kind": kind, "index": index }));

@@ -13,31 +13,31 @@
 //! they are sent, so an interrupted job resumes with the same bytes. A job is abandoned if the node crashes twice while
 //! running it.
 
+mod action;
 mod anchored;
 mod arrival;
 mod attempt;
-mod deed;
 mod event_id;
-mod found;
 mod job;
+mod matching;
+mod permission;
 mod plan;
 mod registry;
 mod request;
-mod right;
 mod storage;
 
-pub use anchored::{Anchored, Shown};
-pub(crate) use arrival::{arrived, count_earlier, next_arrival, row as arrival_row};
-pub(crate) use found::broken;
-pub use job::{Done, Job};
+pub use anchored::{AnchoringProof, VerifiedAnchoring};
+pub(crate) use arrival::{events_since, next_arrival, number_legacy_events, row as arrival_row};
+pub use job::{EventOutcome, Job};
+pub(crate) use matching::corrupt_event;
 pub use request::CaptureRequest;
 pub(crate) use storage::owners;
-pub use storage::{Kept, event_key, job as find_job, kept, places};
+pub use storage::{CapturedEvent, event_key, job as find_job, list_event_keys, load_event};
 
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
         problem::Problem,
     },
     ledger::{
@@ -53,8 +53,8 @@ use crate::{
 use attempt::{Attempt, MAX_CRASHES};
 use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
 use medproof_epcis::{
-    document::{Document, Limits, Received},
-    fault::Fault as EventFault,
+    document::{Document, Limits, ReceivedEvent},
+    error::DocumentError as EventFault,
 };
 use plan::{Plan, Prepared};
 use serde_json::{Value, json};
@@ -63,42 +63,46 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use tokio::{sync::Mutex as Turn, task::block_in_place};
+use tokio::{sync::Mutex as AsyncMutex, task::block_in_place};
 
 /// The capture service. It processes each member's documents one at a time.
 pub struct Captures {
     node: Arc<Node>,
     rows: Arc<dyn Rows>,
-    turns: Mutex<HashMap<MemberId, Arc<Turn<()>>>>,
+    member_locks: Mutex<HashMap<MemberId, Arc<AsyncMutex<()>>>>,
     /// Jobs that were running at a crash are retried one at a time, so that a second crash counts against only one.
-    retry_turn: Turn<()>,
+    retry_lock: AsyncMutex<()>,
 }
 
 impl Captures {
     /// Creates the service for `node`, with storage in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
-        Self { node, rows, turns: Mutex::default(), retry_turn: Turn::new(()) }
+        Self { node, rows, member_locks: Mutex::default(), retry_lock: AsyncMutex::new(()) }
     }
 
     /// Parses a document. With `proceed`, errors in individual events do not reject the others.
     pub fn check(bytes: &[u8], proceed: bool) -> std::result::Result<Document<'_>, Vec<EventFault>> {
         let document = Document::read(bytes, &limits())?;
-        let faults = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
-        let faults: Vec<EventFault> = faults.cloned().collect();
-        if faults.is_empty() || proceed { Ok(document) } else { Err(faults) }
+        let errors = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
+        let errors: Vec<EventFault> = errors.cloned().collect();
+        if errors.is_empty() || proceed { Ok(document) } else { Err(errors) }
     }
 
     /// Returns the events of a document whose ID the member has already used for a different event.
-    pub fn taken<'d>(&self, member: MemberId, document: &'d Document<'d>) -> Result<Vec<&'d Received<'d>>> {
-        event_id::taken(&*self.rows, member, document)
+    pub fn conflicting_events<'d>(
+        &self,
+        member: MemberId,
+        document: &'d Document<'d>,
+    ) -> Result<Vec<&'d ReceivedEvent<'d>>> {
+        event_id::conflicts(&*self.rows, member, document)
     }
 
     /// Accepts and saves a capture request. From here on the job survives a restart or crash.
     pub fn begin(&self, caller: &Caller, proceed: bool, bytes: &[u8]) -> Result<CaptureRequest> {
         let request = CaptureRequest::new(caller, proceed, self.now_text())?;
         self.rows.put(vec![
-            storage::job_row(request.member(), &request.job, request.begun().to_json().to_string().into_bytes()),
-            storage::order_row(&request, bytes)?,
+            storage::job_row(request.member(), &request.job, request.initial_job().to_json().to_string().into_bytes()),
+            storage::request_row(&request, bytes)?,
         ])?;
         Ok(request)
     }
@@ -111,7 +115,7 @@ impl Captures {
         document: &Document<'_>,
         bytes: &[u8],
     ) -> std::result::Result<String, Problem> {
-        let taken = if proceed { None } else { self.taken(caller.member, document)?.into_iter().next() };
+        let taken = if proceed { None } else { self.conflicting_events(caller.member, document)?.into_iter().next() };
         if let Some(event) = taken {
             return Err(Problem::new(Code::RequestEventId).extra("pointer", event.pointer.clone()));
         }
@@ -123,7 +127,7 @@ impl Captures {
 
     /// Resumes the jobs that were interrupted when the node stopped.
     pub fn resume(self: &Arc<Self>) -> Result {
-        for request in storage::orders(&*self.rows)? {
+        for request in storage::pending_requests(&*self.rows)? {
             tracing::info!(job = request.job, "a capture job is taken up again");
             let captures = Arc::clone(self);
             tokio::spawn(async move { captures.run_to_end(request).await });
@@ -134,57 +138,57 @@ impl Captures {
     /// Runs a job like [`Self::run`], in the background. The document stays on disk until the job starts, so queued
     /// documents use no memory.
     pub async fn run_to_end(&self, request: CaptureRequest) {
-        let turn = self.turn(request.member());
-        let turn = turn.lock().await;
+        let lock = self.member_lock(request.member());
+        let lock = lock.lock().await;
         let done = match storage::document(&*self.rows, &request) {
-            Ok(bytes) => self.run_in_turn(request, &bytes).await.map(|_| ()),
-            Err(fault) => Err(fault),
+            Ok(bytes) => self.run_locked(request, &bytes).await.map(|_| ()),
+            Err(error) => Err(error),
         };
-        drop(turn);
-        if let Err(fault) = done {
-            tracing::error!(code = fault.code().as_str(), "a capture job was cut off");
+        drop(lock);
+        if let Err(error) = done {
+            tracing::error!(code = error.code().as_str(), "a capture job was cut off");
         }
     }
 
     /// Processes the document and saves the job.
     pub async fn run(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
-        let turn = self.turn(request.member());
-        let _turn = turn.lock().await;
-        self.run_in_turn(request, bytes).await
+        let lock = self.member_lock(request.member());
+        let _guard = lock.lock().await;
+        self.run_locked(request, bytes).await
     }
 
-    async fn run_in_turn(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
-        let mut job = request.begun();
+    async fn run_locked(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
+        let mut job = request.initial_job();
         let crashes = storage::crashes(&*self.rows, &request)?;
         if crashes >= MAX_CRASHES {
-            job.refuse("", Fault::new(Code::NodeCaptureCrashed));
-            return self.set_aside(&request, bytes, job);
+            job.refuse("", NodeError::new(Code::NodeCaptureCrashed));
+            return self.abandon(&request, bytes, job);
         }
-        let _retry_turn = if crashes > 0 { Some(self.retry_turn.lock().await) } else { None };
+        let _retry_guard = if crashes > 0 { Some(self.retry_lock.lock().await) } else { None };
         let attempt = Attempt::begin(&*self.rows, &request, crashes)?;
         let document = match block_in_place(|| Self::check(bytes, request.proceed)) {
             Ok(document) => document,
             // An earlier version, with other limits, accepted the document.
-            Err(faults) => {
+            Err(errors) => {
                 drop(attempt);
-                job.errors.extend(faults.iter().map(fault_view));
-                job.refused = faults.first().map(|fault| Fault::new(fault.rule));
-                return self.set_aside(&request, bytes, job);
+                job.errors.extend(errors.iter().map(error_view));
+                job.refused = errors.first().map(|error| NodeError::new(error.rule));
+                return self.abandon(&request, bytes, job);
             }
         };
         job.header = header(&document);
         for received in &document.events {
-            let faults = received.event.as_ref().err();
-            job.errors.extend(faults.into_iter().flatten().map(fault_view));
+            let errors = received.event.as_ref().err();
+            job.errors.extend(errors.into_iter().flatten().map(error_view));
         }
         let prepared = block_in_place(|| self.prepare(&document, &request, &mut job));
         let done = match &prepared {
-            Ok(prepared) => self.parts(&request, prepared, &mut job).await,
-            Err(fault) => Err(fault.clone()),
+            Ok(prepared) => self.process_parts(&request, prepared, &mut job).await,
+            Err(error) => Err(error.clone()),
         };
         match done {
-            Err(fault) if fault.code() == Code::NodeStopped => return Err(fault),
-            Err(fault) => job.fail("", fault),
+            Err(error) if error.code() == Code::NodeStopped => return Err(error),
+            Err(error) => job.fail("", error),
             Ok(()) => {}
         }
         attempt.finish(self.end(&request, &mut job))?;
@@ -192,11 +196,11 @@ impl Captures {
     }
 
     /// Ends a job that cannot be run, and preserves its document.
-    fn set_aside(&self, request: &CaptureRequest, bytes: &[u8], mut job: Job) -> Result<Job> {
-        let code = job.refused.as_ref().map(|fault| fault.code().as_str());
+    fn abandon(&self, request: &CaptureRequest, bytes: &[u8], mut job: Job) -> Result<Job> {
+        let code = job.refused.as_ref().map(|error| error.code().as_str());
         tracing::error!(job = job.id, code, "a capture job was set aside");
         let mut rows = self.end(request, &mut job);
-        rows.push(storage::set_aside_row(request, bytes)?);
+        rows.push(storage::abandoned_row(request, bytes)?);
         self.rows.put(rows)?;
         Ok(job)
     }
@@ -205,7 +209,7 @@ impl Captures {
     fn end(&self, request: &CaptureRequest, job: &mut Job) -> Vec<Change> {
         job.is_running = false;
         job.finished = Some(self.now_text());
-        let mut rows = storage::without_order(request);
+        let mut rows = storage::delete_request(request);
         rows.push(storage::job_row(request.member(), &job.id, job.to_json().to_string().into_bytes()));
         rows
     }
@@ -218,39 +222,39 @@ impl Captures {
         job: &mut Job,
     ) -> Result<Vec<Prepared<'d>>> {
         let mut prepared = Prepared::all(document, request);
-        for taken in self.taken(request.member(), document)? {
-            prepared.retain(|event| request.proceed && event.pointer != taken.pointer);
-            let fault = Fault::new(Code::RequestEventId);
-            if request.proceed { job.fail(&taken.pointer, fault) } else { job.refuse(&taken.pointer, fault) }
+        for conflict in self.conflicting_events(request.member(), document)? {
+            prepared.retain(|event| request.proceed && event.pointer != conflict.pointer);
+            let error = NodeError::new(Code::RequestEventId);
+            if request.proceed { job.fail(&conflict.pointer, error) } else { job.refuse(&conflict.pointer, error) }
         }
         Ok(prepared)
     }
 
     /// Plans, submits and stores the document in block-sized parts. Usually there is only one.
-    async fn parts(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], job: &mut Job) -> Result {
+    async fn process_parts(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], job: &mut Job) -> Result {
         let mut from = 0;
         if let Some((plan, bundle)) = storage::plan(&*self.rows, request)? {
             // Resend the same bytes, because other validators may already have them.
             if let Some(receipts) = self.send(bundle, true).await? {
-                block_in_place(|| self.keep(request, prepared, plan, &receipts, &mut request.begun()))?;
+                block_in_place(|| self.store_part(request, prepared, plan, &receipts, &mut request.initial_job()))?;
             }
         }
         let mut tries = 0;
         while from < prepared.len() {
             let (plan, bundle) = block_in_place(|| self.plan(request, prepared, from))?;
-            if let Some((pointer, fault)) = plan.refused {
-                job.refuse(&pointer, fault);
+            if let Some((pointer, error)) = plan.refused {
+                job.refuse(&pointer, error);
                 return Ok(());
             }
             let end = plan.end;
-            let Some(receipts) = self.send(bundle, tries < SLOW_TRIES).await? else {
+            let Some(receipts) = self.send(bundle, tries < MAX_SLOW_RETRIES).await? else {
                 tries += 1;
-                if tries > MOST_TRIES {
-                    return Err(Fault::new(Code::NodeBusy));
+                if tries > MAX_RETRIES {
+                    return Err(NodeError::new(Code::NodeBusy));
                 }
                 continue;
             };
-            block_in_place(|| self.keep(request, prepared, plan, &receipts, job))?;
+            block_in_place(|| self.store_part(request, prepared, plan, &receipts, job))?;
             (from, tries) = (end, 0);
         }
         Ok(())
@@ -258,7 +262,7 @@ impl Captures {
 
     /// Plans the events starting at `from`. Saves the plan and its signed events before returning.
     fn plan(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], from: usize) -> Result<(Plan, Bundle)> {
-        let (plan, bundle) = plan::draw(&self.node, &*self.rows, request, prepared, from)?;
+        let (plan, bundle) = plan::build(&self.node, &*self.rows, request, prepared, from)?;
         if !bundle.events().is_empty() && plan.refused.is_none() {
             self.rows.put(vec![storage::plan_row(request, &plan, &bundle)?])?;
         }
@@ -272,16 +276,16 @@ impl Captures {
             return Ok(Some(receipts));
         }
         loop {
-            match self.node.hand_in(bundle.clone()).await {
+            match self.node.submit_bundle(bundle.clone()).await {
                 Ok(Outcome::Accepted(receipts)) => {
                     return Ok(Some(receipts.iter().map(|receipt| receipt.index).collect()));
                 }
-                Ok(Outcome::Refused(_, fault)) => match self.sent_before(&bundle)? {
-                    None if fault.code() == Code::NodeCaptureBlock && !may_be_slow => return Err(fault),
+                Ok(Outcome::Refused(_, error)) => match self.sent_before(&bundle)? {
+                    None if error.code() == Code::NodeCaptureBlock && !may_be_slow => return Err(error),
                     sent => return Ok(sent),
                 },
-                Err(fault) if fault.code() == Code::NodeBusy => tokio::time::sleep(BUSY_TIME).await,
-                Err(fault) => return Err(fault),
+                Err(error) if error.code() == Code::NodeBusy => tokio::time::sleep(BUSY_RETRY_DELAY).await,
+                Err(error) => return Err(error),
             }
         }
     }
@@ -294,7 +298,7 @@ impl Captures {
     }
 
     /// Stores the events of one part with their outcomes.
-    fn keep(
+    fn store_part(
         &self,
         request: &CaptureRequest,
         prepared: &[Prepared<'_>],
@@ -307,27 +311,27 @@ impl Captures {
         for planned in plan.events {
             let Some(event) = prepared.get(planned.place) else { continue };
             let known_as = planned.known_as.clone();
-            let done = planned.done(receipts);
+            let done = planned.into_outcome(receipts);
             job.events.push(done.to_json(event.pointer, known_as.as_deref().unwrap_or(&event.id)));
             if known_as.is_none() {
-                let kept = event.kept(now, done, arrival);
-                changes.extend(storage::rows(request.member(), &event.key, event.event, &event.id, &kept)?);
+                let stored = event.to_stored(now, done, arrival);
+                changes.extend(storage::rows(request.member(), &event.key, event.event, &event.id, &stored)?);
                 changes.push(arrival::row(request.member(), arrival, &event.key));
                 arrival += 1;
             }
         }
-        changes.push(storage::without_plan(request));
+        changes.push(storage::delete_plan(request));
         self.rows.put(changes)
     }
 
     /// Returns the lock that serializes a member's documents.
-    fn turn(&self, member: MemberId) -> Arc<Turn<()>> {
-        let mut turns = self.turns.lock().unwrap_or_else(PoisonError::into_inner);
-        Arc::clone(turns.entry(member).or_default())
+    fn member_lock(&self, member: MemberId) -> Arc<AsyncMutex<()>> {
+        let mut locks = self.member_locks.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(locks.entry(member).or_default())
     }
 
     fn now_text(&self) -> String {
-        clock::written(self.node.clock().now())
+        clock::format_time(self.node.clock().now())
     }
 }
 
@@ -343,12 +347,12 @@ pub fn limits() -> Limits {
 }
 
 /// Formats a document error for problem responses and jobs.
-pub fn fault_view(fault: &EventFault) -> Value {
+pub fn error_view(error: &EventFault) -> Value {
     json!({
-        "pointer": fault.pointer,
-        "code": fault.rule.code(),
-        "expected": fault.expected,
-        "found": fault.found,
+        "pointer": error.pointer,
+        "code": error.rule.code(),
+        "expected": error.expected,
+        "found": error.found,
     })
 }
 
@@ -363,10 +367,10 @@ fn secret() -> Result<String> {
 }
 
 /// Maximum number of times a document is replanned after a conflict.
-const MOST_TRIES: u32 = 20;
+const MAX_RETRIES: u32 = 20;
 
 /// Maximum number of times a document is replanned because this node was too slow.
-const SLOW_TRIES: u32 = 3;
+const MAX_SLOW_RETRIES: u32 = 3;
 
 /// Retry delay when the pool is full.
-const BUSY_TIME: Duration = Duration::from_millis(100);
+const BUSY_RETRY_DELAY: Duration = Duration::from_millis(100);

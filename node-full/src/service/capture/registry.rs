@@ -1,7 +1,7 @@
 //! The ledger from the point of view of an EPCIS event's sender.
 
 use crate::{
-    api::fault::{Fault, Result},
+    api::error::{NodeError, Result},
     ledger::{
         genesis_file::Role,
         index::{
@@ -14,16 +14,16 @@ use medproof_core::{
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
     leaf::{Leaf, Parent, State, StateCode, UnitPlace},
 };
-use medproof_epcis::mapping::{LotStanding, PackStanding, Place, ProductStanding, Registry, UnitStanding};
+use medproof_epcis::mapping::{LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, Place, Registry};
 
 /// A [`Registry`] backed by the index at one height.
-pub(super) struct Ledger<'a> {
+pub(super) struct LedgerRegistry<'a> {
     pub(super) index: Index<'a>,
     pub(super) sender: MemberId,
     pub(super) roles: &'a [Role],
 }
 
-impl Ledger<'_> {
+impl LedgerRegistry<'_> {
     fn topmost(&self, inside: Option<Parent>) -> Result<Option<Sscc>> {
         let Some(mut unit) = inside else { return Ok(None) };
         loop {
@@ -43,8 +43,8 @@ impl Ledger<'_> {
     }
 }
 
-impl Registry for Ledger<'_> {
-    type Error = Fault;
+impl Registry for LedgerRegistry<'_> {
+    type Error = NodeError;
 
     fn sender(&self) -> MemberId {
         self.sender
@@ -54,13 +54,13 @@ impl Registry for Ledger<'_> {
         self.roles.iter().any(|role| matches!(role, Role::Hospital | Role::Pharmacy))
     }
 
-    fn pack(&self, pack: &PackId) -> Result<Option<PackStanding>> {
+    fn pack(&self, pack: &PackId) -> Result<Option<LedgerPack>> {
         let Some(pack) = self.index.canonical_pack(pack)? else { return Ok(None) };
         let path = self.index.paths().pack(&pack);
         let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Ok(None) };
         let Some(Leaf::Lot(lot)) = self.index.leaf(&leaf.lot.path(&path))? else { return Ok(None) };
         let whereabouts = self.index.pack_whereabouts(&path, &leaf)?;
-        Ok(Some(PackStanding {
+        Ok(Some(LedgerPack {
             lot: lot.lot,
             expiry: lot.expiry,
             is_held: self.holds(&whereabouts, pack_standing(&leaf)),
@@ -70,29 +70,29 @@ impl Registry for Ledger<'_> {
         }))
     }
 
-    fn unit(&self, sscc: Sscc) -> Result<Option<UnitStanding>> {
+    fn unit(&self, sscc: Sscc) -> Result<Option<LedgerUnit>> {
         let Some(unit) = self.index.unit(sscc)? else { return Ok(None) };
         let path = self.index.paths().unit(unit);
         let Some(Leaf::Unit(leaf)) = self.index.leaf(&path)? else { return Ok(None) };
         let whereabouts = self.index.unit_whereabouts(&path, &leaf)?;
-        Ok(Some(UnitStanding {
+        Ok(Some(LedgerUnit {
             is_held: self.holds(&whereabouts, unit_standing(&leaf)),
             is_quarantined: leaf.state == StateCode::from(State::Quarantined),
             topmost: self.topmost(whereabouts.inside)?,
         }))
     }
 
-    fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<LotStanding>> {
+    fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<LedgerLot>> {
         let Some((product, _)) = self.index.product(product)? else { return Ok(None) };
         match self.index.leaf(&self.index.paths().lot(&product, lot))? {
-            Some(Leaf::Lot(leaf)) => Ok(Some(LotStanding { product, expiry: leaf.expiry })),
+            Some(Leaf::Lot(leaf)) => Ok(Some(LedgerLot { product, expiry: leaf.expiry })),
             _ => Ok(None),
         }
     }
 
-    fn product(&self, product: &ProductCode) -> Result<Option<ProductStanding>> {
+    fn product(&self, product: &ProductCode) -> Result<Option<LedgerProduct>> {
         let found = self.index.product(product)?;
-        Ok(found.map(|(product, leaf)| ProductStanding { product, is_issuer: leaf.issuer == self.sender }))
+        Ok(found.map(|(product, leaf)| LedgerProduct { product, is_issuer: leaf.issuer == self.sender }))
     }
 
     /// Finds a member by its GLN on the ledger.

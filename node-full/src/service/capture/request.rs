@@ -2,7 +2,7 @@
 
 use super::{job::Job, secret};
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     service::access::{Caller, Purpose, Staff},
 };
 use medproof_core::identity::MemberId;
@@ -56,7 +56,7 @@ impl CaptureRequest {
     }
 
     /// Returns the job in its initial state.
-    pub(super) fn begun(&self) -> Job {
+    pub(super) fn initial_job(&self) -> Job {
         let behaviour = if self.proceed { "proceed" } else { "rollback" };
         Job { id: self.job.clone(), is_running: true, created: self.created.clone(), behaviour, ..Job::default() }
     }

@@ -15,11 +15,11 @@ pub(crate) use undo::{default_kind, undo, undo_items};
 use super::{
     access::{Caller, permission},
     actor::{self, Actor},
-    call::Call,
-    deed::Said,
+    call::MemberRequest,
     history::{self, HistoryReader},
-    packs::{self, Asks, Done, Item},
-    records::{By, DispensingKey, Id},
+    pack_action::ActionParams,
+    packs::{self, ActionRequest, ActionResult, Item},
+    records::{AccessContext, DispensingKey, Id},
     scanned,
     services::Services,
 };
@@ -29,7 +29,7 @@ use crate::{
         dispensing::{Dispensing, Dispensings, NewDispensing},
         problem::Problem,
     },
-    ledger::{index::Index, items::Subject, keyring::to_hex, node::Acted},
+    ledger::{index::Index, items::Subject, keyring::to_hex, node::SubmitStatus},
 };
 use medproof_core::{
     event::{Event, EventKind},
@@ -41,26 +41,30 @@ use std::num::NonZeroU16;
 use tokio::task::block_in_place;
 
 /// Dispenses from a pack and writes the patient's record. A retry with the same idempotency key repeats neither.
-pub(crate) async fn dispense<S: Said<Error = Problem> + Copy>(
+pub(crate) async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
-    call: Call<'_>,
+    call: MemberRequest<'_>,
     params: S,
     request: &NewDispensing,
 ) -> Result<Dispensing, Problem> {
-    let call = actor::identified(call)?;
+    let call = actor::ensure_request_id(call)?;
     let patient: Id = request.patient.parse().map_err(|_| Problem::new(Code::RecordPatient))?;
     let pack = block_in_place(|| {
         let view = services.node.view();
         let index = Index::new(&view);
         let pack = scanned_pack(&index, &request.code)?;
         let key = DispensingKey::new(call.caller.member, &call.id, &index.paths().pack(&pack));
-        services.records.link(By { caller: call.caller, now: services.node.clock().now() }, &key, patient)?;
+        services.records.link(
+            AccessContext { caller: call.caller, now: services.node.clock().now() },
+            &key,
+            patient,
+        )?;
         Ok::<_, Problem>(pack)
     })?;
     let acted = send(services, call, params, &pack, request).await?;
     block_in_place(|| match acted {
-        Acted::Accepted(_) => completed(services, &pack, &call.id),
-        Acted::Waiting(event) => pending(services, &pack, &call.id, &event, request.amount),
+        SubmitStatus::Accepted(_) => completed(services, &pack, &call.id),
+        SubmitStatus::Waiting(event) => pending(services, &pack, &call.id, &event, request.amount),
     })
 }
 
@@ -72,12 +76,12 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
     let history = HistoryReader::new(&index).read(&pack)?;
     let roles = services.node.roles(caller.member)?;
     let may_read = permission::READ_RECORDS.check(caller, &roles).is_ok();
-    let by = By { caller, now: services.node.clock().now() };
+    let context = AccessContext { caller, now: services.node.clock().now() };
     let mut dispensings = Vec::new();
     for dispensing in history.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
         let key = DispensingKey::new(caller.member, &dispensing.id, &index.paths().pack(&pack));
         let is_shown = may_read && services.records.is_linked(&key)?;
-        let record = if is_shown { services.records.linked_record(by, &key)? } else { None };
+        let record = if is_shown { services.records.linked_record(context, &key)? } else { None };
         dispensings.push(response(services, dispensing, record)?);
     }
     Ok(Dispensings { left: history.leaf.quantity_left, dispensings })
@@ -85,18 +89,18 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
 
 /// Sends the event. Dispensing a pack's last units needs a different kind of event, so this retries if another request
 /// changed the quantity in the meantime.
-async fn send<S: Said<Error = Problem> + Copy>(
+async fn send<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
-    call: Call<'_>,
+    call: MemberRequest<'_>,
     params: S,
     pack: &PackId,
     request: &NewDispensing,
-) -> Result<Acted, Problem> {
+) -> Result<SubmitStatus, Problem> {
     let mut kind = kind_for(services, pack, request.amount)?;
     for _ in 0..MAX_ATTEMPTS {
         let item = Item { code: request.code.clone(), amount: request.amount };
-        let asks = Asks { kind, call, capacity: None, said: params };
-        let Done { acted, left_out } = packs::act(services, asks, vec![item]).await?;
+        let action_request = ActionRequest { kind, call, capacity: None, params: params };
+        let ActionResult { acted, left_out } = packs::act(services, action_request, vec![item]).await?;
         let Some(problem) = left_out.into_iter().flatten().next() else {
             return acted.ok_or_else(|| Problem::new(Code::NodeIndex));
         };

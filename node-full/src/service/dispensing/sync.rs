@@ -7,7 +7,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         index::Index,
@@ -17,7 +17,7 @@ use crate::{
     service::{
         actor::Actor,
         history::{Dispensing, HistoryReader},
-        records::{By, DispensingKey, Given, Id},
+        records::{AccessContext, DispensedPack, DispensingKey, Id},
         services::Services,
     },
 };
@@ -57,8 +57,8 @@ pub async fn run(services: Arc<Services>) {
     let mut tip = services.node.ledger().tip();
     loop {
         let result = block_in_place(|| catch_up(&services));
-        if let Err(fault) = &result {
-            tracing::error!(code = fault.code().as_str(), "patients' records lag behind the ledger");
+        if let Err(error) = &result {
+            tracing::error!(code = error.code().as_str(), "patients' records lag behind the ledger");
         }
         tokio::time::sleep(if result.is_ok() { INTERVAL } else { RETRY_INTERVAL }).await;
         if result.is_ok() && tip.changed().await.is_err() {
@@ -76,7 +76,7 @@ pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
         let (head, mut reader) = (event.head(), HistoryReader::new(&index));
         let Ok(body) = Body::decode(head.kind, event.body()) else { continue };
         let is_reversal = matches!(head.kind, number::UNDO | number::DISPENSE_RETURN);
-        for item in items::of(&body.act) {
+        for item in items::affected_by(&body.act) {
             let Canonical::Pack(pack) = item else { continue };
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
             if !is_reversal && !services.records.is_linked(&key)? {
@@ -106,12 +106,17 @@ pub(super) fn update_record(
     }
     let caller = actor_of(services, member, &dispensing.id)?.caller(member);
     let build = |patient| resource(index, pack, dispensing, patient);
-    let record = records.record_dispensing(By { caller: &caller, now }, &key, build)?;
+    let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
     if let Some(request) = &dispensing.returned_by {
         let actor = actor_of(services, member, request)?;
         let is_mistake = dispensing.outstanding() == 0 && !actor.is_return;
         let outstanding = Some(dispensing.outstanding()).filter(|_| !is_mistake);
-        records.record_return(By { caller: &actor.caller(member), now }, &key, dispensing.returned, outstanding)?;
+        records.record_return(
+            AccessContext { caller: &actor.caller(member), now },
+            &key,
+            dispensing.returned,
+            outstanding,
+        )?;
     }
     Ok(record)
 }
@@ -124,15 +129,21 @@ fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<A
 
 /// Builds the `MedicationDispense` from the ledger's own data, so that a recall of the lot finds it.
 fn resource(index: &Index<'_>, pack: &PackId, dispensing: &Dispensing, patient: Id) -> Result<Value> {
-    let (path, missing) = (index.paths().pack(pack), || Fault::new(Code::NodeState).with("leaf", "lot"));
+    let (path, missing) = (index.paths().pack(pack), || NodeError::new(Code::NodeState).with("leaf", "lot"));
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(missing()) };
     let Some(Leaf::Lot(lot)) = index.leaf(&leaf.lot.path(&path))? else { return Err(missing()) };
     let words =
         index.product_info(&pack.product)?.into_iter().flat_map(|info| [info.name_zh, info.name_en, info.strength]);
     let name = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
     let (patient, time) = (patient.to_string(), dispensing.head.time);
-    let given =
-        Given { patient: &patient, pack, name: &name, lot: Some(lot.lot.as_str()), expiry: Some(lot.expiry), time };
+    let given = DispensedPack {
+        patient: &patient,
+        pack,
+        name: &name,
+        lot: Some(lot.lot.as_str()),
+        expiry: Some(lot.expiry),
+        time,
+    };
     let mut resource = given.to_fhir();
     if let Value::Object(members) = &mut resource {
         members.insert("quantity".into(), json!({ "value": dispensing.amount }));

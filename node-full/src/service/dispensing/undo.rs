@@ -9,7 +9,7 @@ use crate::{
     api::{
         code::Code,
         dispensing::{Dispensing, UndoDispensing},
-        fault::Fault,
+        error::NodeError,
         names::parameter,
         problem::Problem,
     },
@@ -18,16 +18,16 @@ use crate::{
         index::Index,
         items::{self, Canonical, Subject},
         keyring::from_hex,
-        node::Acted,
+        node::SubmitStatus,
         pool::Receipt,
     },
     service::{
         access::Caller,
         actor::{self, Actor},
-        call::{Call, placed},
-        deed::Said,
+        call::{MemberRequest, event_with_receipt},
         history::HistoryReader,
-        packs::{self, Asks, Done, Item},
+        pack_action::ActionParams,
+        packs::{self, ActionRequest, ActionResult, Item},
         services::Services,
     },
 };
@@ -52,14 +52,14 @@ struct Reversal {
 /// Reverses the dispensing that the request names, and updates its record.
 pub(crate) async fn undo(
     services: &Services,
-    call: Call<'_>,
+    call: MemberRequest<'_>,
     site: Site,
     request: &UndoDispensing,
 ) -> Result<Dispensing, Problem> {
     let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
     let pack = scanned_pack(&Index::new(&services.node.view()), &request.code)?;
     let reversal = Reversal { pack, dispensing, amount: request.amount, site };
-    reversal.send(services, actor::identified(call)?).await?;
+    reversal.send(services, actor::ensure_request_id(call)?).await?;
     // Quality assurance may undo, but may not see whose record it is.
     Ok(Dispensing { record: None, ..block_in_place(|| completed(services, &reversal.pack, &dispensing))? })
 }
@@ -67,29 +67,31 @@ pub(crate) async fn undo(
 /// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's newest.
 ///
 /// Also returns the kind of event that was used.
-pub(crate) async fn undo_items<S: Said<Error = Problem> + Copy>(
+pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
-    asks: Asks<'_, S>,
+    action_request: ActionRequest<'_, S>,
     items: Vec<Item>,
-) -> Result<(EventKind, Done), Problem> {
-    let (call, params) = (actor::identified(asks.call)?, asks.said);
+) -> Result<(EventKind, ActionResult), Problem> {
+    let (call, params) = (actor::ensure_request_id(action_request.call)?, action_request.params);
     let single = if let [item] = items.as_slice() { Some(item.clone()) } else { None };
-    let mut done = packs::act(services, Asks { call, ..asks }, items).await?;
+    let mut done = packs::act(services, ActionRequest { call, ..action_request }, items).await?;
     let needs_return = done.left_out.iter().flatten().any(|problem| problem.known() == Some(Code::NodeUndoSingle));
     if let Some(item) = single.filter(|_| needs_return) {
         let reversal = block_in_place(|| Reversal::by_default(services, &call, &item, params.site()?))?;
         done = match reversal.send(services, call).await {
-            Ok(receipt) => Done { acted: Some(Acted::Accepted(receipt)), left_out: vec![None] },
-            Err(problem) if problem.status().is_client_error() => Done { acted: None, left_out: vec![Some(problem)] },
+            Ok(receipt) => ActionResult { acted: Some(SubmitStatus::Accepted(receipt)), left_out: vec![None] },
+            Err(problem) if problem.status().is_client_error() => {
+                ActionResult { acted: None, left_out: vec![Some(problem)] }
+            }
             Err(problem) => return Err(problem),
         };
     }
-    let Some(Acted::Accepted(receipt)) = &done.acted else { return Ok((number::UNDO, done)) };
-    if let Err(fault) = block_in_place(|| sync::apply(services, &[receipt.index])) {
+    let Some(SubmitStatus::Accepted(receipt)) = &done.acted else { return Ok((number::UNDO, done)) };
+    if let Err(error) = block_in_place(|| sync::apply(services, &[receipt.index])) {
         // The undo is on the ledger, and the background task updates the records as soon as it can.
-        tracing::error!(code = fault.code().as_str(), "patients' records were not updated after an undo");
+        tracing::error!(code = error.code().as_str(), "patients' records were not updated after an undo");
     }
-    Ok((placed(services, receipt.index)?.0.head().kind, done))
+    Ok((event_with_receipt(services, receipt.index)?.0.head().kind, done))
 }
 
 /// Returns the default kind to undo. For a single pack, this is the kind of the dispensing that would be reversed.
@@ -104,7 +106,7 @@ pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Item])
 }
 
 impl Reversal {
-    fn by_default(services: &Services, call: &Call<'_>, item: &Item, site: Site) -> Result<Self, Problem> {
+    fn by_default(services: &Services, call: &MemberRequest<'_>, item: &Item, site: Site) -> Result<Self, Problem> {
         let view = services.node.view();
         let index = Index::new(&view);
         let pack = scanned_pack(&index, &item.code)?;
@@ -113,7 +115,7 @@ impl Reversal {
         Ok(Self { pack, dispensing: target.id, amount: item.amount, site })
     }
 
-    async fn send(&self, services: &Services, call: Call<'_>) -> Result<Receipt, Problem> {
+    async fn send(&self, services: &Services, call: MemberRequest<'_>) -> Result<Receipt, Problem> {
         if let Some((_, receipt)) = call.sent_before(services)? {
             return Ok(receipt);
         }
@@ -129,7 +131,7 @@ impl Reversal {
     }
 
     /// Builds the event from the pack's history. The rules refuse both kinds if the history changes before the block.
-    fn plan(&self, services: &Services, call: &Call<'_>) -> Result<Act, Problem> {
+    fn plan(&self, services: &Services, call: &MemberRequest<'_>) -> Result<Act, Problem> {
         let (view, ledger) = (services.node.view(), services.node.ledger());
         let index = Index::new(&view);
         let history = HistoryReader::new(&index).read(&self.pack)?;
@@ -141,7 +143,7 @@ impl Reversal {
             return Err(Problem::new(Rule::QuantityOver));
         }
         let items =
-            |capacity| Ok::<_, Fault>(items::name(&index, capacity, &[Subject::Pack(self.pack.clone())])?.items);
+            |capacity| Ok::<_, NodeError>(items::resolve(&index, capacity, &[Subject::Pack(self.pack.clone())])?.items);
         if history.is_undo_exact(dispensing, Some(amount)) {
             return Ok(Act::Undo(Undo {
                 undone: dispensing.head.kind,

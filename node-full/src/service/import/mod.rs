@@ -13,28 +13,28 @@ mod register;
 mod step;
 mod workflow;
 
-pub use part::{Part, parts};
-pub use plan::{Count, Fate, Outcome, Plan};
+pub use part::{ListPart, parts};
+pub use plan::{Count, Plan, RowOutcome, RowPreview};
 pub use step::Step;
 pub(crate) use workflow::{apply, prepare, preview};
 
 use crate::api::{
-    fault::Fault,
+    error::NodeError,
     messages::{self, Language},
 };
 use serde_json::{Value, json};
 
 /// Converts a list error to a node error.
-pub fn fault(cause: &medproof_lists::Fault) -> Fault {
-    cause.values().iter().fold(Fault::new(cause.code()), |fault, (name, value)| fault.with(name, value))
+pub fn to_node_error(cause: &medproof_lists::ListError) -> NodeError {
+    cause.values().iter().fold(NodeError::new(cause.code()), |error, (name, value)| error.with(name, value))
 }
 
 /// Formats an error or note about one row in the caller's language.
-pub fn view(cause: &medproof_lists::Fault, language: Language) -> Value {
+pub fn view(cause: &medproof_lists::ListError, language: Language) -> Value {
     let values = cause.values().iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
-    let told = messages::tell(cause.code().as_str(), &values, language);
+    let message = messages::render(cause.code().as_str(), &values, language);
     json!({
         "type": cause.code().as_str(), "row": cause.row(), "column": cause.value("column"),
-        "title": told.title, "detail": told.detail, "next": told.next,
+        "title": message.title, "detail": message.detail, "next": message.next,
     })
 }

@@ -1,13 +1,13 @@
 //! A parsed list as JSON, split into parts so that a long list can be sent in several requests.
 
-use super::plan::{Count, Fate};
+use super::plan::{Count, RowOutcome};
 use medproof_core::{
     identity::{Lot, Serial},
     info::ProductInfo,
     leaf::StorageLimits,
 };
 use medproof_lists::{
-    Code as ListCode, Fault, List, ListedLot, ListedPack, ListedProduct, Result, product_text, written_day,
+    Code as ListCode, List, ListError, ListedLot, ListedPack, ListedProduct, Result, product_text, written_day,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,10 +17,10 @@ use std::collections::{HashMap, HashSet};
 #[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ListPart")]
-pub struct Part {
+pub struct ListPart {
     products: Vec<Product>,
     #[serde(default)]
-    lots: Vec<LotOfProduct>,
+    lots: Vec<LotEntry>,
     #[serde(default)]
     packs: Vec<Pack>,
 }
@@ -57,7 +57,7 @@ struct Info {
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ListedLot")]
-struct LotOfProduct {
+struct LotEntry {
     row: u32,
     product: usize,
     lot: String,
@@ -82,37 +82,42 @@ struct Pack {
 }
 
 /// Splits a list into parts, grouping packs by lot.
-pub fn parts(list: &List) -> Vec<Part> {
+pub fn parts(list: &List) -> Vec<ListPart> {
     let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
     packs.sort_by_key(|pack| pack.lot);
-    let mut building =
-        Building { list, parts: Vec::new(), part: Part::default(), places: HashMap::new(), seen: HashSet::new() };
-    packs.into_iter().for_each(|pack| building.add_pack(pack));
+    let mut builder = PartsBuilder {
+        list,
+        parts: Vec::new(),
+        part: ListPart::default(),
+        places: HashMap::new(),
+        seen: HashSet::new(),
+    };
+    packs.into_iter().for_each(|pack| builder.add_pack(pack));
     (0..list.lots.len()).for_each(|lot| {
-        building.lot(lot);
+        builder.lot(lot);
     });
     (0..list.products.len()).for_each(|product| {
-        building.product(product);
+        builder.product(product);
     });
-    building.end();
-    building.parts
+    builder.finish_part();
+    builder.parts
 }
 
 /// A builder for parts. Each product and lot is repeated in every part whose packs need it.
-struct Building<'a> {
+struct PartsBuilder<'a> {
     list: &'a List,
-    parts: Vec<Part>,
-    part: Part,
+    parts: Vec<ListPart>,
+    part: ListPart,
     /// The indexes of products (`false`) and lots (`true`) in the current part.
     places: HashMap<(bool, usize), usize>,
     /// The products and lots in any part so far.
     seen: HashSet<(bool, usize)>,
 }
 
-impl Building<'_> {
+impl PartsBuilder<'_> {
     fn add_pack(&mut self, pack: &ListedPack) {
-        if self.part.packs.len() >= MOST_PACKS {
-            self.end();
+        if self.part.packs.len() >= MAX_PACKS {
+            self.finish_part();
         }
         let lot = pack.lot.and_then(|lot| self.lot(lot));
         let product = if lot.is_none() { self.product(pack.product) } else { None };
@@ -124,14 +129,14 @@ impl Building<'_> {
             return Some(*known);
         }
         // Start a new part before adding the product, because the lot and its product must be in the same one.
-        if self.part.lots.len().max(self.part.products.len()) >= MOST_OTHERS {
-            self.end();
+        if self.part.lots.len().max(self.part.products.len()) >= MAX_LOTS_OR_PRODUCTS {
+            self.finish_part();
         }
         let listed = self.list.lots.get(place)?;
         let product = self.product(listed.product)?;
         let (lot, expiry) = (listed.lot.as_str().to_owned(), listed.expiry.map(written_day));
         let is_again = !self.seen.insert((true, place));
-        self.part.lots.push(LotOfProduct { row: listed.row, product, lot, expiry, is_again });
+        self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, is_again });
         self.places.insert((true, place), self.part.lots.len() - 1);
         Some(self.part.lots.len() - 1)
     }
@@ -140,8 +145,8 @@ impl Building<'_> {
         if let Some(known) = self.places.get(&(false, place)) {
             return Some(*known);
         }
-        if self.part.products.len() >= MOST_OTHERS {
-            self.end();
+        if self.part.products.len() >= MAX_LOTS_OR_PRODUCTS {
+            self.finish_part();
         }
         let listed = self.list.products.get(place)?;
         let info = listed.info.as_ref().map(Info::of);
@@ -151,14 +156,14 @@ impl Building<'_> {
         Some(self.part.products.len() - 1)
     }
 
-    fn end(&mut self) {
+    fn finish_part(&mut self) {
         self.places.clear();
         let part = std::mem::take(&mut self.part);
         self.parts.extend(Some(part).filter(|part| !part.products.is_empty()));
     }
 }
 
-impl Part {
+impl ListPart {
     /// Returns the number of packs, or the number of lots and products if there are no packs.
     pub fn len(&self) -> usize {
         if self.packs.is_empty() { self.lots.len() + self.products.len() } else { self.packs.len() }
@@ -170,35 +175,38 @@ impl Part {
     }
 
     /// Counts the node's outcomes for the products and lots that first appear in this part.
-    pub fn counts(&self, products: &[Fate], lots: &[Fate]) -> [Count; 2] {
+    pub fn counts(&self, products: &[RowOutcome], lots: &[RowOutcome]) -> [Count; 2] {
         let first = self.products.iter().zip(products).filter(|(product, _)| !product.is_again);
         let lots = self.lots.iter().zip(lots).filter(|(lot, _)| !lot.is_again);
-        [Count::of(first.map(|(_, fate)| *fate)), Count::of(lots.map(|(_, fate)| *fate))]
+        [Count::of(first.map(|(_, outcome)| *outcome)), Count::of(lots.map(|(_, outcome)| *outcome))]
     }
 
     /// Converts the part back into a list.
     pub fn into_list(self) -> Result<List> {
         let mut list = List::default();
         for Product { row, product, info, .. } in self.products {
-            let code = medproof_lists::product_code(&product).map_err(|fault| fault.in_row(row))?;
+            let code = medproof_lists::product_code(&product).map_err(|serial_error| serial_error.in_row(row))?;
             list.products.push(ListedProduct { row, code, info: info.map(Info::into_info) });
         }
-        for LotOfProduct { row, product, lot, expiry, .. } in self.lots {
-            let fault = |code, found: &str| Fault::new(code).with("column", "lot").with("found", found).in_row(row);
-            let expiry =
-                expiry.map(|day| medproof_lists::day(&day).ok_or_else(|| fault(ListCode::Date, &day))).transpose()?;
-            let place = list.products.get(product).map(|_| product).ok_or_else(|| fault(ListCode::NoProduct, &lot))?;
-            let lot = Lot::new(&lot).map_err(|_| fault(ListCode::Lot, &lot))?;
+        for LotEntry { row, product, lot, expiry, .. } in self.lots {
+            let serial_error =
+                |code, found: &str| ListError::new(code).with("column", "lot").with("found", found).in_row(row);
+            let expiry = expiry
+                .map(|day| medproof_lists::day(&day).ok_or_else(|| serial_error(ListCode::Date, &day)))
+                .transpose()?;
+            let place =
+                list.products.get(product).map(|_| product).ok_or_else(|| serial_error(ListCode::NoProduct, &lot))?;
+            let lot = Lot::new(&lot).map_err(|_| serial_error(ListCode::Lot, &lot))?;
             list.lots.push(ListedLot { row, product: place, lot, expiry });
         }
         for Pack { row, lot, product, serial } in self.packs {
-            let fault = |code| Fault::new(code).with("column", "serial").with("found", &serial).in_row(row);
+            let serial_error = |code| ListError::new(code).with("column", "serial").with("found", &serial).in_row(row);
             let product = match lot {
                 Some(lot) => list.lots.get(lot).map(|lot| lot.product),
                 None => product.filter(|product| *product < list.products.len()),
             };
-            let product = product.ok_or_else(|| fault(ListCode::NoLot))?;
-            let serial = Serial::new(&serial).map_err(|_| fault(ListCode::Serial))?;
+            let product = product.ok_or_else(|| serial_error(ListCode::NoLot))?;
+            let serial = Serial::new(&serial).map_err(|_| serial_error(ListCode::Serial))?;
             list.packs.push(ListedPack { row, product, lot, serial });
         }
         Ok(list)
@@ -242,7 +250,7 @@ impl Info {
 }
 
 /// Maximum packs per request, which is the limit for one event.
-const MOST_PACKS: usize = 10_000;
+const MAX_PACKS: usize = 10_000;
 
 /// Maximum lots or products per request. Each needs its own event.
-const MOST_OTHERS: usize = 500;
+const MAX_LOTS_OR_PRODUCTS: usize = 500;

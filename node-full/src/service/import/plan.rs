@@ -1,9 +1,9 @@
 //! Works out the changes that importing a list would make.
 
-pub use crate::api::list::{Count, Fate};
+pub use crate::api::list::{Count, RowOutcome};
 
 use crate::{
-    api::{fault::Result, text::unsafe_in_product},
+    api::{error::Result, text::unsafe_in_product},
     ledger::index::Index,
 };
 use medproof_core::{
@@ -12,7 +12,9 @@ use medproof_core::{
     leaf::{Leaf, State},
 };
 use medproof_epcis::text::code_point;
-use medproof_lists::{Code as ListCode, Fault, List, ListedLot, ListedPack, ListedProduct, product_text, written_day};
+use medproof_lists::{
+    Code as ListCode, List, ListError, ListedLot, ListedPack, ListedProduct, product_text, written_day,
+};
 use medproof_rules::was_taken_back;
 use std::collections::HashSet;
 
@@ -22,15 +24,15 @@ pub struct Plan {
     pub(super) list: List,
     /// The products' canonical codes.
     pub(super) codes: Vec<ProductCode>,
-    pub(super) products: Vec<Fate>,
-    pub(super) lots: Vec<Fate>,
-    pub(super) packs: Vec<Fate>,
+    pub(super) products: Vec<RowOutcome>,
+    pub(super) lots: Vec<RowOutcome>,
+    pub(super) packs: Vec<RowOutcome>,
 }
 
 /// The preview of one row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a row preview has exactly these fields")]
-pub struct Outcome<'a> {
+pub struct RowPreview<'a> {
     /// The row.
     pub row: u32,
     /// The product.
@@ -40,12 +42,12 @@ pub struct Outcome<'a> {
     /// The serial, if the row describes a pack.
     pub serial: Option<&'a str>,
     /// The planned outcome.
-    pub fate: Fate,
+    pub fate: RowOutcome,
 }
 
 /// The state, member and date against which a list is checked.
 #[derive(Clone, Copy)]
-struct Looking<'a> {
+struct ImportContext<'a> {
     index: &'a Index<'a>,
     member: MemberId,
     today: Day,
@@ -54,23 +56,26 @@ struct Looking<'a> {
 impl Plan {
     /// Checks the list against the newest state.
     pub fn of(index: &Index<'_>, member: MemberId, today: Day, list: List) -> Result<Self> {
-        let looking = Looking { index, member, today };
+        let context = ImportContext { index, member, today };
         let mut plan = Self { list, codes: Vec::new(), products: Vec::new(), lots: Vec::new(), packs: Vec::new() };
-        let mut faults = Vec::new();
+        let mut errors = Vec::new();
         for product in &plan.list.products {
-            let (code, found) = looking.product(product)?;
+            let (code, found) = context.product(product)?;
             plan.codes.push(code);
-            plan.products.push(settled(found, product.row, &mut faults));
+            plan.products.push(outcome_or_record_error(found, product.row, &mut errors));
         }
         for lot in &plan.list.lots {
             let found = match (plan.products.get(lot.product), plan.codes.get(lot.product)) {
-                (Some(Fate::Refused), _) | (None, _) | (_, None) => Ok(Fate::Refused),
-                (Some(product), Some(code)) => looking.lot(lot, code, *product)?,
+                (Some(RowOutcome::Refused), _) | (None, _) | (_, None) => Ok(RowOutcome::Refused),
+                (Some(product), Some(code)) => context.lot(lot, code, *product)?,
             };
-            plan.lots.push(settled(found, lot.row, &mut faults));
+            plan.lots.push(outcome_or_record_error(found, lot.row, &mut errors));
         }
-        let places =
-            plan.list.lots.iter().map(|lot| plan.codes.get(lot.product).map(|code| looking.closed(&lot.lot, code)));
+        let places = plan
+            .list
+            .lots
+            .iter()
+            .map(|lot| plan.codes.get(lot.product).map(|code| context.closed_reason(&lot.lot, code)));
         let closed = places.map(|closed| closed.unwrap_or(Ok(None))).collect::<Result<Vec<_>>>()?;
         for pack in &plan.list.packs {
             let lot = pack
@@ -78,17 +83,21 @@ impl Plan {
                 .and_then(|place| Some((plan.list.lots.get(place)?, plan.lots.get(place)?, closed.get(place)?)));
             let product = plan.codes.get(pack.product).zip(plan.products.get(pack.product));
             let found = match (product, lot) {
-                (None | Some((_, Fate::Refused)), _) | (_, Some((_, Fate::Refused, _))) => Ok(Fate::Refused),
-                (_, None) => Err(Fault::new(ListCode::NoLot).with("found", pack.serial.as_str())),
+                (None | Some((_, RowOutcome::Refused)), _) | (_, Some((_, RowOutcome::Refused, _))) => {
+                    Ok(RowOutcome::Refused)
+                }
+                (_, None) => Err(ListError::new(ListCode::NoLot).with("found", pack.serial.as_str())),
                 // A new product cannot have any registered packs.
-                (Some((_, Fate::New)), _) => Ok(Fate::New),
-                (Some((code, Fate::Known)), Some((lot, _, closed))) => looking.pack(pack, &lot.lot, *closed, code)?,
+                (Some((_, RowOutcome::New)), _) => Ok(RowOutcome::New),
+                (Some((code, RowOutcome::Known)), Some((lot, _, closed))) => {
+                    context.pack(pack, &lot.lot, *closed, code)?
+                }
             };
-            plan.packs.push(settled(found, pack.row, &mut faults));
+            plan.packs.push(outcome_or_record_error(found, pack.row, &mut errors));
         }
-        plan.list.refused_rows += faults.len();
-        let room = MOST_FAULTS.saturating_sub(plan.list.faults.len());
-        plan.list.faults.extend(faults.into_iter().take(room));
+        plan.list.refused_rows += errors.len();
+        let room = MAX_ERRORS.saturating_sub(plan.list.faults.len());
+        plan.list.faults.extend(errors.into_iter().take(room));
         Ok(plan)
     }
 
@@ -99,29 +108,30 @@ impl Plan {
 
     /// Counts the products, lots and packs by outcome.
     pub fn counts(&self) -> [Count; 3] {
-        [&self.products, &self.lots, &self.packs].map(|fates| Count::of(fates.iter().copied()))
+        [&self.products, &self.lots, &self.packs].map(|row_outcomes| Count::of(row_outcomes.iter().copied()))
     }
 
     /// Returns the outcome of each product and each lot, in list order.
-    pub fn fates(&self) -> [&[Fate]; 2] {
+    pub fn row_outcomes(&self) -> [&[RowOutcome]; 2] {
         [&self.products, &self.lots]
     }
 
     /// Returns a preview of each row that introduces something new to the list, sorted by row number.
-    pub fn outcomes(&self) -> Vec<Outcome<'_>> {
-        let mut outcomes: Vec<Outcome<'_>> = Vec::new();
-        for (pack, fate) in self.list.packs.iter().zip(&self.packs) {
+    pub fn outcomes(&self) -> Vec<RowPreview<'_>> {
+        let mut outcomes: Vec<RowPreview<'_>> = Vec::new();
+        for (pack, row_outcome) in self.list.packs.iter().zip(&self.packs) {
             let lot = pack.lot.and_then(|place| self.list.lots.get(place));
-            outcomes.extend(self.outcome(pack.row, pack.product, lot, Some(pack.serial.as_str()), *fate));
+            outcomes.extend(self.outcome(pack.row, pack.product, lot, Some(pack.serial.as_str()), *row_outcome));
         }
         let has_pack: HashSet<u32> = outcomes.iter().map(|outcome| outcome.row).collect();
-        for (lot, fate) in self.list.lots.iter().zip(&self.lots).filter(|(lot, _)| !has_pack.contains(&lot.row)) {
-            outcomes.extend(self.outcome(lot.row, lot.product, Some(lot), None, *fate));
+        for (lot, row_outcome) in self.list.lots.iter().zip(&self.lots).filter(|(lot, _)| !has_pack.contains(&lot.row))
+        {
+            outcomes.extend(self.outcome(lot.row, lot.product, Some(lot), None, *row_outcome));
         }
         let has_lot: HashSet<u32> = outcomes.iter().map(|outcome| outcome.row).collect();
-        for (place, (product, fate)) in self.list.products.iter().zip(&self.products).enumerate() {
+        for (place, (product, row_outcome)) in self.list.products.iter().zip(&self.products).enumerate() {
             if !has_lot.contains(&product.row) {
-                outcomes.extend(self.outcome(product.row, place, None, None, *fate));
+                outcomes.extend(self.outcome(product.row, place, None, None, *row_outcome));
             }
         }
         outcomes.sort_by_key(|outcome| outcome.row);
@@ -134,9 +144,9 @@ impl Plan {
         product: usize,
         lot: Option<&'a ListedLot>,
         serial: Option<&'a str>,
-        fate: Fate,
-    ) -> Option<Outcome<'a>> {
-        Some(Outcome { row, product: self.codes.get(product)?, lot, serial, fate })
+        row_outcome: RowOutcome,
+    ) -> Option<RowPreview<'a>> {
+        Some(RowPreview { row, product: self.codes.get(product)?, lot, serial, fate: row_outcome })
     }
 
     /// Returns a product's information as given in the list.
@@ -156,63 +166,64 @@ impl std::ops::AddAssign for Count {
 
 impl Count {
     /// Counts the rows by outcome.
-    pub fn of(fates: impl Iterator<Item = Fate>) -> Self {
-        fates.fold(Self::default(), |mut count, fate| {
-            match fate {
-                Fate::New => count.new += 1,
-                Fate::Known => count.known += 1,
-                Fate::Refused => count.refused += 1,
+    pub fn of(row_outcomes: impl Iterator<Item = RowOutcome>) -> Self {
+        row_outcomes.fold(Self::default(), |mut count, row_outcome| {
+            match row_outcome {
+                RowOutcome::New => count.new += 1,
+                RowOutcome::Known => count.known += 1,
+                RowOutcome::Refused => count.refused += 1,
             }
             count
         })
     }
 }
 
-type Found = std::result::Result<Fate, Fault>;
+type CheckResult = std::result::Result<RowOutcome, ListError>;
 
-impl Looking<'_> {
-    fn product(self, listed: &ListedProduct) -> Result<(ProductCode, Found)> {
+impl ImportContext<'_> {
+    fn product(self, listed: &ListedProduct) -> Result<(ProductCode, CheckResult)> {
         let Some((code, _)) = self.index.product(&listed.code)? else {
             let found = match listed.info.as_ref().map(unsafe_in_product) {
-                Some(None) => Ok(Fate::New),
+                Some(None) => Ok(RowOutcome::New),
                 Some(Some((field, c))) => {
-                    Err(Fault::new(ListCode::Character).with("column", field).with("found", code_point(c)))
+                    Err(ListError::new(ListCode::Character).with("column", field).with("found", code_point(c)))
                 }
-                None => Err(Fault::new(ListCode::ProductAbsent).with("found", product_text(&listed.code))),
+                None => Err(ListError::new(ListCode::ProductAbsent).with("found", product_text(&listed.code))),
             };
             return Ok((listed.code.clone(), found));
         };
-        Ok((code, Ok(Fate::Known)))
+        Ok((code, Ok(RowOutcome::Known)))
     }
 
-    fn lot(self, listed: &ListedLot, code: &ProductCode, product: Fate) -> Result<Found> {
+    fn lot(self, listed: &ListedLot, code: &ProductCode, product: RowOutcome) -> Result<CheckResult> {
         let leaf = match product {
-            Fate::New => None,
+            RowOutcome::New => None,
             _ => self.index.leaf(&self.index.paths().lot(code, &listed.lot))?,
         };
-        let of_lot = |code: ListCode| Fault::new(code).with("lot", listed.lot.as_str());
+        let of_lot = |code: ListCode| ListError::new(code).with("lot", listed.lot.as_str());
         if let Some(Leaf::Lot(leaf)) = leaf {
             return Ok(match listed.expiry {
                 Some(expiry) if expiry != leaf.expiry => {
                     let days = of_lot(ListCode::ExpiryRegistered).with("first", written_day(leaf.expiry));
                     Err(days.with("second", written_day(expiry)))
                 }
-                _ => Ok(Fate::Known),
+                _ => Ok(RowOutcome::Known),
             });
         }
-        if product != Fate::New && self.index.product(code)?.is_some_and(|(_, leaf)| leaf.issuer != self.member) {
+        if product != RowOutcome::New && self.index.product(code)?.is_some_and(|(_, leaf)| leaf.issuer != self.member) {
             return Ok(Err(of_lot(ListCode::IssuerOther)));
         }
         Ok(match listed.expiry {
             None => Err(of_lot(ListCode::NoExpiry)),
             Some(expiry) if expiry < self.today => Err(of_lot(ListCode::Expired).with("found", written_day(expiry))),
-            Some(_) => Ok(Fate::New),
+            Some(_) => Ok(RowOutcome::New),
         })
     }
 
-    fn pack(self, listed: &ListedPack, lot: &Lot, closed: Option<ListCode>, code: &ProductCode) -> Result<Found> {
+    fn pack(self, listed: &ListedPack, lot: &Lot, closed: Option<ListCode>, code: &ProductCode) -> Result<CheckResult> {
         let path = self.index.paths().pack(&PackId { product: code.clone(), serial: listed.serial.clone() });
-        let free = || Ok(closed.map_or(Ok(Fate::New), |code| Err(Fault::new(code).with("lot", lot.as_str()))));
+        let free =
+            || Ok(closed.map_or(Ok(RowOutcome::New), |code| Err(ListError::new(code).with("lot", lot.as_str()))));
         let path = match self.index.leaf(&path)? {
             Some(Leaf::PackAlias(canonical)) => self.index.paths().pack(&canonical),
             Some(Leaf::Pack(leaf)) if was_taken_back(&leaf) => return free(),
@@ -222,15 +233,15 @@ impl Looking<'_> {
         let registered = self.index.item(&path)?.and_then(|row| row.lot);
         Ok(match registered {
             Some(other) if other != *lot => {
-                let fault = Fault::new(ListCode::LotRegistered).with("found", listed.serial.as_str());
-                Err(fault.with("first", other.as_str()).with("second", lot.as_str()))
+                let error = ListError::new(ListCode::LotRegistered).with("found", listed.serial.as_str());
+                Err(error.with("first", other.as_str()).with("second", lot.as_str()))
             }
-            _ => Ok(Fate::Known),
+            _ => Ok(RowOutcome::Known),
         })
     }
 
     /// Returns the reason why a registered lot accepts no packs from this member, if any.
-    fn closed(self, lot: &Lot, code: &ProductCode) -> Result<Option<ListCode>> {
+    fn closed_reason(self, lot: &Lot, code: &ProductCode) -> Result<Option<ListCode>> {
         Ok(match self.index.leaf(&self.index.paths().lot(code, lot))? {
             Some(Leaf::Lot(leaf)) if leaf.issuer != self.member => Some(ListCode::IssuerOther),
             Some(Leaf::Lot(leaf)) if !matches!(leaf.state.known(), Some(State::Active | State::Quarantined)) => {
@@ -241,12 +252,12 @@ impl Looking<'_> {
     }
 }
 
-fn settled(found: Found, row: u32, faults: &mut Vec<Fault>) -> Fate {
-    found.unwrap_or_else(|fault| {
-        faults.push(fault.in_row(row));
-        Fate::Refused
+fn outcome_or_record_error(found: CheckResult, row: u32, errors: &mut Vec<ListError>) -> RowOutcome {
+    found.unwrap_or_else(|error| {
+        errors.push(error.in_row(row));
+        RowOutcome::Refused
     })
 }
 
 /// Maximum number of rejected rows reported with a reason.
-const MOST_FAULTS: usize = 1_000;
+const MAX_ERRORS: usize = 1_000;

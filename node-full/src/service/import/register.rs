@@ -4,7 +4,7 @@ use super::{plan::Plan, step::Step};
 use crate::{
     api::{code::Code, problem::Problem},
     service::{
-        call::{Call, RETRY_S, patience},
+        call::{MemberRequest, RETRY_S, commit_timeout},
         services::Services,
     },
 };
@@ -14,7 +14,7 @@ use medproof_rules::body::{Body, idempotency};
 use sha2::{Digest as _, Sha256};
 
 /// The result of an import.
-pub(crate) struct Registered {
+pub(crate) struct ImportResult {
     /// Number of products, lots and packs that the ledger accepted.
     pub(crate) counts: [usize; 3],
     /// The newest block that contains one of them.
@@ -24,10 +24,14 @@ pub(crate) struct Registered {
 }
 
 /// Submits a plan's events: products first, then lots, then packs.
-pub(crate) async fn register(services: &Services, call: &Call<'_>, plan: &Plan) -> Result<Registered, Problem> {
-    let mut registered = Registered { counts: [0; 3], height: Height(0), refused: Vec::new() };
+pub(crate) async fn register(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    plan: &Plan,
+) -> Result<ImportResult, Problem> {
+    let mut registered = ImportResult { counts: [0; 3], height: Height(0), refused: Vec::new() };
     for (wave, done) in plan.steps().into_iter().zip(&mut registered.counts) {
-        let mut sent = stream::iter(wave).map(|step| send(services, call, step)).buffer_unordered(AT_ONCE);
+        let mut sent = stream::iter(wave).map(|step| send(services, call, step)).buffer_unordered(MAX_IN_FLIGHT);
         while let Some((row, sent)) = sent.next().await {
             match sent {
                 Ok((count, at)) => {
@@ -44,7 +48,7 @@ pub(crate) async fn register(services: &Services, call: &Call<'_>, plan: &Plan) 
 }
 
 /// Signs and sends one event. A retry while it is pending reuses the same event.
-async fn send(services: &Services, call: &Call<'_>, step: Step) -> (u32, Result<(usize, Height), Problem>) {
+async fn send(services: &Services, call: &MemberRequest<'_>, step: Step) -> (u32, Result<(usize, Height), Problem>) {
     let Step { row, count, act } = step;
     let sent = async {
         let member = call.caller.member;
@@ -52,10 +56,10 @@ async fn send(services: &Services, call: &Call<'_>, step: Step) -> (u32, Result<
         body.idempotency = idempotency(member, &Sha256::digest(body.to_bytes()).into(), b"import");
         let kind = body.kind();
         let role = call.role(services, kind, None)?;
-        let sent = services.sent.send(&services.node, (member, role), &body, patience(services)).await;
-        let receipt = sent.map_err(|fault| match fault.code() {
-            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(fault).retry_after_s(RETRY_S),
-            _ => Problem::from(fault).of_kind(kind),
+        let sent = services.sent.send(&services.node, (member, role), &body, commit_timeout(services)).await;
+        let receipt = sent.map_err(|error| match error.code() {
+            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),
+            _ => Problem::from(error).of_kind(kind),
         })?;
         Ok((count, receipt.height))
     };
@@ -63,4 +67,4 @@ async fn send(services: &Services, call: &Call<'_>, step: Step) -> (u32, Result<
 }
 
 /// Maximum number of events in flight.
-const AT_ONCE: usize = 32;
+const MAX_IN_FLIGHT: usize = 32;

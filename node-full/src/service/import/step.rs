@@ -1,6 +1,6 @@
 //! Builds the events that register a list's new entries.
 
-use super::plan::{Fate, Plan};
+use super::plan::{Plan, RowOutcome};
 use medproof_core::identity::{Lot, ProductCode, Serial};
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use std::{collections::BTreeMap, num::NonZeroU16};
@@ -20,14 +20,14 @@ pub struct Step {
 impl Plan {
     /// Returns the events in three batches. Each batch depends on the previous one.
     pub fn steps(&self) -> [Vec<Step>; 3] {
-        let new = |fate: &Fate| *fate == Fate::New;
-        let products = self.list.products.iter().zip(&self.products).filter(|(_, fate)| new(fate));
+        let new = |outcome: &RowOutcome| *outcome == RowOutcome::New;
+        let products = self.list.products.iter().zip(&self.products).filter(|(_, outcome)| new(outcome));
         let products = products.filter_map(|(product, _)| {
             let info = product.info.clone()?;
             let act = ProductRegister { product: product.code.clone(), info, random_serials: false };
             Some(Step { row: product.row, count: 1, act: Act::ProductRegister(act) })
         });
-        let lots = self.list.lots.iter().zip(&self.lots).filter(|(_, fate)| new(fate)).filter_map(|(lot, _)| {
+        let lots = self.list.lots.iter().zip(&self.lots).filter(|(_, outcome)| new(outcome)).filter_map(|(lot, _)| {
             let (product, expiry) = (self.codes.get(lot.product)?.clone(), lot.expiry?);
             let act = LotRelease { product, lot: lot.lot.clone(), expiry };
             Some(Step { row: lot.row, count: 1, act: Act::LotRelease(act) })
@@ -37,7 +37,7 @@ impl Plan {
 
     fn pack_steps(&self) -> Vec<Step> {
         let mut of_lots: BTreeMap<usize, (u32, Vec<Serial>)> = BTreeMap::new();
-        for (pack, _) in self.list.packs.iter().zip(&self.packs).filter(|(_, fate)| **fate == Fate::New) {
+        for (pack, _) in self.list.packs.iter().zip(&self.packs).filter(|(_, outcome)| **outcome == RowOutcome::New) {
             let Some(lot) = pack.lot else { continue };
             of_lots.entry(lot).or_insert_with(|| (pack.row, Vec::new())).1.push(pack.serial.clone());
         }
@@ -45,7 +45,7 @@ impl Plan {
         for (place, (row, serials)) in of_lots {
             let Some(lot) = self.list.lots.get(place) else { continue };
             let Some(code) = self.codes.get(lot.product) else { continue };
-            steps.extend(serials.chunks(MOST_SERIALS).map(|part| step(row, code, &lot.lot, part)));
+            steps.extend(serials.chunks(MAX_SERIALS).map(|part| step(row, code, &lot.lot, part)));
         }
         steps
     }
@@ -58,4 +58,4 @@ fn step(row: u32, product: &ProductCode, lot: &Lot, serials: &[Serial]) -> Step 
 }
 
 /// Maximum serials per event.
-const MOST_SERIALS: usize = 10_000;
+const MAX_SERIALS: usize = 10_000;

@@ -1,19 +1,19 @@
 //! The stages of an import: prepare a plan, preview it, apply it.
 
 use super::{
-    Outcome, Plan,
+    Plan, RowPreview,
     register::{self, register},
     view,
 };
 use crate::{
     api::{
-        list::{Fates, ListPreview, ListRegistered, ListRow, Registered},
+        list::{ListImportResult, ListPreview, ListRow, RegisteredCounts, RowOutcomes},
         messages::Language,
         names::product_text,
         problem::Problem,
     },
     ledger::{clock::day_of, index::Index, node::Node},
-    service::{call::Call, services::Services},
+    service::{call::MemberRequest, services::Services},
 };
 use medproof_core::identity::MemberId;
 use medproof_lists::{Code as ListCode, List, written_day};
@@ -26,15 +26,15 @@ pub(crate) fn prepare(node: &Node, member: MemberId, list: List) -> Result<Plan,
 /// Describes what a plan would do, with details for at most `max_rows` rows.
 pub(crate) fn preview(plan: &Plan, language: Language, max_rows: usize) -> ListPreview {
     let [products, lots, packs] = plan.counts();
-    let [product_fates, lot_fates] = plan.fates();
+    let [product_outcomes, lot_outcomes] = plan.row_outcomes();
     let rows = if max_rows == 0 { Vec::new() } else { rows(plan, max_rows) };
     let explain =
-        |faults: &[medproof_lists::Fault]| faults.iter().map(|fault| view(fault, language)).collect::<Vec<_>>();
+        |faults: &[medproof_lists::ListError]| faults.iter().map(|fault| view(fault, language)).collect::<Vec<_>>();
     ListPreview {
         products,
         lots,
         packs,
-        fates: Fates { products: product_fates.to_vec(), lots: lot_fates.to_vec() },
+        fates: RowOutcomes { products: product_outcomes.to_vec(), lots: lot_outcomes.to_vec() },
         rows,
         refused_rows: plan.list().refused_rows,
         refused: explain(&plan.list().faults),
@@ -46,25 +46,25 @@ pub(crate) fn preview(plan: &Plan, language: Language, max_rows: usize) -> ListP
 /// Registers the rows of a plan. Rejects a list with invalid rows unless `proceed` is set.
 pub(crate) async fn apply(
     services: &Services,
-    call: &Call<'_>,
+    call: &MemberRequest<'_>,
     plan: &Plan,
     proceed: bool,
     language: Language,
-) -> Result<ListRegistered, Problem> {
+) -> Result<ListImportResult, Problem> {
     let preview = preview(plan, language, 0);
     if plan.list().refused_rows > 0 && !proceed {
         let problem = Problem::new(ListCode::Refused).with("count", plan.list().refused_rows);
         return Err(problem.extra("refused", preview.refused));
     }
-    let register::Registered { counts: [products, lots, packs], height, refused } =
+    let register::ImportResult { counts: [products, lots, packs], height, refused } =
         register(services, call, plan).await?;
     let failed = refused.into_iter().map(|(row, problem)| problem.extra("row", row).to_item(language)).collect();
-    Ok(ListRegistered { preview, done: Registered { products, lots, packs }, height: height.0, failed })
+    Ok(ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed })
 }
 
 fn rows(plan: &Plan, max_rows: usize) -> Vec<ListRow> {
     let outcomes = plan.outcomes();
-    let row = |outcome: &Outcome<'_>| {
+    let row = |outcome: &RowPreview<'_>| {
         let info = plan.info(outcome.product);
         ListRow {
             row: outcome.row,

@@ -8,7 +8,7 @@ use super::witnesses::Witnesses;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
         messages::{self, Language},
         network::{Finding, NetworkHealth, PeerHealth},
     },
@@ -17,7 +17,7 @@ use crate::{
         index::Index,
         keyring::{public_key, to_hex},
         node::{Node, peer_name, validator_key},
-        peers::{Survey, Surveyed},
+        peers::{NetworkStatus, NodeStatus},
         report::{Owner, Report, Signing},
     },
 };
@@ -29,8 +29,8 @@ use std::{collections::BTreeMap, time::Instant};
 /// Returns the status of every node and the problems found.
 pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> Result<NetworkHealth> {
     let (survey, view) = (survey(node)?, node.view());
-    let shown = |(place, one)| shown(one, place == 0, survey.height, &Index::new(&view), language);
-    let mut nodes = survey.nodes.iter().enumerate().map(shown).collect::<Vec<_>>();
+    let to_health = |(place, one)| peer_health(one, place == 0, survey.height, &Index::new(&view), language);
+    let mut nodes = survey.nodes.iter().enumerate().map(to_health).collect::<Vec<_>>();
     nodes.sort_by_key(|one| (one.power == 0, one.member.is_none(), one.member));
     let mut findings = Vec::new();
     if !survey.has_quorum {
@@ -39,13 +39,13 @@ pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> 
         findings.push(finding("node.quorum-lost", &[("name", missing.join(comma))], language));
     }
     findings.extend(
-        witnesses.faults(view.log_size()).iter().map(|fault| finding(fault.code().as_str(), fault.values(), language)),
+        witnesses.errors(view.log_size()).iter().map(|error| finding(error.code().as_str(), error.values(), language)),
     );
     // This response is public, so the cause, which may contain host and user names, is only logged.
     for lag in node.lags().filter(|lag| lag.is_late()) {
         findings.push(finding("node.server-late", &[("name", lag.name.to_owned())], language));
     }
-    for one in nodes.iter().filter(|one| !one.condition.is_well()) {
+    for one in nodes.iter().filter(|one| !one.condition.is_healthy()) {
         let seconds = (one.clock_ms.unwrap_or(0).unsigned_abs() + 500) / 1_000;
         let values =
             [("name", one.name.clone()), ("seconds", seconds.to_string()), ("count", one.lag.unwrap_or(0).to_string())];
@@ -55,11 +55,11 @@ pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> 
 }
 
 /// Returns the reason why a pending event is not in a block yet.
-pub(crate) fn why_late(node: &Node) -> Fault {
-    Fault::new(if survey(node).is_ok_and(|survey| survey.has_quorum) { Code::NodeSlow } else { Code::NodeQuorum })
+pub(crate) fn delay_reason(node: &Node) -> NodeError {
+    NodeError::new(if survey(node).is_ok_and(|survey| survey.has_quorum) { Code::NodeSlow } else { Code::NodeQuorum })
 }
 
-fn survey(node: &Node) -> Result<Survey> {
+fn survey(node: &Node) -> Result<NetworkStatus> {
     let member = Some(node.config().member.id()).filter(|member| node.author().members().contains(member));
     let validator = to_hex(&public_key(&validator_key(node.folder())?.key).0);
     let own = (
@@ -85,7 +85,7 @@ fn report(node: &Node) -> Result<Report> {
     })
 }
 
-fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: Language) -> PeerHealth {
+fn peer_health(node: &NodeStatus, own: bool, height: u64, index: &Index<'_>, language: Language) -> PeerHealth {
     let id = node.name.map(|name| name.to_string()).or_else(|| node.owner.validator.clone());
     let id: String = id.unwrap_or_default().chars().take(ID_DIGITS).collect();
     // An unreadable name must not hide the node's status.
@@ -103,7 +103,7 @@ fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: L
         power: node.power,
         votes: node.votes(),
         condition: node.condition,
-        condition_text: messages::tell(node.condition.code(), &BTreeMap::new(), language).title,
+        condition_text: messages::render(node.condition.code(), &BTreeMap::new(), language).title,
         height: report.map(|report| report.height),
         lag: report.map(|report| height.saturating_sub(report.height)),
         clock_ms: report.map(|_| node.clock_ms),
@@ -115,7 +115,7 @@ fn shown(node: &Surveyed, own: bool, height: u64, index: &Index<'_>, language: L
 fn finding(code: &str, values: &[(&str, String)], language: Language) -> Finding {
     let mut values: BTreeMap<String, String> =
         values.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
-    let message = messages::tell(code, &values, language);
+    let message = messages::render(code, &values, language);
     Finding {
         code: code.into(),
         name: values.remove("name").unwrap_or_default(),

@@ -3,7 +3,7 @@
 use super::{health, report, survey};
 use crate::{
     api::{
-        fault::{Fault, Result},
+        error::{NodeError, Result},
         messages::Language,
         network::Finding,
     },
@@ -12,7 +12,7 @@ use crate::{
         index::Index,
         network_file::NetworkFile,
         node::{Node, peer_name, validator_key},
-        report::{Owner, Signed, claim},
+        report::{Owner, SignedReport, claim},
     },
     service::witnesses::Witnesses,
 };
@@ -21,17 +21,17 @@ use tokio::time::MissedTickBehavior;
 
 /// Monitors the network until the node stops.
 pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
-    let (mut owners, mut lasting, mut deaf_ticks) = (introduce(&node), Lasting::default(), 0);
+    let (mut owners, mut finding_log, mut silent_ticks) = (load_owners(&node), FindingLog::default(), 0);
     let mut tick = tokio::time::interval(Duration::from_secs(1));
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         tick.tick().await;
-        let done = exchange(&node, &mut deaf_ticks).await.and_then(|()| {
-            lasting.log(health(&node, &witnesses, Language::English)?.findings);
-            keep_owners(&node, &mut owners)
+        let done = exchange(&node, &mut silent_ticks).await.and_then(|()| {
+            finding_log.log(health(&node, &witnesses, Language::English)?.findings);
+            save_owners(&node, &mut owners)
         });
-        if let Err(fault) = done {
-            tracing::error!(%fault, "the node cannot watch its peers");
+        if let Err(error) = done {
+            tracing::error!(fault = %error, "the node cannot watch its peers");
         }
     }
 }
@@ -39,54 +39,54 @@ pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
 /// Records the connected peers and sends them a report.
 ///
 /// The engine leaves a silent connection open even if its pings fail, so a node that receives nothing reconnects.
-async fn exchange(node: &Node, deaf_ticks: &mut u64) -> Result {
+async fn exchange(node: &Node, silent_ticks: &mut u64) -> Result {
     let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
     let (connected, survey) = (link.peers().await, survey(node)?);
     node.ledger().peers().tick(&connected, survey.height);
-    *deaf_ticks = if survey.hears_nobody() { *deaf_ticks + 1 } else { 0 };
-    if *deaf_ticks % RECONNECT_EVERY == LOGGED_AFTER {
+    *silent_ticks = if survey.are_all_peers_silent() { *silent_ticks + 1 } else { 0 };
+    if *silent_ticks % RECONNECT_EVERY == LOGGED_AFTER {
         tracing::warn!("nothing arrives from any peer: this node connects anew");
         link.restart();
     } else if !connected.is_empty() {
-        link.spread(signed(node)?.to_bytes().into()).await;
+        link.broadcast(signed(node)?.to_bytes().into()).await;
     }
     Ok(())
 }
 
-fn signed(node: &Node) -> Result<Signed> {
+fn signed(node: &Node) -> Result<SignedReport> {
     let view = node.view();
     let member = node.author().key(node.config().member.id(), &|path| Index::new(&view).leaf(path)).ok();
     let claim = claim(node.ledger().chain_id(), peer_name(node.folder())?);
-    Ok(Signed::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
+    Ok(SignedReport::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
 }
 
 /// Loads the owners of nodes that have not reported yet, from the network file and from saved reports. Returns the
 /// saved owners. If either source is missing, the node just shows fewer names.
-fn introduce(node: &Node) -> BTreeMap<String, Owner> {
-    let kept = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let kept: BTreeMap<String, Owner> = kept.unwrap_or_default();
-    let entries = NetworkFile::kept(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
+fn load_owners(node: &Node) -> BTreeMap<String, Owner> {
+    let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let saved: BTreeMap<String, Owner> = saved.unwrap_or_default();
+    let entries = NetworkFile::load_from_folder(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
     let listed =
         entries.filter_map(|entry| Some((entry.name()?, Owner { member: entry.member, validator: entry.validator })));
-    let reported = kept.iter().filter_map(|(name, owner)| Some((name.parse().ok()?, owner.clone())));
-    listed.chain(reported).for_each(|(name, owner)| node.ledger().peers().introduce(name, owner));
-    kept
+    let reported = saved.iter().filter_map(|(name, owner)| Some((name.parse().ok()?, owner.clone())));
+    listed.chain(reported).for_each(|(name, owner)| node.ledger().peers().set_initial_owner(name, owner));
+    saved
 }
 
-fn keep_owners(node: &Node, kept: &mut BTreeMap<String, Owner>) -> Result {
+fn save_owners(node: &Node, saved: &mut BTreeMap<String, Owner>) -> Result {
     let (owners, path) = (node.ledger().peers().owners(), node.folder().peers());
-    if owners == *kept {
+    if owners == *saved {
         return Ok(());
     }
-    *kept = owners;
-    folder::write_public(&path, &serde_json::to_vec(kept).map_err(|cause| Fault::invalid_file(&path, cause))?)
+    *saved = owners;
+    folder::write_public(&path, &serde_json::to_vec(saved).map_err(|cause| NodeError::invalid_file(&path, cause))?)
 }
 
 /// The age of each finding in ticks, by code and name.
 #[derive(Default)]
-struct Lasting(BTreeMap<(String, String), u64>);
+struct FindingLog(BTreeMap<(String, String), u64>);
 
-impl Lasting {
+impl FindingLog {
     fn log(&mut self, findings: Vec<Finding>) {
         let before = std::mem::take(&mut self.0);
         for Finding { code, name, detail, next } in findings {

@@ -37,7 +37,7 @@ impl Entry {
     }
 
     /// Returns the index and subject, unless the item has already been rejected.
-    pub(super) fn open(&self, place: usize) -> Option<(usize, Subject)> {
+    pub(super) fn pending_subject(&self, place: usize) -> Option<(usize, Subject)> {
         let subject = self.read.as_ref().ok().filter(|_| self.problem.is_none()).map(|(subject, _)| subject.clone());
         subject.map(|subject| (place, subject))
     }

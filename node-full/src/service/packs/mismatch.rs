@@ -1,15 +1,15 @@
 //! Checks that run before the rules, because they need the request or the outbox.
 
-use super::{Deed, cannot_wait, entry::Entry};
+use super::{PackAction, entry::Entry, uses_outbox};
 use crate::{
     api::{code::Code, problem::Problem},
     ledger::{index::Index, items::Canonical},
-    service::{deed::Said, history::HistoryReader, outbox::refusal, scanned::disagreement},
+    service::{history::HistoryReader, outbox::refusal, pack_action::ActionParams, scanned::disagreement},
 };
 use medproof_core::event::EventKind;
 use medproof_rules::body::number;
 
-impl<S: Said<Error = Problem>> Deed<'_, S> {
+impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Returns the items that fail a check, each with its position in the request.
     pub(super) fn mismatches(
         &self,
@@ -34,20 +34,20 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         entry: &Entry,
     ) -> Result<Option<Code>, Problem> {
         let kind = self.kind;
-        if (is_outcome(kind) || cannot_wait(kind) || kind == number::UNDO)
+        if (leaves_supply_chain(kind) || uses_outbox(kind) || kind == number::UNDO)
             && let Some(waiting) = self.services.outbox.waiting(item)?
         {
             return Ok(Some(refusal(waiting).code()));
         }
         let Canonical::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
         // Compare the printed lot and expiry date when the pack leaves the supply chain.
-        if is_outcome(kind)
+        if leaves_supply_chain(kind)
             && let Ok((_, reading)) = &entry.read
             && let Some(rule) = disagreement(index, reading)?
         {
             return Ok(Some(rule.into()));
         }
-        let undone = if kind == number::UNDO { Some(self.said.undone()?) } else { None };
+        let undone = if kind == number::UNDO { Some(self.params.undone()?) } else { None };
         if let Some(undone @ (number::DISPENSE | number::DISPENSE_PARTLY)) = undone {
             let history = histories.read(pack)?;
             return Ok(history.undo_refusal(&*self.services.rows, self.call.caller, undone, entry.amount)?);
@@ -60,6 +60,6 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
 }
 
 /// Returns true for the kinds that take a pack out of the supply chain.
-const fn is_outcome(kind: EventKind) -> bool {
+const fn leaves_supply_chain(kind: EventKind) -> bool {
     matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::SAMPLE | number::EXPORT)
 }

@@ -10,9 +10,9 @@ use super::{
     access::{Caller, Staff},
     actor::{self, Actor},
     alert::Alert,
-    call::Call,
-    deed::{self, Said},
-    outbox::Held,
+    call::MemberRequest,
+    outbox::ItemGuard,
+    pack_action::{self, ActionParams},
     scanned::item_view,
     services::Services,
 };
@@ -21,7 +21,7 @@ use crate::{
     ledger::{
         index::Index,
         items::{self, Canonical, Subject},
-        node::Acted,
+        node::SubmitStatus,
     },
 };
 use entry::Entry;
@@ -35,82 +35,82 @@ use std::time::Duration;
 use tokio::task::block_in_place;
 
 /// A requested action and its caller.
-pub(crate) struct Asks<'a, S> {
+pub(crate) struct ActionRequest<'a, S> {
     pub(crate) kind: EventKind,
-    pub(crate) call: Call<'a>,
+    pub(crate) call: MemberRequest<'a>,
     /// The capacity in which the member acts, if the caller gave one.
     pub(crate) capacity: Option<&'a str>,
     /// The action's other parameters.
-    pub(crate) said: S,
+    pub(crate) params: S,
 }
 
 /// The result of an action.
-pub(crate) struct Done {
+pub(crate) struct ActionResult {
     /// The event, or `None` if all items were skipped.
-    pub(crate) acted: Option<Acted>,
+    pub(crate) acted: Option<SubmitStatus>,
     /// For each item, the reason why it was skipped, if any.
     pub(crate) left_out: Vec<Option<Problem>>,
 }
 
 /// An action that is being applied to items.
-struct Deed<'a, S> {
+struct PackAction<'a, S> {
     services: &'a Services,
     kind: EventKind,
-    call: Call<'a>,
+    call: MemberRequest<'a>,
     capacity: Capacity,
-    said: S,
+    params: S,
 }
 
 /// Applies the requested action to every item that allows it.
-pub(crate) async fn act<S: Said<Error = Problem>>(
+pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     services: &Services,
-    asks: Asks<'_, S>,
+    request: ActionRequest<'_, S>,
     items: Vec<Item>,
-) -> Result<Done, Problem> {
-    if items.is_empty() || items.len() > MOST_ITEMS {
-        return Err(Problem::new(Code::ProofKeys).with("most", MOST_ITEMS));
+) -> Result<ActionResult, Problem> {
+    if items.is_empty() || items.len() > MAX_ITEMS {
+        return Err(Problem::new(Code::ProofKeys).with("most", MAX_ITEMS));
     }
-    let Asks { kind, mut call, capacity: named, said } = asks;
+    let ActionRequest { kind, mut call, capacity: named, params } = request;
     if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
-        call = actor::identified(call)?;
+        call = actor::ensure_request_id(call)?;
         let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
         block_in_place(|| Actor::save(&*services.rows, &call, is_return))?;
     }
-    let deed = Deed { services, kind, call, capacity: capacity(kind, call.caller, named)?, said };
-    let mut entries = deed.entries(items);
-    let acted = deed.act(&mut entries).await?;
-    Ok(Done { acted, left_out: entries.into_iter().map(Entry::into_problem).collect() })
+    let action = PackAction { services, kind, call, capacity: capacity(kind, call.caller, named)?, params };
+    let mut entries = action.entries(items);
+    let acted = action.act(&mut entries).await?;
+    Ok(ActionResult { acted, left_out: entries.into_iter().map(Entry::into_problem).collect() })
 }
 
-impl<S: Said<Error = Problem>> Deed<'_, S> {
+impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     fn entries(&self, items: Vec<Item>) -> Vec<Entry> {
         let view = self.services.node.view();
         let index = Index::new(&view);
         items.into_iter().map(|item| Entry::new(&index, item, self.kind)).collect()
     }
 
-    async fn act(&self, entries: &mut [Entry]) -> Result<Option<Acted>, Problem> {
+    async fn act(&self, entries: &mut [Entry]) -> Result<Option<SubmitStatus>, Problem> {
         let (services, call) = (self.services, &self.call);
         if let Some((event, receipt)) = call.sent_before(services)? {
-            self.leave_out(&event, entries)?;
-            return Ok(Some(Acted::Accepted(receipt)));
+            self.mark_skipped(&event, entries)?;
+            return Ok(Some(SubmitStatus::Accepted(receipt)));
         }
-        if let Some(event) = services.outbox.of_call(call.caller.member, &call.id)? {
-            self.leave_out(&event, entries)?;
-            return Ok(Some(Acted::Waiting(event)));
+        if let Some(event) = services.outbox.find_by_request(call.caller.member, &call.id)? {
+            self.mark_skipped(&event, entries)?;
+            return Ok(Some(SubmitStatus::Waiting(event)));
         }
         if let Some(event) = services.sent.waiting(&services.node, &call.id) {
-            self.leave_out(&event, entries)?;
+            self.mark_skipped(&event, entries)?;
         }
         let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
-        let sent = self.send_fitting(entries).await;
+        let sent = self.send_valid_items(entries).await;
         // An attempt from before a restart may have reached the ledger meanwhile, and be the cause of the refusal.
         if !matches!(sent, Ok(Some(_)))
             && let Some((event, receipt)) = call.sent_before(services)?
         {
             entries.iter_mut().zip(problems).for_each(|(entry, problem)| entry.problem = problem);
-            self.leave_out(&event, entries)?;
-            return Ok(Some(Acted::Accepted(receipt)));
+            self.mark_skipped(&event, entries)?;
+            return Ok(Some(SubmitStatus::Accepted(receipt)));
         }
         let acted = sent?;
         self.raise_alerts(entries)?;
@@ -118,7 +118,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
     }
 
     /// Marks the items that are missing from `event` as skipped.
-    fn leave_out(&self, event: &Event, entries: &mut [Entry]) -> Result<(), Problem> {
+    fn mark_skipped(&self, event: &Event, entries: &mut [Entry]) -> Result<(), Problem> {
         let body = Body::decode(event.head().kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
         let (view, named) = (self.services.node.view(), in_body_order(&body));
         let index = Index::new(&view);
@@ -141,9 +141,9 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
 
     /// Sends the items, dropping each rejected one and retrying until the rest succeed or none remain. After the first
     /// rejection it checks all items individually, because thousands of retries would take too long.
-    async fn send_fitting(&self, entries: &mut [Entry]) -> Result<Option<Acted>, Problem> {
-        for round in 0..MOST_ROUNDS {
-            let (items, places) = self.name(entries)?;
+    async fn send_valid_items(&self, entries: &mut [Entry]) -> Result<Option<SubmitStatus>, Problem> {
+        for round in 0..MAX_ROUNDS {
+            let (items, places) = self.resolve_items(entries)?;
             if items.is_empty() {
                 return Ok(None);
             }
@@ -151,9 +151,9 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             let order = in_body_order(&body);
             let sent = match self.hold(&order).await {
                 // The previous lock holder may have changed the packs' quantity or history.
-                Ok(Some(_)) if self.depends_on_quantity(entries) && self.name(entries)?.0 != items => continue,
-                Ok(Some(held)) if cannot_wait(self.kind) => self.enter(&held, &body).await,
-                Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(Acted::Accepted),
+                Ok(Some(_)) if self.depends_on_quantity(entries) && self.resolve_items(entries)?.0 != items => continue,
+                Ok(Some(held)) if uses_outbox(self.kind) => self.send_or_queue(&held, &body).await,
+                Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(SubmitStatus::Accepted),
                 Err(problem) => Err(problem),
             };
             let problem = match sent {
@@ -165,7 +165,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             let Some((place, _)) = culprit else { return Err(problem) };
             self.refuse(entries.get_mut(*place), problem)?;
             if round == 0 {
-                for (place, problem) in block_in_place(|| self.unfit(entries))? {
+                for (place, problem) in block_in_place(|| self.rejected_items(entries))? {
                     self.refuse(entries.get_mut(place), problem)?;
                 }
             }
@@ -174,8 +174,8 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
     }
 
     /// Checks each item individually against the newest state, and returns the rejected ones with their indexes.
-    fn unfit(&self, entries: &mut [Entry]) -> Result<Vec<(usize, Problem)>, Problem> {
-        let (items, places) = self.name(entries)?;
+    fn rejected_items(&self, entries: &mut [Entry]) -> Result<Vec<(usize, Problem)>, Problem> {
+        let (items, places) = self.resolve_items(entries)?;
         let (mut packs, mut units) = (items.packs.into_iter(), items.units.into_iter());
         let mut bodies = Vec::with_capacity(places.len());
         for (_, canonical) in &places {
@@ -189,7 +189,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
         let checked = self.services.node.check_each(self.call.caller.member, role, &bodies)?;
         let refused = places.into_iter().zip(checked).filter_map(|((place, _), checked)| Some((place, checked.err()?)));
-        Ok(refused.map(|(place, fault)| (place, Problem::from(fault).of_kind(self.kind))).collect())
+        Ok(refused.map(|(place, error)| (place, Problem::from(error).of_kind(self.kind))).collect())
     }
 
     /// Records why an item is skipped.
@@ -200,11 +200,11 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
     }
 
     /// Locks the items against other requests, for the kinds that need it.
-    async fn hold(&self, items: &[Canonical]) -> Result<Option<Held<'_>>, Problem> {
-        if !cannot_wait(self.kind) && self.kind != number::UNDO {
+    async fn hold(&self, items: &[Canonical]) -> Result<Option<ItemGuard<'_>>, Problem> {
+        if !uses_outbox(self.kind) && self.kind != number::UNDO {
             return Ok(None);
         }
-        self.services.outbox.hold(items).await.map(Some).map_err(|fault| Problem::from(fault).of_kind(self.kind))
+        self.services.outbox.hold(items).await.map(Some).map_err(|error| Problem::from(error).of_kind(self.kind))
     }
 
     fn depends_on_quantity(&self, entries: &[Entry]) -> bool {
@@ -213,11 +213,11 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
 
     /// Sends the event through the outbox. A ward cannot wait for a quorum, so the event is queued if the ledger does
     /// not accept it quickly.
-    async fn enter(&self, held: &Held<'_>, body: &Body) -> Result<Acted, Problem> {
-        let told = |fault| Problem::from(fault).of_kind(self.kind);
+    async fn send_or_queue(&self, held: &ItemGuard<'_>, body: &Body) -> Result<SubmitStatus, Problem> {
+        let to_problem = |error| Problem::from(error).of_kind(self.kind);
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
-        let acted = self.services.outbox.enter(held, (self.call.caller.member, role), body, PATIENCE).await;
-        acted.map_err(told)
+        let acted = self.services.outbox.submit(held, (self.call.caller.member, role), body, COMMIT_TIMEOUT).await;
+        acted.map_err(to_problem)
     }
 
     /// Returns true if the caller's member made the pack's last undoable change.
@@ -231,19 +231,19 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
     }
 
     /// Resolves the items that have not been rejected, and returns them with their indexes.
-    fn name(&self, entries: &mut [Entry]) -> Result<(Items, Vec<(usize, Canonical)>), Problem> {
+    fn resolve_items(&self, entries: &mut [Entry]) -> Result<(Items, Vec<(usize, Canonical)>), Problem> {
         let view = self.services.node.view();
         let index = Index::new(&view);
         let open: Vec<(usize, Subject)> =
-            entries.iter().enumerate().filter_map(|(place, entry)| entry.open(place)).collect();
+            entries.iter().enumerate().filter_map(|(place, entry)| entry.pending_subject(place)).collect();
         let subjects: Vec<Subject> = open.iter().map(|(_, subject)| subject.clone()).collect();
-        let named = items::name(&index, self.capacity, &subjects)?;
+        let named = items::resolve(&index, self.capacity, &subjects)?;
         let mut places = Vec::new();
         for ((place, _), found) in open.iter().zip(named.found) {
             let Some(entry) = entries.get_mut(*place) else { continue };
             match found {
                 Ok(canonical) => places.push((*place, canonical)),
-                Err(fault) => entry.problem = Some(Problem::from(fault).of_kind(self.kind)),
+                Err(error) => entry.problem = Some(Problem::from(error).of_kind(self.kind)),
             }
         }
         let mismatched = self.mismatches(&index, entries, &places)?;
@@ -255,11 +255,11 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
                 entry.problem = Some(problem);
             }
         }
-        self.name(entries)
+        self.resolve_items(entries)
     }
 
     fn build(&self, items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> Result<Act, Problem> {
-        deed::act(self.kind, items, &self.said, |items| portions(items, entries, places))
+        pack_action::act(self.kind, items, &self.params, |items| portions(items, entries, places))
     }
 
     /// Adds an alert for each refusal that would raise one in the European system (EMVS).
@@ -271,7 +271,7 @@ impl<S: Said<Error = Problem>> Deed<'_, S> {
             let item = item_view(subject);
             let details = json!({ "emvs_alert": code, "kind": self.kind.0, "member": member.0, "item": item });
             let alert = Alert::new("refusal", problem.code(), self.services.node.clock().now(), details)?;
-            changes.extend(alert.of(member).changes()?);
+            changes.extend(alert.for_member(member).changes()?);
         }
         // Use a single commit, since a request can have thousands of rejected items.
         if changes.is_empty() { Ok(()) } else { Ok(self.services.rows.put(changes)?) }
@@ -290,7 +290,7 @@ fn portions(items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> R
 
 /// Returns the items in the order of the encoded body, which is how the rules index them.
 fn in_body_order(body: &Body) -> Vec<Canonical> {
-    Body::decode(body.kind(), &body.to_bytes()).map_or_else(|_| Vec::new(), |read| items::of(&read.act))
+    Body::decode(body.kind(), &body.to_bytes()).map_or_else(|_| Vec::new(), |read| items::affected_by(&read.act))
 }
 
 /// Returns the capacity in which the member acts: the `named` one, or the default for the kind and the caller's role.
@@ -317,15 +317,15 @@ fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Cap
 }
 
 /// Returns true for kinds that are queued when there is no quorum: dispensing, and holds that block dispensing.
-const fn cannot_wait(kind: EventKind) -> bool {
+const fn uses_outbox(kind: EventKind) -> bool {
     matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::QUARANTINE | number::LOCK)
 }
 
 /// Time to wait for the ledger before queuing the event.
-const PATIENCE: Duration = Duration::from_secs(3);
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Maximum items per request.
-const MOST_ITEMS: usize = 10_000;
+const MAX_ITEMS: usize = 10_000;
 
 /// Maximum send attempts before the caller is asked to retry.
-const MOST_ROUNDS: usize = 200;
+const MAX_ROUNDS: usize = 200;

@@ -18,7 +18,7 @@ use medproof_core::{bundle::Bundle, encoding::Message, header::Height};
 /// Builds the bundle for one scan.
 pub(crate) fn of_scan(node: &Node, code: &str, have: Option<Height>, quota: GuessQuota<'_>) -> Result<Bundle, Problem> {
     let view = node.view();
-    count_guessable(&Index::new(&view), proofs::questions(code)?.iter(), quota)?;
+    count_guessable(&Index::new(&view), proofs::keys_for_scan(code)?.iter(), quota)?;
     Ok(bundles::bundle(&view, code, have)?)
 }
 

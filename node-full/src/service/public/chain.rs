@@ -4,7 +4,7 @@ use crate::{
     api::{
         chain::{AnchorView, HeaderView},
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{anchors, chain::tip, keyring::to_hex, node::Node, proofs},
     service::checkpoint::VerifierKey,
@@ -53,7 +53,7 @@ pub(crate) fn certified_header(node: &Node, height: Option<Height>) -> Result<Up
     let certificate = view.certificate(header.height())?;
     // The genesis header never has a certificate.
     let code = if header.height() < tip(&view)?.height() { Code::RequestNotFound } else { Code::ProofNoBlock };
-    let certificate = certificate.ok_or_else(|| Fault::new(code))?;
+    let certificate = certificate.ok_or_else(|| NodeError::new(code))?;
     Ok(Update { hand_overs: Vec::new(), header, certificate, consistency: None })
 }
 
@@ -70,5 +70,5 @@ pub(crate) fn header_view(header: &Header) -> HeaderView {
 
 fn find_header(view: &View, height: Option<Height>) -> Result<Header> {
     let newest = tip(view)?.height();
-    view.header(height.unwrap_or(newest))?.ok_or_else(|| Fault::new(Code::RequestNotFound))
+    view.header(height.unwrap_or(newest))?.ok_or_else(|| NodeError::new(Code::RequestNotFound))
 }

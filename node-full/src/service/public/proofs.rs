@@ -1,7 +1,7 @@
 //! Proofs about scans and records, buckets, and recall notices.
 
 use crate::{
-    api::{code::Code, fault::Fault, problem::Problem},
+    api::{code::Code, error::NodeError, problem::Problem},
     ledger::{index::Index, node::Node, notices, proofs},
 };
 use medproof_core::{
@@ -49,7 +49,7 @@ pub(crate) fn prove(
     quota: GuessQuota<'_>,
 ) -> Result<Proof, Problem> {
     proofs::check_scan_count(codes.len())?;
-    let questions: Result<Vec<_>, Fault> = codes.iter().map(|code| proofs::questions(code)).collect();
+    let questions: Result<Vec<_>, NodeError> = codes.iter().map(|code| proofs::keys_for_scan(code)).collect();
     let (questions, view) = (questions?, node.view());
     count_guessable(&Index::new(&view), questions.iter().flatten(), quota)?;
     Ok(proofs::prove(&view, &questions, have)?)

@@ -3,7 +3,7 @@
 use super::proofs::{GuessQuota, count_guessable};
 use crate::{
     api::{
-        fault::Fault,
+        error::NodeError,
         problem::Problem,
         proof::{LogEntryView, Timeline, TimelineStep, TimelineUnit},
     },
@@ -17,7 +17,7 @@ use medproof_store::View;
 pub(crate) fn of_scan(node: &Node, code: &str, quota: GuessQuota<'_>) -> Result<Timeline, Problem> {
     let view = node.view();
     let index = Index::new(&view);
-    let keys = proofs::questions(code)?;
+    let keys = proofs::keys_for_scan(code)?;
     count_guessable(&index, keys.iter(), quota)?;
     let path = bundles::item_path(&index, &keys)?.ok_or_else(|| Problem::new(Rule::PackAbsent))?;
     let steps: Result<_, Problem> =
@@ -30,14 +30,14 @@ pub(crate) fn entry_view(entry: &LogEntry) -> LogEntryView {
     LogEntryView {
         kind: entry.kind.0,
         name: medproof_rules::kind::find(entry.kind).map_or("other", |kind| kind.name).to_owned(),
-        day: clock::written_day(entry.day),
+        day: clock::format_day(entry.day),
         role: entry.role.0,
     }
 }
 
 fn step_view(view: &View, place: LeafIndex, step: &Step) -> Result<TimelineStep, Problem> {
     let entry = step.entry();
-    let height = view.height_of(place).map_err(Fault::from)?;
+    let height = view.height_of(place).map_err(NodeError::from)?;
     let unit = match step {
         Step::Unit(path, unit, _) => {
             Some(TimelineUnit { path: to_hex(path.as_bytes()), events: unit.events, hash: to_hex(&unit.hash.0) })

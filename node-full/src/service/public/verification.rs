@@ -5,7 +5,7 @@ use crate::{
     api::{
         code::Code,
         problem::Problem,
-        verification::{Verification, Verified},
+        verification::{Verification, VerificationData},
     },
     ledger::node::Node,
     service::{status, verdicts},
@@ -70,7 +70,7 @@ fn exact_code(scan: String) -> String {
 }
 
 /// Reports success only if the proof shows exactly this pack, with this lot and expiry.
-fn verified(Settled { verdict, reading, .. }: &Settled, lot: &Lot, serial: &Serial) -> Verified {
+fn verified(Settled { verdict, reading, .. }: &Settled, lot: &Lot, serial: &Serial) -> VerificationData {
     let axes = &verdict.axes;
     let is_requested_pack = reading.as_ref().is_some_and(|reading| {
         (reading.lot.as_deref(), reading.serial.as_deref()) == (Some(lot.as_str()), Some(serial.as_str()))
@@ -78,7 +78,7 @@ fn verified(Settled { verdict, reading, .. }: &Settled, lot: &Lot, serial: &Seri
     let is_proved = (axes.trust, axes.identifier, axes.level) == ("quorum", "registered", Some("pack"));
     let verified = is_requested_pack && is_proved && (axes.lot, axes.expiry) == ("match", "match");
     let failure = (!verified).then(|| vrs_failure_reason(&verdict.reasons).unwrap_or("No_reason_provided"));
-    Verified {
+    VerificationData {
         verified,
         verification_failure_reason: failure.map(str::to_owned),
         additional_info: vrs_additional_info(&verdict.reasons).map(str::to_owned),

@@ -8,7 +8,7 @@ use super::resource::Resource;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::keyring,
 };
@@ -22,17 +22,17 @@ use sha2::{Digest as _, Sha256};
 
 /// A record's ledger ID and the secret for its salts.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(super) struct Committed {
+pub(super) struct CommitmentKey {
     record: [u8; 32],
     secret: [u8; 32],
 }
 
-impl Committed {
+impl CommitmentKey {
     /// Generates an ID and a secret. Fails if a field is too large to commit to.
     pub(super) fn new(resource: &Resource) -> Result<Self> {
         if let Some(element) = resource.elements().find(|element| element.value.len() > MAX_VALUE_BYTES) {
-            let fault = Fault::new(Code::RecordElementSize).with("name", super::element::shortened(&element.path));
-            return Err(fault.with("most", MAX_VALUE_BYTES));
+            let error = NodeError::new(Code::RecordElementSize).with("name", super::element::shortened(&element.path));
+            return Err(error.with("most", MAX_VALUE_BYTES));
         }
         Ok(Self { record: keyring::random()?, secret: keyring::random()? })
     }
@@ -56,7 +56,7 @@ impl Committed {
         };
         if let Some(name) = names.iter().find(|name| !resource.elements().any(|element| is_under(&element.path, name)))
         {
-            return Err(Fault::new(Code::RecordField).with("name", super::element::shortened(name)));
+            return Err(NodeError::new(Code::RecordField).with("name", super::element::shortened(name)));
         }
         let chosen = (0..).zip(resource.elements());
         let chosen = chosen.filter(|(_, element)| names.iter().any(|name| is_under(&element.path, name)));
@@ -71,7 +71,7 @@ impl Committed {
         });
         let fields: Option<Vec<Field>> = fields.collect();
         let disclosure = fields.and_then(|fields| Disclosure::new(self.record, count(&log), fields).ok());
-        disclosure.ok_or_else(|| Fault::new(Code::RecordDamaged))
+        disclosure.ok_or_else(|| NodeError::new(Code::RecordDamaged))
     }
 
     fn log(&self, resource: &Resource) -> MemoryLog {
@@ -110,36 +110,36 @@ mod tests {
     }
 
     #[test]
-    fn chosen_fields_lead_to_the_commitment_and_show_nothing_else() {
+    fn disclosed_fields_match_the_commitment_and_reveal_nothing_else() {
         let resource = resource("secret");
-        let committed = Committed::new(&resource).expect("committed");
+        let key = CommitmentKey::new(&resource).expect("committed");
         for (names, count) in
             [(&["status"][..], 1), (&["medicationCodeableConcept"], 2), (&["note", "status"], 2), (&["note[0]"], 1)]
         {
-            let disclosure = committed.disclose(&resource, names).expect("disclosed");
+            let disclosure = key.disclose(&resource, names).expect("disclosed");
             assert_eq!(disclosure.fields().len(), count, "{names:?}");
-            assert_eq!(disclosure.commitment(), Ok(committed.digest(&resource)));
+            assert_eq!(disclosure.commitment(), Ok(key.digest(&resource)));
         }
-        let shown = format!("{:?}", committed.disclose(&resource, &["status"]).expect("disclosed"));
+        let shown = format!("{:?}", key.disclose(&resource, &["status"]).expect("disclosed"));
         assert!(!shown.contains("secret") && !shown.contains("0001020304"));
         for name in ["stat", "meta", "id", "medication", ""] {
-            let fault = committed.disclose(&resource, &[name]).expect_err(name);
-            assert_eq!(fault.code().as_str(), "record.field");
+            let error = key.disclose(&resource, &[name]).expect_err(name);
+            assert_eq!(error.code().as_str(), "record.field");
         }
     }
 
     #[test]
-    fn two_records_that_say_the_same_have_nothing_in_common_on_the_ledger() {
+    fn identical_records_have_unrelated_commitments() {
         let resource = resource("x");
-        let (one, two) = (Committed::new(&resource).expect("one"), Committed::new(&resource).expect("two"));
+        let (one, two) = (CommitmentKey::new(&resource).expect("one"), CommitmentKey::new(&resource).expect("two"));
         assert_ne!(one.record(), two.record());
         assert_ne!(one.digest(&resource), two.digest(&resource));
         assert_ne!(one.salt(0), one.salt(1));
     }
 
     #[test]
-    fn what_is_too_long_is_named() {
-        let fault = Committed::new(&resource(&"n".repeat(5_000))).expect_err("too long");
-        assert_eq!(fault.to_string(), "record.element-size name=`note[0].text` most=`4096`");
+    fn oversized_element_is_named_in_the_error() {
+        let error = CommitmentKey::new(&resource(&"n".repeat(5_000))).expect_err("too long");
+        assert_eq!(error.to_string(), "record.element-size name=`note[0].text` most=`4096`");
     }
 }

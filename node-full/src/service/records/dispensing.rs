@@ -8,12 +8,12 @@
 //! | record-dispensing | [`DispensingKey`] | epoch u32 ‖ sealed (units returned u16 ‖ record [`Id`] 32) |
 
 use super::{
-    By, Deed, Id, Kind, PAGE, Records, Resource, damaged,
+    AccessAction, AccessContext, Id, Kind, PAGE, Records, Resource, damaged,
     seal::Secret,
-    storage::{Known, Storage},
+    storage::{ResourceMeta, Storage},
 };
 use crate::{
-    api::{code::Code, fault::Result},
+    api::{code::Code, error::Result},
     ledger::rows::{Change, Rows},
 };
 use medproof_core::{hash::Digest, identity::MemberId, state::Path};
@@ -38,18 +38,18 @@ impl DispensingKey {
 impl Records {
     /// Returns true if any dispensing has a link.
     pub(crate) fn has_links(&self) -> Result<bool> {
-        Ok(!self.rows.below().from(TABLE, &[], 1)?.is_empty())
+        Ok(!self.rows.committed().from(TABLE, &[], 1)?.is_empty())
     }
 
     /// Returns true if the dispensing was made for a patient of this node. It needs no key file.
     pub(crate) fn is_linked(&self, key: &DispensingKey) -> Result<bool> {
-        Ok(self.rows.below().get(TABLE, &key.0)?.is_some())
+        Ok(self.rows.committed().get(TABLE, &key.0)?.is_some())
     }
 
     /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown patient.
-    pub(crate) fn link(&self, by: By<'_>, key: &DispensingKey, patient: Id) -> Result {
+    pub(crate) fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: Id) -> Result {
         let mut storage = self.lock()?;
-        self.require_patient(&storage, by, patient)?;
+        self.require_patient(&storage, context, patient)?;
         if self.is_linked(key)? {
             return Ok(());
         }
@@ -60,17 +60,17 @@ impl Records {
     /// Writes the record of a linked dispensing unless it exists, and returns its id. `build` gets the patient's id.
     pub(crate) fn record_dispensing(
         &self,
-        by: By<'_>,
+        context: AccessContext<'_>,
         key: &DispensingKey,
         build: impl FnOnce(Id) -> Result<Value>,
     ) -> Result<Option<Id>> {
         let mut storage = self.lock()?;
         let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
-        if storage.known(&self.rows, record)?.is_none() {
+        if storage.metadata(&self.rows, record)?.is_none() {
             let resource = Resource::stored(KIND, &build(record.patient())?.to_string())?;
-            let (secret, member) = (Secret::generate()?, by.caller.member);
-            let known = Known { secret, kind: KIND, version: 1, member, since: by.now, lots: 0 };
-            self.write(&mut storage, by, (record, known), resource)?;
+            let (secret, member) = (Secret::generate()?, context.caller.member);
+            let meta = ResourceMeta { secret, kind: KIND, version: 1, member, since: context.now, lots: 0 };
+            self.write(&mut storage, context, (record, meta), resource)?;
         }
         Ok(Some(record))
     }
@@ -80,28 +80,28 @@ impl Records {
     /// `outstanding` is what the patient still has, or `None` if the dispensing was a mistake.
     pub(crate) fn record_return(
         &self,
-        by: By<'_>,
+        context: AccessContext<'_>,
         key: &DispensingKey,
         returned: u16,
         outstanding: Option<u16>,
     ) -> Result {
         let mut storage = self.lock()?;
         let Some(link) = self.read_link(&storage, key)?.filter(|link| link.returned < returned) else { return Ok(()) };
-        let known = self.known(&storage, by, KIND, link.record)?;
-        let (newest, _) = self.version(link.record, &known, known.version)?;
+        let meta = self.metadata(&storage, context, KIND, link.record)?;
+        let (newest, _) = self.version(link.record, &meta, meta.version)?;
         let resource = with_outstanding(&newest.resource, outstanding)?;
         let staged = self.rows.begin();
-        self.write(&mut storage, by, (link.record, Known { version: known.version + 1, ..known }), resource)?;
+        self.write(&mut storage, context, (link.record, ResourceMeta { version: meta.version + 1, ..meta }), resource)?;
         self.rows.put(vec![Link { returned, ..link }.row(&mut storage, &key.0)?])?;
-        staged.keep()
+        staged.commit()
     }
 
     /// Returns the ID of a dispensing's record. The ID identifies the patient, so this is logged as a read.
-    pub(crate) fn linked_record(&self, by: By<'_>, key: &DispensingKey) -> Result<Option<Id>> {
+    pub(crate) fn linked_record(&self, context: AccessContext<'_>, key: &DispensingKey) -> Result<Option<Id>> {
         let storage = self.lock()?;
         let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
-        let Some(known) = storage.known(&self.rows, record)? else { return Ok(None) };
-        self.rows.put(self.entries(&storage, by, &[(record, &known)], Deed::Read)?)?;
+        let Some(meta) = storage.metadata(&self.rows, record)? else { return Ok(None) };
+        self.rows.put(self.access_log_rows(&storage, context, &[(record, &meta)], AccessAction::Read)?)?;
         Ok(Some(record))
     }
 
@@ -128,13 +128,13 @@ impl Records {
     /// Opens a link. Returns `None` if its patient was erased, or its key file was given up as lost.
     fn open_link(&self, storage: &Storage, key: &[u8], value: &[u8]) -> Result<Option<Link>> {
         let text = match storage.unseal(TABLE, key, value) {
-            Err(fault) if fault.code() == Code::RecordSealed => return Ok(None),
+            Err(error) if error.code() == Code::RecordSealed => return Ok(None),
             text => text?,
         };
         let (returned, record) = text.split_first_chunk().ok_or_else(damaged)?;
         let link =
             Link { record: Id::from_bytes(record).ok_or_else(damaged)?, returned: u16::from_be_bytes(*returned) };
-        Ok(storage.known(&self.rows, link.record.patient())?.map(|_| link))
+        Ok(storage.metadata(&self.rows, link.record.patient())?.map(|_| link))
     }
 }
 

@@ -8,7 +8,7 @@
 
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;
@@ -46,32 +46,32 @@ pub(super) fn elements(members: &Members) -> Result<Vec<Element>> {
 fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<Element>) -> Result {
     let text = value.get();
     if found.len() >= MAX_ELEMENTS {
-        return Err(Fault::new(Code::RecordFields).with("most", MAX_ELEMENTS));
+        return Err(NodeError::new(Code::RecordFields).with("most", MAX_ELEMENTS));
     }
-    let wrong = || Fault::new(Code::RecordElement).with("name", shortened(path));
-    let depth = depth.checked_sub(1).filter(|_| path.len() <= MAX_PATH_BYTES).ok_or_else(wrong)?;
+    let invalid = || NodeError::new(Code::RecordElement).with("name", shortened(path));
+    let depth = depth.checked_sub(1).filter(|_| path.len() <= MAX_PATH_BYTES).ok_or_else(invalid)?;
     match text.as_bytes().first() {
         Some(b'{') => {
             let Object(members) = read(text, path)?;
             if members.is_empty() {
-                return Err(wrong());
+                return Err(invalid());
             }
             members.iter().try_for_each(|(name, value)| walk(&format!("{path}.{name}"), value, depth, found))
         }
         Some(b'[') => {
             let list: Vec<&RawValue> = read(text, path)?;
             if list.is_empty() {
-                return Err(wrong());
+                return Err(invalid());
             }
             list.iter().enumerate().try_for_each(|(at, value)| walk(&format!("{path}[{at}]"), value, depth, found))
         }
         // A list of strings may contain nulls that its extensions fill (FHIR R4, section 2.6.2).
         Some(b'n') if path.ends_with(']') => Ok(()),
-        Some(b'n') | None => Err(wrong()),
+        Some(b'n') | None => Err(invalid()),
         Some(b'"') => {
             let value: String = read(text, path)?;
             if value.trim().is_empty() {
-                return Err(wrong());
+                return Err(invalid());
             }
             found.push(Element { path: path.to_owned(), value, is_text: true });
             Ok(())
@@ -86,8 +86,8 @@ fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<Element>) ->
 /// Parses JSON. Errors report only the position, because the parser's message may quote patient data.
 fn read<'a, T: Deserialize<'a>>(text: &'a str, path: &str) -> Result<T> {
     serde_json::from_str(text).map_err(|error| {
-        let fault = Fault::new(Code::RecordJson).with("line", error.line()).with("column", error.column());
-        fault.with("name", shortened(path))
+        let error = NodeError::new(Code::RecordJson).with("line", error.line()).with("column", error.column());
+        error.with("name", shortened(path))
     })
 }
 
@@ -142,12 +142,12 @@ mod tests {
     use super::*;
 
     fn read_all(text: &str) -> std::result::Result<Vec<(String, String, bool)>, &'static str> {
-        let found = members(text).and_then(|members| elements(&members)).map_err(|fault| fault.code().as_str())?;
+        let found = members(text).and_then(|members| elements(&members)).map_err(|error| error.code().as_str())?;
         Ok(found.into_iter().map(|element| (element.path, element.value, element.is_text)).collect())
     }
 
     #[test]
-    fn values_keep_what_was_written() {
+    fn values_are_preserved_exactly() {
         let text = r#"{"b":{"x":1.10,"y":["\u5f20","n"]},"a":true,"given":["Li",null]}"#;
         let expected = [
             ("b.x", "1.10", false),
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn what_fhir_does_not_allow_is_refused() {
+    fn rejects_json_that_fhir_forbids() {
         let deep = format!("{{\"a\":{}1{}}}", "[".repeat(40), "]".repeat(40));
         let cases = [
             ("", "record.json"),
@@ -184,8 +184,8 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_says_where_and_not_what() {
-        let fault = members(r#"{"name":"Li Lei" "#).expect_err("cut off");
-        assert!(!fault.to_string().contains("Lei"), "{fault}");
+    fn errors_do_not_quote_the_input() {
+        let error = members(r#"{"name":"Li Lei" "#).expect_err("cut off");
+        assert!(!error.to_string().contains("Lei"), "{error}");
     }
 }

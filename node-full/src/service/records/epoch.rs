@@ -6,7 +6,7 @@
 
 use super::seal::Secret;
 use crate::{
-    api::fault::{Fault, Result},
+    api::error::{NodeError, Result},
     ledger::{folder::Folder, keyring},
 };
 use std::{
@@ -35,8 +35,8 @@ impl Epochs {
     pub(super) fn read(&mut self) -> Result {
         let keys = self.folder.keys();
         let mut found = BTreeMap::new();
-        for entry in fs::read_dir(&keys).map_err(|cause| Fault::file(&keys, &cause))? {
-            let path = entry.map_err(|cause| Fault::file(&keys, &cause))?.path();
+        for entry in fs::read_dir(&keys).map_err(|cause| NodeError::file(&keys, &cause))? {
+            let path = entry.map_err(|cause| NodeError::file(&keys, &cause))?.path();
             if let Some(epoch) = path.file_name().and_then(|name| number(name.to_str()?)) {
                 found.insert(epoch, Secret::new(keyring::read_secret(&path)?));
             }
@@ -68,9 +68,9 @@ impl Epochs {
         }
     }
 
-    /// Starts the next epoch, with a number above `least`. Its file is on disk when this returns.
-    pub(super) fn begin(&mut self, least: u32) -> Result<(u32, Secret)> {
-        let epoch = self.secrets.last_key_value().map_or(least, |(epoch, _)| least.max(*epoch)) + 1;
+    /// Starts the next epoch, with a number above `min`. Its file is on disk when this returns.
+    pub(super) fn begin(&mut self, min: u32) -> Result<(u32, Secret)> {
+        let epoch = self.secrets.last_key_value().map_or(min, |(epoch, _)| min.max(*epoch)) + 1;
         let secret = Secret::generate()?;
         keyring::write_secret(&self.file(epoch), secret.as_bytes())?;
         tracing::warn!(file = %self.file(epoch).display(), "a new key for patients' records: copy it, no backup has it");
@@ -91,7 +91,7 @@ impl Epochs {
 
     /// Returns the path of an epoch's file.
     pub(super) fn file(&self, epoch: u32) -> PathBuf {
-        self.folder.keys().join(format!("{START}{epoch}{END}"))
+        self.folder.keys().join(format!("{FILE_PREFIX}{epoch}{FILE_SUFFIX}"))
     }
 }
 
@@ -110,12 +110,12 @@ fn destroy(path: &Path) -> Result {
         fs::remove_file(path)?;
         path.parent().map_or(Ok(()), |folder| fs::File::open(folder)?.sync_all())
     };
-    destroyed().map_err(|cause| Fault::file(path, &cause))
+    destroyed().map_err(|cause| NodeError::file(path, &cause))
 }
 
 fn number(name: &str) -> Option<u32> {
-    name.strip_prefix(START)?.strip_suffix(END)?.parse().ok()
+    name.strip_prefix(FILE_PREFIX)?.strip_suffix(FILE_SUFFIX)?.parse().ok()
 }
 
-const START: &str = "records-";
-const END: &str = ".key";
+const FILE_PREFIX: &str = "records-";
+const FILE_SUFFIX: &str = ".key";

@@ -7,11 +7,11 @@
 //! Afterwards neither the ledger's freed pages nor its backups reveal the erased data. Older backups can be decrypted
 //! only with a copy of the old file. An erasure that is interrupted after the first step resumes at the next start.
 
-use super::{ACCESS, By, Id, Kind, PAGE, RECORD, Records, due, storage};
+use super::{ACCESS, AccessContext, Id, Kind, PAGE, RECORD, Records, due, storage};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         clock,
@@ -23,23 +23,23 @@ use std::collections::BTreeSet;
 
 impl Records {
     /// Erases a patient and all their data. Fails while a record is within its retention period.
-    pub fn erase(&self, by: By<'_>, patient: Id) -> Result {
+    pub fn erase(&self, context: AccessContext<'_>, patient: Id) -> Result {
         let mut storage = self.lock()?;
         if !self.was_erased(patient)? {
-            let changes = self.everything_of(&mut storage, by, patient)?;
-            let known = self.known(&storage, by, Kind::Patient, patient)?;
-            let facts = self.version(patient, &known, known.version)?.0.resource.facts();
+            let changes = self.erasure_changes(&mut storage, context, patient)?;
+            let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
+            let facts = self.version(patient, &meta, meta.version)?.0.resource.search_terms();
             storage.begin_epoch(0)?;
             self.rows.put(changes)?;
-            storage.drop_facts(by.caller.member, patient, facts);
+            storage.remove_terms(context.caller.member, patient, facts);
         }
         drop(storage);
-        self.end_erasure()
+        self.finish_erasure()
     }
 
     /// Re-encrypts all secrets from older epochs, then destroys the older files. Other requests can run between
     /// batches.
-    pub(super) fn end_erasure(&self) -> Result {
+    pub(super) fn finish_erasure(&self) -> Result {
         let Some(epoch) = self.lock()?.unfinished()? else { return Ok(()) };
         let mut from = Some(Vec::new());
         while let Some(start) = from {
@@ -53,21 +53,26 @@ impl Records {
     }
 
     /// Returns the changes that erase a patient.
-    fn everything_of(&self, storage: &mut storage::Storage, by: By<'_>, patient: Id) -> Result<Vec<Change>> {
-        self.known(storage, by, Kind::Patient, patient)?;
+    fn erasure_changes(
+        &self,
+        storage: &mut storage::Storage,
+        context: AccessContext<'_>,
+        patient: Id,
+    ) -> Result<Vec<Change>> {
+        self.metadata(storage, context, Kind::Patient, patient)?;
         let erased = self.all_about(storage, patient)?;
         let records = erased.iter().filter(|(id, _)| !id.is_patient());
-        if let Some(newest) = records.map(|(_, known)| known.since.0).max() {
-            let until = newest.saturating_add(u64::from(self.config.keep_days) * A_DAY_MS);
-            if until > by.now.0 {
-                let day: String = clock::written(UnixMillis(until)).chars().take(10).collect();
-                return Err(Fault::new(Code::RecordRetention).with("day", day));
+        if let Some(newest) = records.map(|(_, meta)| meta.since.0).max() {
+            let until = newest.saturating_add(u64::from(self.config.keep_days) * DAY_MS);
+            if until > context.now.0 {
+                let day: String = clock::format_time(UnixMillis(until)).chars().take(10).collect();
+                return Err(NodeError::new(Code::RecordRetention).with("day", day));
             }
         }
         let mut names = BTreeSet::new();
-        for (id, known) in &erased {
-            for version in 1..=known.version {
-                names.extend(self.version(*id, known, version)?.1.map(|committed| committed.record().to_vec()));
+        for (id, meta) in &erased {
+            for version in 1..=meta.version {
+                names.extend(self.version(*id, meta, version)?.1.map(|committed| committed.record().to_vec()));
             }
         }
         let mut changes = self.removals(due::TABLE, &[])?;
@@ -75,7 +80,11 @@ impl Records {
         for table in [storage::TABLE, RECORD, ACCESS] {
             changes.extend(self.removals(table, &patient.to_bytes())?);
         }
-        changes.push(Change { table: ERASED, key: patient.to_bytes(), value: Some(by.now.0.to_be_bytes().into()) });
+        changes.push(Change {
+            table: ERASED,
+            key: patient.to_bytes(),
+            value: Some(context.now.0.to_be_bytes().into()),
+        });
         Ok(changes)
     }
 
@@ -106,4 +115,4 @@ impl Records {
 /// The IDs of erased patients. They are random and reveal nothing.
 const ERASED: &str = "record-erased";
 
-const A_DAY_MS: u64 = 86_400_000;
+const DAY_MS: u64 = 86_400_000;

@@ -4,7 +4,7 @@ use super::kind::Kind;
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::keyring,
 };
@@ -22,21 +22,21 @@ pub struct Id {
 
 impl Id {
     /// Sorts before all others.
-    pub(super) const LEAST: Self = Self { patient: [0; 16], record: None };
+    pub(super) const MIN: Self = Self { patient: [0; 16], record: None };
 
     /// Derives the ID of a new patient. A retried request gets the same ID.
     pub(super) fn new_patient(call: &Digest) -> Result<Self> {
-        Ok(Self { patient: name_of(call)?, record: None })
+        Ok(Self { patient: derive_bytes(call)?, record: None })
     }
 
     /// Derives the ID of a new record about this patient.
     pub(super) fn new_record(self, call: &Digest) -> Result<Self> {
-        Ok(Self { record: Some(name_of(call)?), ..self })
+        Ok(Self { record: Some(derive_bytes(call)?), ..self })
     }
 
     /// Derives the ID of a new standalone medication.
     pub(super) fn new_medicine(call: &Digest) -> Result<Self> {
-        Self::LEAST.new_record(call)
+        Self::MIN.new_record(call)
     }
 
     /// Returns the ID of the patient that the resource belongs to. For a patient, this is the ID itself.
@@ -51,7 +51,7 @@ impl Id {
 
     /// Returns true if this is a standalone medication's ID.
     pub(super) fn is_medicine(self) -> bool {
-        !self.is_patient() && self.patient() == Self::LEAST
+        !self.is_patient() && self.patient() == Self::MIN
     }
 
     /// Returns true if this is the ID of a record about a patient.
@@ -82,17 +82,17 @@ impl Id {
 }
 
 /// Derives 16 bytes from the idempotency value, or returns random bytes if there is none.
-fn name_of(call: &Digest) -> Result<[u8; 16]> {
+fn derive_bytes(call: &Digest) -> Result<[u8; 16]> {
     let bytes = if *call == Digest::ZERO { keyring::random()? } else { Sha256::digest(call.0).into() };
     Ok(*bytes.first_chunk().unwrap_or(&[0; 16]))
 }
 
 impl FromStr for Id {
-    type Err = Fault;
+    type Err = NodeError;
 
     fn from_str(text: &str) -> Result<Self> {
         let bytes = keyring::bytes_from_hex(text);
-        bytes.and_then(|bytes| Self::from_bytes(&bytes)).ok_or_else(|| Fault::new(Code::RequestNotFound))
+        bytes.and_then(|bytes| Self::from_bytes(&bytes)).ok_or_else(|| NodeError::new(Code::RequestNotFound))
     }
 }
 

@@ -2,12 +2,12 @@
 //!
 //! Codes are held in memory only, so a restart invalidates them.
 
-use super::{By, Deed, Id, Kind, Records};
+use super::{AccessAction, AccessContext, Id, Kind, Records};
 use crate::{
     api::caller::{Caller, Purpose, Staff},
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{keyring, rows::Rows},
 };
@@ -20,7 +20,7 @@ use std::{
 
 /// The unused codes. They are keyed by hash, so lookup timing reveals nothing about a code.
 #[derive(Default)]
-pub(super) struct Invitations(Mutex<HashMap<[u8; 32], Invited>>);
+pub(super) struct Invitations(Mutex<HashMap<[u8; 32], PendingInvitation>>);
 
 /// A code for a patient.
 #[derive(Clone, Debug)]
@@ -32,7 +32,7 @@ pub struct Invitation {
     pub until: UnixMillis,
 }
 
-struct Invited {
+struct PendingInvitation {
     member: MemberId,
     patient: Id,
     until: UnixMillis,
@@ -40,13 +40,13 @@ struct Invited {
 
 impl Records {
     /// Creates an access code for `patient` and records this in the patient's access log.
-    pub fn invite(&self, by: By<'_>, patient: Id) -> Result<Invitation> {
+    pub fn invite(&self, context: AccessContext<'_>, patient: Id) -> Result<Invitation> {
         let storage = self.lock()?;
-        let known = self.known(&storage, by, Kind::Patient, patient)?;
-        self.rows.put(self.entries(&storage, by, &[(patient, &known)], Deed::Disclose)?)?;
-        let (code, until) = (keyring::readable(CODE_LEN)?, UnixMillis(by.now.0 + LASTS_MS));
-        let invited = Invited { member: by.caller.member, patient, until };
-        let mut open = self.invitations.open(by.now);
+        let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
+        self.rows.put(self.access_log_rows(&storage, context, &[(patient, &meta)], AccessAction::Disclose)?)?;
+        let (code, until) = (keyring::readable(CODE_LEN)?, UnixMillis(context.now.0 + LIFETIME_MS));
+        let invited = PendingInvitation { member: context.caller.member, patient, until };
+        let mut open = self.invitations.lock_valid(context.now);
         open.insert(hash(&code), invited);
         Ok(Invitation { code, until })
     }
@@ -55,15 +55,16 @@ impl Records {
     pub fn accept(&self, code: &str, now: UnixMillis) -> Result<Caller> {
         // Accept upper case and separators.
         let code: String = code.chars().filter(char::is_ascii_alphanumeric).collect();
-        let invited = self.invitations.open(now).remove(&hash(&code.to_ascii_lowercase()));
-        let Invited { member, patient, .. } = invited.ok_or_else(|| Fault::new(Code::RecordInvitation))?;
+        let invited = self.invitations.lock_valid(now).remove(&hash(&code.to_ascii_lowercase()));
+        let PendingInvitation { member, patient, .. } =
+            invited.ok_or_else(|| NodeError::new(Code::RecordInvitation))?;
         Ok(Caller { subject: patient.to_string(), member, staff: vec![Staff::Patient], purpose: Some(Purpose::Patrqt) })
     }
 }
 
 impl Invitations {
     /// Locks the invitations and removes those that have expired.
-    fn open(&self, now: UnixMillis) -> MutexGuard<'_, HashMap<[u8; 32], Invited>> {
+    fn lock_valid(&self, now: UnixMillis) -> MutexGuard<'_, HashMap<[u8; 32], PendingInvitation>> {
         let mut open = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         open.retain(|_, invited| invited.until > now);
         open
@@ -74,7 +75,7 @@ fn hash(code: &str) -> [u8; 32] {
     Sha256::digest(code).into()
 }
 
-const LASTS_MS: u64 = 15 * 60_000;
+const LIFETIME_MS: u64 = 15 * 60_000;
 
 /// Gives 60 bits of entropy. The rate limit slows down guessing.
 const CODE_LEN: usize = 12;

@@ -68,7 +68,7 @@ impl Kind {
     }
 
     /// Returns the allowed values of an element, if FHIR defines a list.
-    pub(super) fn words(self, path: &str) -> Option<&'static [&'static str]> {
+    pub(super) fn allowed_values(self, path: &str) -> Option<&'static [&'static str]> {
         match (self, path) {
             (Self::Patient, "gender") => Some(&["male", "female", "other", "unknown"]),
             (Self::MedicationDispense, "status") => Some(DISPENSE_STATUS),
@@ -81,7 +81,7 @@ impl Kind {
 }
 
 /// Elements allowed in every resource. `implicitRules` is excluded, because it would change the meaning of the others.
-pub(super) const EVERY_RESOURCE: &[&str] =
+pub(super) const COMMON_ELEMENTS: &[&str] =
     &["resourceType", "id", "meta", "language", "text", "contained", "extension", "modifierExtension", "identifier"];
 
 const PATIENT: &[&str] = &[

@@ -3,18 +3,18 @@
 
 use super::{
     Records,
-    seal::{Place, Secret},
+    seal::{RowLocation, Secret},
 };
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use std::sync::OnceLock;
 
 /// The key that encrypts paging links.
 #[derive(Debug, Default)]
-pub(super) struct Links(OnceLock<Secret>);
+pub(super) struct PageLinkKey(OnceLock<Secret>);
 
 impl Records {
     /// Encrypts a search at `path` for use in a link.
@@ -28,26 +28,26 @@ impl Records {
         let sealed = URL_SAFE_NO_PAD.decode(sealed).unwrap_or_default();
         let text = self.links.secret()?.open(place(path), &sealed);
         let text = text.and_then(|text| String::from_utf8(text.to_vec()).ok());
-        text.ok_or_else(|| Fault::new(Code::RequestParameter).with("name", LINKED))
+        text.ok_or_else(|| NodeError::new(Code::RequestParameter).with("name", PAGE_PARAMETER))
     }
 }
 
-impl Links {
+impl PageLinkKey {
     fn secret(&self) -> Result<&Secret> {
         if self.0.get().is_none() {
             // If two threads race, both use the first secret.
             let _ = self.0.set(Secret::generate()?);
         }
-        self.0.get().ok_or_else(|| Fault::new(Code::NodeRandom).with("cause", "no secret"))
+        self.0.get().ok_or_else(|| NodeError::new(Code::NodeRandom).with("cause", "no secret"))
     }
 }
 
-fn place(path: &str) -> Place<'_> {
-    Place { table: "search", key: path.as_bytes() }
+fn place(path: &str) -> RowLocation<'_> {
+    RowLocation { table: "search", key: path.as_bytes() }
 }
 
 /// The query parameter that holds an encrypted search.
-pub const LINKED: &str = "_page";
+pub const PAGE_PARAMETER: &str = "_page";
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -55,12 +55,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_opens_where_it_was_made_and_shows_nothing() {
-        let (links, other) = (Links::default(), Links::default());
+    fn link_is_encrypted_and_bound_to_path_and_key() {
+        let (links, other) = (PageLinkKey::default(), PageLinkKey::default());
         let secret = links.secret().expect("a secret");
         let sealed = secret.seal(place("/fhir/Patient"), b"name=ada").expect("sealed");
         assert!(!sealed.windows(3).any(|part| part == b"ada"));
-        let open = |links: &Links, path| links.secret().expect("a secret").open(place(path), &sealed).is_some();
+        let open = |links: &PageLinkKey, path| links.secret().expect("a secret").open(place(path), &sealed).is_some();
         assert!(open(&links, "/fhir/Patient") && !open(&links, "/fhir/Medication") && !open(&other, "/fhir/Patient"));
     }
 }

@@ -4,13 +4,14 @@
 //! the key rows, which is fast, and then only the few records whose filter matches.
 
 use super::{
-    By, Deed, Found, Id, Kind, MOST_BYTES, Parameter, Records, Resource, Sought,
+    AccessAction, AccessContext, Id, Kind, MAX_RESPONSE_BYTES, Parameter, Records, Resource, SearchResults,
+    SearchValue,
     storage::{Storage, after},
 };
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::rows::Rows,
 };
@@ -28,62 +29,69 @@ pub struct Batch<'a> {
 }
 
 /// A lot to search for, with its standalone medications.
-struct Wanted<'a> {
+struct LotMatcher<'a> {
     batch: Batch<'a>,
     medicines: BTreeSet<Id>,
     /// The filter bits of the lot and of each medication.
-    marks: Vec<u64>,
+    masks: Vec<u64>,
 }
 
 impl Records {
-    /// Finds up to `most` records of `kind` about a lot, starting after `from`. One request scans a limited number of
+    /// Finds up to `limit` records of `kind` about a lot, starting after `from`. One request scans a limited number of
     /// rows, so the result includes a cursor for the next.
-    pub fn with_lot(&self, by: By<'_>, kind: Kind, batch: Batch<'_>, from: Option<Id>, most: usize) -> Result<Found> {
-        if by.caller.own_patient().is_some() {
+    pub fn with_lot(
+        &self,
+        context: AccessContext<'_>,
+        kind: Kind,
+        batch: Batch<'_>,
+        from: Option<Id>,
+        limit: usize,
+    ) -> Result<SearchResults> {
+        if context.caller.own_patient().is_some() {
             // This search covers all patients' records.
-            return Err(Fault::new(Code::AccessStaffRole));
+            return Err(NodeError::new(Code::AccessStaffRole));
         }
         let storage = self.lock()?;
-        let wanted = Wanted::new(batch, self.medicines(&storage, by, batch)?);
+        let matcher = LotMatcher::new(batch, self.medicines(&storage, context, batch)?);
         let (mut from, mut len_bytes) = (from.map_or_else(Vec::new, after), 0);
-        let (mut kept, mut seen) = (Vec::new(), Vec::new());
+        let (mut resources, mut seen) = (Vec::new(), Vec::new());
         let mut last = None;
-        'rows: for _ in 0..MOST_PAGES {
+        'rows: for _ in 0..MAX_PAGES {
             let page = storage.page(&self.rows, &[], &from)?;
             last = page.last().map(|(id, _)| *id);
             let Some(end) = last else { break };
             from = after(end);
-            for (id, known) in page {
-                if (known.kind, known.member) != (kind, by.caller.member) || !wanted.may_be(known.lots) {
+            for (id, meta) in page {
+                if (meta.kind, meta.member) != (kind, context.caller.member) || !matcher.may_match(meta.lots) {
                     continue;
                 }
-                let (found, _) = self.version(id, &known, known.version)?;
-                if !wanted.is(&found.resource) {
+                let (found, _) = self.version(id, &meta, meta.version)?;
+                if !matcher.matches(&found.resource) {
                     continue;
                 }
                 len_bytes += found.resource.text().len();
-                seen.push((id, known));
-                kept.push(found);
-                if kept.len() >= most || len_bytes > MOST_BYTES {
+                seen.push((id, meta));
+                resources.push(found);
+                if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
                     last = Some(id);
                     break 'rows;
                 }
             }
         }
         if !seen.is_empty() {
-            let seen: Vec<_> = seen.iter().map(|(id, known)| (*id, known)).collect();
-            self.rows.put(self.entries(&storage, by, &seen, Deed::Read)?)?;
+            let seen: Vec<_> = seen.iter().map(|(id, meta)| (*id, meta)).collect();
+            self.rows.put(self.access_log_rows(&storage, context, &seen, AccessAction::Read)?)?;
         }
-        Ok(Found { total: None, kept, behind: last })
+        Ok(SearchResults { total: None, kept: resources, behind: last })
     }
 
     /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
-    fn medicines(&self, storage: &Storage, by: By<'_>, batch: Batch<'_>) -> Result<BTreeSet<Id>> {
-        let sought = [vec![Sought::whole(Parameter::LotNumber, batch.lot.trim())]];
+    fn medicines(&self, storage: &Storage, context: AccessContext<'_>, batch: Batch<'_>) -> Result<BTreeSet<Id>> {
+        let criteria = [vec![SearchValue::whole(Parameter::LotNumber, batch.lot.trim())]];
         let mut found = BTreeSet::new();
-        for id in storage.find(by.caller.member, Kind::Medication, &sought) {
-            let known = self.known(storage, by, Kind::Medication, id)?;
-            if self.version(id, &known, known.version)?.0.resource.names(batch) {
+        for id in storage.find(context.caller.member, Kind::Medication, &criteria) {
+            let meta = self.metadata(storage, context, Kind::Medication, id)?;
+            if self.version(id, &meta, meta.version)?.0.resource.mentions_lot(batch) {
                 found.insert(id);
             }
         }
@@ -91,35 +99,36 @@ impl Records {
     }
 }
 
-impl<'a> Wanted<'a> {
+impl<'a> LotMatcher<'a> {
     fn new(batch: Batch<'a>, medicines: BTreeSet<Id>) -> Self {
-        let marks = medicines.iter().map(|id| mark(&id.to_string())).chain([mark(batch.lot)]).collect();
-        Self { batch, medicines, marks }
+        let masks = medicines.iter().map(|id| filter_bits(&id.to_string())).chain([filter_bits(batch.lot)]).collect();
+        Self { batch, medicines, masks }
     }
 
     /// Returns true if a record with this filter may be about the lot.
-    fn may_be(&self, lots: u64) -> bool {
-        self.marks.iter().any(|mark| lots & mark == *mark)
+    fn may_match(&self, lots: u64) -> bool {
+        self.masks.iter().any(|mark| lots & mark == *mark)
     }
 
     /// Returns true if the patient received something from the lot.
-    fn is(&self, record: &Resource) -> bool {
+    fn matches(&self, record: &Resource) -> bool {
         let has_medicine = record.medicine().is_some_and(|medicine| self.medicines.contains(&medicine));
-        record.was_given() && (has_medicine || record.names(self.batch))
+        record.was_given() && (has_medicine || record.mentions_lot(self.batch))
     }
 }
 
 impl Resource {
     /// Builds the filter of the record's lots and its standalone medication. The medication's ID is used because its
     /// lot may be corrected later.
-    pub(super) fn lots(&self) -> u64 {
-        let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| mark(&element.value));
-        lots.chain(self.medicine().map(|medicine| mark(&medicine.to_string()))).fold(0, |marks, mark| marks | mark)
+    pub(super) fn lot_filter(&self) -> u64 {
+        let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| filter_bits(&element.value));
+        lots.chain(self.medicine().map(|medicine| filter_bits(&medicine.to_string())))
+            .fold(0, |masks, mark| masks | mark)
     }
 
     /// Returns true if the resource refers to the lot. A resource without a pack code, such as a vaccine given by name
     /// or national code, matches any product: contacting one patient too many is safer than missing one.
-    fn names(&self, batch: Batch<'_>) -> bool {
+    fn mentions_lot(&self, batch: Batch<'_>) -> bool {
         let has_lot = self.elements().any(|element| is_lot(&element.path) && same(&element.value, batch.lot));
         // The same GTIN is written with 13 and with 14 digits.
         let is_known = |code: &str| {
@@ -145,13 +154,13 @@ fn same(one: &str, other: &str) -> bool {
 }
 
 /// Sets three of 64 bits, so fewer than about one in a thousand other lots match.
-fn mark(lot: &str) -> u64 {
+fn filter_bits(lot: &str) -> u64 {
     let hash = Sha256::digest(lot.trim().to_ascii_uppercase());
     hash.iter().take(3).fold(0, |mark, byte| mark | 1 << (byte % 64))
 }
 
 /// Maximum pages of rows scanned per request, which takes about 100 ms.
-const MOST_PAGES: usize = 20;
+const MAX_PAGES: usize = 20;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -171,7 +180,7 @@ mod tests {
             Resource::read(Kind::MedicationDispense, &text).expect("a record")
         };
         fn is_of(record: &Resource, batch: Batch<'_>) -> bool {
-            Wanted::new(batch, BTreeSet::new()).is(record)
+            LotMatcher::new(batch, BTreeSet::new()).matches(record)
         }
         let given = record("completed", "https://id.gs1.org/01");
         for (codes, lot, is_found) in [
@@ -183,9 +192,9 @@ mod tests {
         ] {
             let codes: Vec<String> = codes.iter().map(ToString::to_string).collect();
             assert_eq!(is_of(&given, Batch { codes: &codes, lot }), is_found, "{codes:?} {lot}");
-            assert!(!is_found || given.lots() & mark(lot) == mark(lot));
+            assert!(!is_found || given.lot_filter() & filter_bits(lot) == filter_bits(lot));
         }
-        assert_ne!(given.lots(), 0);
+        assert_ne!(given.lot_filter(), 0);
         let other = Batch { codes: &["09504000059118".to_owned()], lot: "L1" };
         assert!(is_of(&record("completed", "http://hl7.org/fhir/sid/cvx"), other), "no code of a pack");
         assert!(!is_of(&record("entered-in-error", "https://id.gs1.org/01"), Batch { codes: &[], lot: "L1" }));

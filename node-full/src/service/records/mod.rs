@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | record-key | [`Id`] | epoch u32 ‖ metadata, sealed by the epoch's secret |
 //! | record | [`Id`] ‖ version u32 | content, sealed by the resource's secret |
-//! | record-access | patient 16 ‖ time, ms, u64 ‖ random 8 | [`Access`], sealed by the patient's secret |
+//! | record-access | patient 16 ‖ time, ms, u64 ‖ random 8 | [`AccessLogEntry`], sealed by the patient's secret |
 //! | record-due | time, ms, u64 ‖ ledger ID 32 | member u32 ‖ commitment 32 |
 //! | record-erased | patient 16 | time, ms, u64 |
 //! | record-found | the id that a conditional create would have given 16 | the patient that it found instead 16 |
@@ -18,56 +18,56 @@
 
 mod bundle;
 mod commitment;
+mod datatype;
+mod dispensed;
 mod dispensing;
 mod due;
 mod element;
 mod epoch;
 mod erasure;
-mod fact;
-mod form;
-mod given;
 mod id;
 mod invitation;
-mod kept;
 mod kind;
 mod link;
 mod lot;
-mod opening;
 mod order;
 mod reference;
 mod resource;
 mod seal;
 mod search;
-mod sought;
+mod search_terms;
+mod search_value;
 mod staged;
+mod startup;
 mod storage;
+mod stored;
 #[cfg(test)]
 mod tests;
 mod write;
 
-pub use bundle::{Bundle, version_in};
+pub use bundle::{Bundle, parse_etag};
+pub use dispensed::DispensedPack;
 pub(crate) use dispensing::DispensingKey;
-pub use due::Due;
-pub use fact::Parameter;
-pub use given::Given;
+pub use due::PendingCommitment;
 pub use id::Id;
 pub use invitation::Invitation;
-pub use kept::Kept;
 pub use kind::Kind;
-pub use link::LINKED;
+pub use link::PAGE_PARAMETER;
 pub use lot::Batch;
-pub use order::Order;
-pub use reference::with_references;
+pub use order::SortOrder;
+pub use reference::rewrite_references;
 pub use resource::Resource;
 pub use search::{Search, codes};
-pub use sought::Sought;
-pub use write::Written;
+pub use search_terms::Parameter;
+pub use search_value::SearchValue;
+pub use stored::StoredResource;
+pub use write::WriteResult;
 
 use crate::{
     api::{
         caller::{Caller, Purpose},
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         config, keyring,
@@ -75,11 +75,11 @@ use crate::{
     },
     service::alert::Alert,
 };
-use commitment::Committed;
+use commitment::CommitmentKey;
 use invitation::Invitations;
-use link::Links;
+use link::PageLinkKey;
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
-use seal::Place;
+use seal::RowLocation;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use staged::Staging;
@@ -88,7 +88,7 @@ use std::{
     collections::BTreeSet,
     sync::{Mutex, MutexGuard},
 };
-use storage::{Known, Storage};
+use storage::{ResourceMeta, Storage};
 
 /// The patients and records of one node.
 pub struct Records {
@@ -97,13 +97,13 @@ pub struct Records {
     /// Held for every read and write, so that a response and its access log entry stay consistent.
     storage: Mutex<Storage>,
     invitations: Invitations,
-    links: Links,
+    links: PageLinkKey,
 }
 
 /// The caller and time of an access.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "an access context has exactly these fields")]
-pub struct By<'a> {
+pub struct AccessContext<'a> {
     /// The caller.
     pub caller: &'a Caller,
     /// The current time.
@@ -113,23 +113,23 @@ pub struct By<'a> {
 /// The paging and sort order of a search.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "paging has exactly these fields")]
-pub struct Part {
+pub struct Paging {
     /// Number of results to skip.
     pub from: usize,
     /// Maximum number of results.
     pub most: usize,
     /// The sort order. If empty, results are in storage order.
-    pub order: Vec<Order>,
+    pub order: Vec<SortOrder>,
 }
 
 /// One page of search results.
 #[derive(Debug)]
 #[expect(clippy::exhaustive_structs, reason = "a result page has exactly these fields")]
-pub struct Found {
+pub struct SearchResults {
     /// The total number of matches, if known.
     pub total: Option<usize>,
     /// The requested page, truncated to the response size limit.
-    pub kept: Vec<Kept>,
+    pub kept: Vec<StoredResource>,
     /// The cursor for the next request, in searches that have no total.
     pub behind: Option<Id>,
 }
@@ -137,7 +137,7 @@ pub struct Found {
 /// An entry in a patient's access log.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[expect(clippy::exhaustive_structs, reason = "an entry has these fields")]
-pub struct Access {
+pub struct AccessLogEntry {
     /// The time, in Unix ms.
     pub time_ms: u64,
     /// The person or program named in the token.
@@ -145,7 +145,7 @@ pub struct Access {
     /// The HL7 purpose of use from the token.
     pub purpose: String,
     /// The action.
-    pub deed: Deed,
+    pub deed: AccessAction,
     /// The resource's type and ID.
     pub resource: String,
 }
@@ -154,7 +154,7 @@ pub struct Access {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
-pub enum Deed {
+pub enum AccessAction {
     /// The resource was created.
     Create,
     /// The resource was read.
@@ -172,17 +172,17 @@ struct Version {
     /// The document as received.
     text: String,
     /// The commitment's ID and secret, for a record about a patient.
-    committed: Option<Committed>,
+    committed: Option<CommitmentKey>,
 }
 
-impl Part {
+impl Paging {
     /// Returns true if sorting is requested and `total` is small enough. Sorting must read every result.
     pub(super) const fn is_sorted(&self, total: usize) -> bool {
-        !self.order.is_empty() && total <= MOST_SORTED
+        !self.order.is_empty() && total <= MAX_SORTED
     }
 }
 
-impl By<'_> {
+impl AccessContext<'_> {
     /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Other
     /// callers see all of their member's data.
     fn may_see(&self, id: Id) -> bool {
@@ -192,74 +192,82 @@ impl By<'_> {
 
 impl Records {
     /// Reads the newest or a specific version of a resource.
-    pub fn read(&self, by: By<'_>, kind: Kind, id: Id, version: Option<u32>) -> Result<Kept> {
+    pub fn read(&self, context: AccessContext<'_>, kind: Kind, id: Id, version: Option<u32>) -> Result<StoredResource> {
         let storage = self.lock()?;
-        let known = self.known(&storage, by, kind, id)?;
-        let version = version.unwrap_or(known.version);
-        if !(1..=known.version).contains(&version) {
-            return Err(Fault::new(Code::RequestNotFound));
+        let meta = self.metadata(&storage, context, kind, id)?;
+        let version = version.unwrap_or(meta.version);
+        if !(1..=meta.version).contains(&version) {
+            return Err(NodeError::new(Code::RequestNotFound));
         }
-        let (kept, _) = self.version(id, &known, version)?;
-        self.rows.put(self.entries(&storage, by, &[(id, &known)], Deed::Read)?)?;
-        Ok(kept)
+        let (stored, _) = self.version(id, &meta, version)?;
+        self.rows.put(self.access_log_rows(&storage, context, &[(id, &meta)], AccessAction::Read)?)?;
+        Ok(stored)
     }
 
     /// Finds the patients or medications that match at least one value in each group of `sought`.
-    pub fn find(&self, by: By<'_>, kind: Kind, sought: &[Vec<Sought>], part: &Part) -> Result<Found> {
+    pub fn find(
+        &self,
+        context: AccessContext<'_>,
+        kind: Kind,
+        criteria: &[Vec<SearchValue>],
+        paging: &Paging,
+    ) -> Result<SearchResults> {
         let storage = self.lock()?;
-        let mut found = storage.find(by.caller.member, kind, sought);
-        found.retain(|id| by.may_see(*id));
+        let mut found = storage.find(context.caller.member, kind, criteria);
+        found.retain(|id| context.may_see(*id));
         let total = found.len();
-        let known = |id: Id| Ok((id, self.known(&storage, by, kind, id)?));
-        let chosen: Vec<_> = if part.is_sorted(total) {
-            let all = found.into_iter().map(known).collect::<Result<Vec<_>>>()?;
-            self.sorted(all, &part.order)?.into_iter().skip(part.from).take(part.most).collect()
+        let meta = |id: Id| Ok((id, self.metadata(&storage, context, kind, id)?));
+        let chosen: Vec<_> = if paging.is_sorted(total) {
+            let all = found.into_iter().map(meta).collect::<Result<Vec<_>>>()?;
+            self.sorted(all, &paging.order)?.into_iter().skip(paging.from).take(paging.most).collect()
         } else {
-            found.into_iter().skip(part.from).take(part.most).map(known).collect::<Result<_>>()?
+            found.into_iter().skip(paging.from).take(paging.most).map(meta).collect::<Result<_>>()?
         };
-        self.read_all(&storage, by, total, &chosen)
+        self.read_all(&storage, context, total, &chosen)
     }
 
     /// Returns the records of `kind` about a patient, newest first by default.
-    pub fn about(&self, by: By<'_>, patient: Id, kind: Kind, part: &Part) -> Result<Found> {
+    pub fn about(&self, context: AccessContext<'_>, patient: Id, kind: Kind, paging: &Paging) -> Result<SearchResults> {
         let mut storage = self.lock()?;
-        self.known(&storage, by, Kind::Patient, patient)?;
+        self.metadata(&storage, context, Kind::Patient, patient)?;
         let mut found = self.all_about(&mut storage, patient)?;
-        found.retain(|(_, known)| known.kind == kind);
-        found.sort_by_key(|(_, known)| Reverse(known.since));
+        found.retain(|(_, meta)| meta.kind == kind);
+        found.sort_by_key(|(_, meta)| Reverse(meta.since));
         let total = found.len();
-        if part.is_sorted(total) {
-            found = self.sorted(found, &part.order)?;
+        if paging.is_sorted(total) {
+            found = self.sorted(found, &paging.order)?;
         }
-        let chosen: Vec<_> = found.into_iter().skip(part.from).take(part.most).collect();
-        self.read_all(&storage, by, total, &chosen)
+        let chosen: Vec<_> = found.into_iter().skip(paging.from).take(paging.most).collect();
+        self.read_all(&storage, context, total, &chosen)
     }
 
     /// Returns selected fields of a record, with proofs against its ledger commitment.
-    pub fn disclose(&self, by: By<'_>, kind: Kind, id: Id, names: &[&str]) -> Result<Disclosure> {
+    pub fn disclose(&self, context: AccessContext<'_>, kind: Kind, id: Id, names: &[&str]) -> Result<Disclosure> {
         let storage = self.lock()?;
-        let known = self.known(&storage, by, kind, id)?;
-        let (kept, committed) = self.version(id, &known, known.version)?;
-        let committed = committed.ok_or_else(|| Fault::new(Code::RecordNotCommitted))?;
-        let disclosure = committed.disclose(&kept.resource, names)?;
-        self.rows.put(self.entries(&storage, by, &[(id, &known)], Deed::Disclose)?)?;
+        let meta = self.metadata(&storage, context, kind, id)?;
+        let (stored, committed) = self.version(id, &meta, meta.version)?;
+        let committed = committed.ok_or_else(|| NodeError::new(Code::RecordNotCommitted))?;
+        let disclosure = committed.disclose(&stored.resource, names)?;
+        self.rows.put(self.access_log_rows(&storage, context, &[(id, &meta)], AccessAction::Disclose)?)?;
         Ok(disclosure)
     }
 
     /// Returns a patient's access log, newest first.
-    pub fn accesses(&self, by: By<'_>, patient: Id, part: &Part) -> Result<Vec<Access>> {
+    pub fn accesses(&self, context: AccessContext<'_>, patient: Id, paging: &Paging) -> Result<Vec<AccessLogEntry>> {
         let storage = self.lock()?;
-        let known = self.known(&storage, by, Kind::Patient, patient)?;
+        let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
         let prefix = patient.to_bytes();
         let (mut end, mut passed, mut found) = ([&prefix[..], &[u8::MAX; 17]].concat(), 0, Vec::new());
-        while found.len() < part.most {
+        while found.len() < paging.most {
             let mut rows = self.rows.last(ACCESS, Some(&end), PAGE)?;
             rows.retain(|(key, _)| key.starts_with(&prefix));
             let Some((first, _)) = rows.last() else { break };
             end.clone_from(first);
             let count = rows.len();
-            for (key, value) in rows.into_iter().skip(part.from.saturating_sub(passed)).take(part.most - found.len()) {
-                let text = known.secret.open(Place { table: ACCESS, key: &key }, &value);
+            for (key, value) in
+                rows.into_iter().skip(paging.from.saturating_sub(passed)).take(paging.most - found.len())
+            {
+                let text = meta.secret.open(RowLocation { table: ACCESS, key: &key }, &value);
                 found.push(text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)?);
             }
             passed += count;
@@ -268,96 +276,115 @@ impl Records {
     }
 
     /// Returns the metadata of a resource that the caller may see.
-    fn known(&self, storage: &Storage, by: By<'_>, kind: Kind, id: Id) -> Result<Known> {
-        let known = storage.known(&self.rows, id)?;
-        let known = known.filter(|known| (known.kind, known.member) == (kind, by.caller.member) && by.may_see(id));
-        known.ok_or_else(|| Fault::new(Code::RequestNotFound))
+    fn metadata(&self, storage: &Storage, context: AccessContext<'_>, kind: Kind, id: Id) -> Result<ResourceMeta> {
+        let meta = storage.metadata(&self.rows, id)?;
+        let meta = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(id));
+        meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))
     }
 
     /// Returns the metadata of a patient and all their records.
-    fn all_about(&self, storage: &mut Storage, patient: Id) -> Result<Vec<(Id, Known)>> {
+    fn all_about(&self, storage: &mut Storage, patient: Id) -> Result<Vec<(Id, ResourceMeta)>> {
         let mut found = Vec::new();
-        storage.each(&self.rows, &patient.to_bytes(), |_, id, known| {
-            found.push((id, known));
+        storage.each(&self.rows, &patient.to_bytes(), |_, id, meta| {
+            found.push((id, meta));
             Ok(())
         })?;
         Ok(found)
     }
 
     /// Reads one version of a resource, with its commitment's ID and secret.
-    fn version(&self, id: Id, known: &Known, version: u32) -> Result<(Kept, Option<Committed>)> {
+    fn version(&self, id: Id, meta: &ResourceMeta, version: u32) -> Result<(StoredResource, Option<CommitmentKey>)> {
         let key = version_key(id, version);
         let sealed = self.rows.get(RECORD, &key)?.ok_or_else(damaged)?;
-        let text = known.secret.open(Place { table: RECORD, key: &key }, &sealed).ok_or_else(damaged)?;
+        let text = meta.secret.open(RowLocation { table: RECORD, key: &key }, &sealed).ok_or_else(damaged)?;
         let Version { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
-        let resource = Resource::stored(known.kind, &text)?;
-        Ok((Kept { id, version, time: UnixMillis(time_ms), resource }, committed))
+        let resource = Resource::stored(meta.kind, &text)?;
+        Ok((StoredResource { id, version, time: UnixMillis(time_ms), resource }, committed))
     }
 
     /// Reads the newest versions of as many resources as fit into one response, and logs each access.
-    fn read_all(&self, storage: &Storage, by: By<'_>, total: usize, chosen: &[(Id, Known)]) -> Result<Found> {
-        let (mut kept, mut len_bytes) = (Vec::new(), 0);
-        for (id, known) in chosen {
-            let (one, _) = self.version(*id, known, known.version)?;
+    fn read_all(
+        &self,
+        storage: &Storage,
+        context: AccessContext<'_>,
+        total: usize,
+        chosen: &[(Id, ResourceMeta)],
+    ) -> Result<SearchResults> {
+        let (mut stored, mut len_bytes) = (Vec::new(), 0);
+        for (id, meta) in chosen {
+            let (one, _) = self.version(*id, meta, meta.version)?;
             len_bytes += one.resource.text().len();
-            kept.push(one);
-            if len_bytes > MOST_BYTES {
+            stored.push(one);
+            if len_bytes > MAX_RESPONSE_BYTES {
                 break;
             }
         }
         // An empty page logs no access, so it must not reveal the total either.
-        if kept.is_empty() {
-            return Ok(Found { total: Some(0), kept, behind: None });
+        if stored.is_empty() {
+            return Ok(SearchResults { total: Some(0), kept: stored, behind: None });
         }
-        let seen: Vec<_> = chosen.iter().take(kept.len()).map(|(id, known)| (*id, known)).collect();
-        self.rows.put(self.entries(storage, by, &seen, Deed::Read)?)?;
-        Ok(Found { total: Some(total), kept, behind: None })
+        let seen: Vec<_> = chosen.iter().take(stored.len()).map(|(id, meta)| (*id, meta)).collect();
+        self.rows.put(self.access_log_rows(storage, context, &seen, AccessAction::Read)?)?;
+        Ok(SearchResults { total: Some(total), kept: stored, behind: None })
     }
 
     /// Sorts resources in the requested order.
-    fn sorted(&self, found: Vec<(Id, Known)>, order: &[Order]) -> Result<Vec<(Id, Known)>> {
+    fn sorted(&self, found: Vec<(Id, ResourceMeta)>, order: &[SortOrder]) -> Result<Vec<(Id, ResourceMeta)>> {
         let mut keyed = Vec::with_capacity(found.len());
-        for (id, known) in found {
-            let (kept, _) = self.version(id, &known, known.version)?;
-            keyed.push((order.iter().map(|order| order.key(&kept)).collect::<Vec<_>>(), (id, known)));
+        for (id, meta) in found {
+            let (stored, _) = self.version(id, &meta, meta.version)?;
+            keyed.push((order.iter().map(|order| order.key(&stored)).collect::<Vec<_>>(), (id, meta)));
         }
         keyed.sort_by(|(left, _), (right, _)| order::compare(order, left, right));
         Ok(keyed.into_iter().map(|(_, found)| found).collect())
     }
 
     /// Builds the access log rows. Emergency access also raises an alert for review, at most once per hour and patient.
-    fn entries(&self, storage: &Storage, by: By<'_>, seen: &[(Id, &Known)], deed: Deed) -> Result<Vec<Change>> {
+    fn access_log_rows(
+        &self,
+        storage: &Storage,
+        context: AccessContext<'_>,
+        seen: &[(Id, &ResourceMeta)],
+        action: AccessAction,
+    ) -> Result<Vec<Change>> {
         // A standalone medication contains no patient data.
         let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
-        let entries = seen.iter().map(|(id, known)| self.entry(storage, by, (*id, known), deed));
+        let entries = seen.iter().map(|(id, meta)| self.access_log_row(storage, context, (*id, meta), action));
         let mut changes = entries.collect::<Result<Vec<_>>>()?;
-        if by.caller.purpose == Some(Purpose::Etreat) {
+        if context.caller.purpose == Some(Purpose::Etreat) {
             let patients: BTreeSet<Id> = seen.iter().map(|(id, _)| id.patient()).collect();
             for patient in patients {
-                let details = json!({ "subject": by.caller.subject, "patient": patient.to_string() });
-                let alert = Alert::new("emergency", "access.emergency", by.now, details)?.of(by.caller.member);
-                changes.extend(alert.once(&self.rows)?);
+                let details = json!({ "subject": context.caller.subject, "patient": patient.to_string() });
+                let alert = Alert::new("emergency", "access.emergency", context.now, details)?
+                    .for_member(context.caller.member);
+                changes.extend(alert.changes_unless_duplicate(&self.rows)?);
             }
         }
         Ok(changes)
     }
 
     /// Builds one access log row, encrypted with the patient's secret.
-    fn entry(&self, storage: &Storage, by: By<'_>, (id, known): (Id, &Known), deed: Deed) -> Result<Change> {
-        let access = Access {
-            time_ms: by.now.0,
-            subject: by.caller.subject.clone(),
-            purpose: by.caller.purpose.map_or("", Purpose::name).to_owned(),
-            deed,
-            resource: format!("{}/{id}", known.kind.name()),
+    fn access_log_row(
+        &self,
+        storage: &Storage,
+        context: AccessContext<'_>,
+        (id, meta): (Id, &ResourceMeta),
+        action: AccessAction,
+    ) -> Result<Change> {
+        let access = AccessLogEntry {
+            time_ms: context.now.0,
+            subject: context.caller.subject.clone(),
+            purpose: context.caller.purpose.map_or("", Purpose::name).to_owned(),
+            deed: action,
+            resource: format!("{}/{id}", meta.kind.name()),
         };
         let text = serde_json::to_vec(&access).map_err(|_| damaged())?;
-        let chance = keyring::random()?;
-        let chance = chance.first_chunk::<8>().unwrap_or(&[0; 8]);
-        let key = [&id.patient().to_bytes()[..], &by.now.0.to_be_bytes(), chance].concat();
-        let patient = if id.is_patient() { None } else { storage.known(&self.rows, id.patient())? };
-        let secret = &patient.as_ref().unwrap_or(known).secret;
-        let value = secret.seal(Place { table: ACCESS, key: &key }, &text)?;
+        let suffix = keyring::random()?;
+        let suffix = suffix.first_chunk::<8>().unwrap_or(&[0; 8]);
+        let key = [&id.patient().to_bytes()[..], &context.now.0.to_be_bytes(), suffix].concat();
+        let patient = if id.is_patient() { None } else { storage.metadata(&self.rows, id.patient())? };
+        let secret = &patient.as_ref().unwrap_or(meta).secret;
+        let value = secret.seal(RowLocation { table: ACCESS, key: &key }, &text)?;
         Ok(Change { table: ACCESS, key, value: Some(value) })
     }
 
@@ -372,12 +399,12 @@ fn version_key(id: Id, version: u32) -> Vec<u8> {
     [&id.to_bytes()[..], &version.to_be_bytes()].concat()
 }
 
-fn damaged() -> Fault {
-    Fault::new(Code::RecordDamaged)
+fn damaged() -> NodeError {
+    NodeError::new(Code::RecordDamaged)
 }
 
 /// Maximum number of results that are sorted, which takes about 100 ms.
-const MOST_SORTED: usize = 1_000;
+const MAX_SORTED: usize = 1_000;
 
 /// Number of rows read per batch.
 const PAGE: usize = 1_000;
@@ -386,4 +413,4 @@ const RECORD: &str = "record";
 const ACCESS: &str = "record-access";
 
 /// A response ends with the resource that takes it past this size.
-const MOST_BYTES: usize = 4 << 20;
+const MAX_RESPONSE_BYTES: usize = 4 << 20;

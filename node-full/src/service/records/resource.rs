@@ -1,16 +1,16 @@
 //! Parses and validates FHIR R4 resources from clients and from the store.
 
 use super::{
+    datatype::DataType,
     element::{self, Element, Members, shortened},
-    fact::Parameter,
-    form::Form,
     id::Id,
-    kind::{EVERY_RESOURCE, Kind},
+    kind::{COMMON_ELEMENTS, Kind},
     reference,
+    search_terms::Parameter,
 };
 use crate::api::{
     code::Code,
-    fault::{Fault, Result},
+    error::{NodeError, Result},
 };
 
 /// A validated FHIR resource.
@@ -46,8 +46,8 @@ impl Resource {
 
     /// Returns the scalar values, except those that the node sets and the narrative, which duplicates the rest.
     pub(super) fn elements(&self) -> impl Iterator<Item = &Element> {
-        let is_besides = |path: &str| path == "id" || path.starts_with("meta.") || path.starts_with("text.");
-        self.elements.iter().filter(move |element| !is_besides(&element.path))
+        let is_excluded = |path: &str| path == "id" || path.starts_with("meta.") || path.starts_with("text.");
+        self.elements.iter().filter(move |element| !is_excluded(&element.path))
     }
 
     /// Returns the document's own `id` element.
@@ -57,12 +57,12 @@ impl Resource {
 
     /// Returns the patient that the record is about.
     pub(super) fn subject(&self) -> Option<Id> {
-        reference::named(self.value(self.kind.subject()?)?, Kind::Patient)
+        reference::parse(self.value(self.kind.subject()?)?, Kind::Patient)
     }
 
     /// Returns the standalone medication that the record references.
     pub(super) fn medicine(&self) -> Option<Id> {
-        reference::named(self.value(MEDICINE)?, Kind::Medication)
+        reference::parse(self.value(MEDICINE)?, Kind::Medication)
     }
 
     /// Returns true if the patient received the medicine.
@@ -85,9 +85,9 @@ impl Resource {
         self.check_names(members)?;
         self.elements.iter().try_for_each(|element| self.check_value(element))?;
         match self.kind.subject() {
-            Some(subject) if self.subject().is_none() => Err(written_so(subject, "Patient/ID")),
+            Some(subject) if self.subject().is_none() => Err(expected_format(subject, "Patient/ID")),
             Some(_) => self.check_medicine(),
-            None if self.kind == Kind::Patient && !self.is_findable() => Err(wrong("name")),
+            None if self.kind == Kind::Patient && !self.is_findable() => Err(invalid_element("name")),
             None => Ok(()),
         }
     }
@@ -95,34 +95,38 @@ impl Resource {
     /// Checks that all elements belong to the resource type and that the required ones are present.
     fn check_names(&self, members: &Members) -> Result {
         if self.value("resourceType") != Some(self.kind.name()) {
-            return Err(written_so("resourceType", self.kind.name()));
+            return Err(expected_format("resourceType", self.kind.name()));
         }
         let has = |name: &str| members.iter().any(|(member, _)| member == name);
         for (name, _) in members {
             // A leading underscore marks an extension of the element with that name.
             let name = name.strip_prefix('_').unwrap_or(name);
-            if !EVERY_RESOURCE.contains(&name) && !self.kind.elements().contains(&name) {
-                return Err(wrong(name));
+            if !COMMON_ELEMENTS.contains(&name) && !self.kind.elements().contains(&name) {
+                return Err(invalid_element(name));
             }
         }
         let is_wrong = |choice: &&&[&str]| choice.iter().filter(|name| has(name)).count() != 1;
         let missing = self.kind.required().iter().find(is_wrong).and_then(|choice| choice.first());
-        missing.map_or(Ok(()), |name| Err(wrong(name)))
+        missing.map_or(Ok(()), |name| Err(invalid_element(name)))
     }
 
     fn check_value(&self, element: &Element) -> Result {
         let Element { path, value, is_text } = element;
-        if let Some(list) = single(path) {
-            return Err(written_so(list, "[…]"));
+        if let Some(list) = missing_list(path) {
+            return Err(expected_format(list, "[…]"));
         }
-        if FOUND_BY.iter().any(|found_by| path.starts_with(found_by)) && value.len() > MAX_FACT_BYTES {
-            return Err(Fault::new(Code::RecordElementSize).with("name", shortened(path)).with("most", MAX_FACT_BYTES));
+        if INDEXED_ELEMENTS.iter().any(|found_by| path.starts_with(found_by)) && value.len() > MAX_TERM_BYTES {
+            return Err(NodeError::new(Code::RecordElementSize)
+                .with("name", shortened(path))
+                .with("most", MAX_TERM_BYTES));
         }
-        if let Some(words) = self.kind.words(path).filter(|words| !*is_text || !words.contains(&value.as_str())) {
-            return Err(written_so(path, &words.join(" | ")));
+        if let Some(words) =
+            self.kind.allowed_values(path).filter(|words| !*is_text || !words.contains(&value.as_str()))
+        {
+            return Err(expected_format(path, &words.join(" | ")));
         }
-        match Form::of(path).filter(|form| !form.fits(element)) {
-            Some(form) => Err(written_so(path, form.example())),
+        match DataType::of(path).filter(|form| !form.fits(element)) {
+            Some(form) => Err(expected_format(path, form.example())),
             None => Ok(()),
         }
     }
@@ -137,29 +141,29 @@ impl Resource {
     }
 
     fn is_findable(&self) -> bool {
-        let facts = self.facts();
-        IS_FOUND_BY.into_iter().any(|parameter| facts.has(parameter))
+        let facts = self.search_terms();
+        IDENTIFYING_PARAMETERS.into_iter().any(|parameter| facts.has(parameter))
     }
 }
 
 /// Returns the element in `path` that should be a list but is not. Its value would not be indexed.
-fn single(path: &str) -> Option<&str> {
+fn missing_list(path: &str) -> Option<&str> {
     let first = path.split('.').next().filter(|first| LISTS.contains(first));
     first.or_else(|| path.ends_with(".given").then_some(path))
 }
 
-fn wrong(path: &str) -> Fault {
-    Fault::new(Code::RecordElement).with("name", shortened(path))
+fn invalid_element(path: &str) -> NodeError {
+    NodeError::new(Code::RecordElement).with("name", shortened(path))
 }
 
 /// Returns an invalid-element error with an example of the expected format.
-pub(super) fn written_so(path: &str, example: &str) -> Fault {
-    Fault::new(Code::RecordElement).with("name", format!("{} ({example})", shortened(path)))
+pub(super) fn expected_format(path: &str, example: &str) -> NodeError {
+    NodeError::new(Code::RecordElement).with("name", format!("{} ({example})", shortened(path)))
 }
 
 /// Returns the error for a dangling medication reference.
-pub(super) fn no_medicine() -> Fault {
-    written_so(MEDICINE, "Medication/ID")
+pub(super) fn no_medicine() -> NodeError {
+    expected_format(MEDICINE, "Medication/ID")
 }
 
 /// The element that references a standalone or contained medication.
@@ -169,11 +173,11 @@ const MEDICINE: &str = "medicationReference.reference";
 const NOT_GIVEN: [&str; 4] = ["entered-in-error", "not-done", "cancelled", "declined"];
 
 /// A patient needs at least one of these, or the entry could never be found.
-const IS_FOUND_BY: [Parameter; 2] = [Parameter::Identifier, Parameter::Name];
+const IDENTIFYING_PARAMETERS: [Parameter; 2] = [Parameter::Identifier, Parameter::Name];
 
-/// Indexed patient elements. Their values are limited to [`MAX_FACT_BYTES`].
-const FOUND_BY: [&str; 2] = ["name[", "identifier["];
-const MAX_FACT_BYTES: usize = 255;
+/// Indexed patient elements. Their values are limited to [`MAX_TERM_BYTES`].
+const INDEXED_ELEMENTS: [&str; 2] = ["name[", "identifier["];
+const MAX_TERM_BYTES: usize = 255;
 
 /// Elements that must be lists, even with a single entry.
 const LISTS: [&str; 4] = ["address", "identifier", "name", "telecom"];
@@ -186,12 +190,12 @@ mod tests {
     const ID: &str = "000102030405060708090a0b0c0d0e0f";
     const BIRTH_DATE: &str = "birthDate (YYYY-MM-DD, YYYY-MM, YYYY)";
 
-    fn fault(kind: Kind, text: &str) -> Option<String> {
-        Resource::read(kind, text).err().map(|fault| fault.to_string())
+    fn read_error(kind: Kind, text: &str) -> Option<String> {
+        Resource::read(kind, text).err().map(|error| error.to_string())
     }
 
     #[test]
-    fn what_is_missing_misspelt_or_unknown_is_named() {
+    fn errors_name_the_missing_malformed_or_unknown_element() {
         for (text, name) in [
             (r#"{"resourceType":"Patients","name":[{"text":"A"}]}"#, "resourceType (Patient)"),
             (r#"{"resourceType":"Patient","name":[{"text":"A"}],"birthdate":"1950-01-01"}"#, "birthdate"),
@@ -204,7 +208,7 @@ mod tests {
             (r#"{"resourceType":"Patient","name":[{"text":"A"}],"implicitRules":"urn:x"}"#, "implicitRules"),
             (r#"{"resourceType":"Patient","birthDate":"1950"}"#, "name"),
         ] {
-            assert_eq!(fault(Kind::Patient, text), Some(format!("record.element name=`{name}`")), "{text}");
+            assert_eq!(read_error(Kind::Patient, text), Some(format!("record.element name=`{name}`")), "{text}");
         }
         let dispense = |rest: &str| {
             format!(
@@ -213,28 +217,28 @@ mod tests {
         };
         let named = |name: &str| Some(format!("record.element name=`{name}`"));
         let medicine = r#""medicationCodeableConcept":{"text":"Amoxicillin"},"#;
-        assert_eq!(fault(Kind::MedicationDispense, &dispense(medicine)), None);
-        assert_eq!(fault(Kind::MedicationDispense, &dispense("")), named("medicationCodeableConcept"));
+        assert_eq!(read_error(Kind::MedicationDispense, &dispense(medicine)), None);
+        assert_eq!(read_error(Kind::MedicationDispense, &dispense("")), named("medicationCodeableConcept"));
         let two = format!(r#"{medicine}"medicationReference":{{"display":"x"}},"#);
-        assert_eq!(fault(Kind::MedicationDispense, &dispense(&two)), named("medicationCodeableConcept"));
+        assert_eq!(read_error(Kind::MedicationDispense, &dispense(&two)), named("medicationCodeableConcept"));
         let elsewhere = dispense(medicine).replace("Patient/", "https://x.example/Patient/");
-        assert_eq!(fault(Kind::MedicationDispense, &elsewhere), named("subject.reference (Patient/ID)"));
+        assert_eq!(read_error(Kind::MedicationDispense, &elsewhere), named("subject.reference (Patient/ID)"));
         let vaccine = format!(
             r#"{{"resourceType":"Immunization","status":"completed","vaccineCode":{{"text":"MMR"}},"occurrenceDateTime":"2026-12-18","patient":{{"reference":"Patient/{ID}"}}}}"#
         );
         let read = Resource::read(Kind::Immunization, &vaccine).expect("an immunization");
         assert_eq!(read.subject().map(|id| id.to_string()).as_deref(), Some(ID));
         assert_eq!(
-            fault(Kind::Immunization, &vaccine.replace("completed", "done")),
+            read_error(Kind::Immunization, &vaccine.replace("completed", "done")),
             named("status (completed | entered-in-error | not-done)")
         );
         let expired = vaccine.replace("\"status\"", "\"expirationDate\":\"12/2027\",\"status\"");
-        assert_eq!(fault(Kind::Immunization, &expired), named("expirationDate (YYYY-MM-DD, YYYY-MM, YYYY)"));
+        assert_eq!(read_error(Kind::Immunization, &expired), named("expirationDate (YYYY-MM-DD, YYYY-MM, YYYY)"));
         assert!(Resource::stored(Kind::Immunization, &expired).is_ok(), "an older program took it in");
     }
 
     #[test]
-    fn a_medicine_that_is_named_has_to_be_there() {
+    fn referenced_medication_must_exist() {
         let record = |status: &str, reference: &str| {
             format!(
                 r#"{{"resourceType":"MedicationDispense","status":"{status}","subject":{{"reference":"Patient/{ID}"}},
@@ -244,13 +248,17 @@ mod tests {
         let within = r##"{"reference":"#pack"}"##;
         let entered = format!(r#"{{"reference":"Medication/{}{ID}"}}"#, "0".repeat(32));
         for reference in [within, &entered, r#"{"display":"Amoxicillin"}"#] {
-            assert_eq!(fault(Kind::MedicationDispense, &record("completed", reference)), None, "{reference}");
+            assert_eq!(read_error(Kind::MedicationDispense, &record("completed", reference)), None, "{reference}");
         }
         let named = Some("record.element name=`medicationReference.reference (Medication/ID)`".to_owned());
         for reference in [r##"{"reference":"#box"}"##, r#"{"reference":"Medication/med-1"}"#] {
-            assert_eq!(fault(Kind::MedicationDispense, &record("completed", reference)), named, "{reference}");
+            assert_eq!(read_error(Kind::MedicationDispense, &record("completed", reference)), named, "{reference}");
             // A record accepted by an older version can still be marked as an error.
-            assert_eq!(fault(Kind::MedicationDispense, &record("entered-in-error", reference)), None, "{reference}");
+            assert_eq!(
+                read_error(Kind::MedicationDispense, &record("entered-in-error", reference)),
+                None,
+                "{reference}"
+            );
         }
     }
 }

@@ -7,7 +7,7 @@
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::keyring,
 };
@@ -19,7 +19,7 @@ use zeroize::Zeroizing;
 
 /// The row that a ciphertext is bound to. It cannot be decrypted in any other row.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place<'a> {
+pub(super) struct RowLocation<'a> {
     /// The table.
     pub(super) table: &'static str,
     /// The row's key.
@@ -46,19 +46,19 @@ impl Secret {
         &self.0
     }
 
-    /// Encrypts `text` for the row at `place`.
-    pub(super) fn seal(&self, place: Place<'_>, text: &[u8]) -> Result<Vec<u8>> {
+    /// Encrypts `text` for the row at `location`.
+    pub(super) fn seal(&self, location: RowLocation<'_>, text: &[u8]) -> Result<Vec<u8>> {
         let mut nonce = [0; NONCE_BYTES];
-        getrandom::fill(&mut nonce).map_err(|cause| Fault::new(Code::NodeRandom).caused_by(cause))?;
-        let payload = Payload { msg: text, aad: &place.bytes() };
-        let sealed = self.cipher().encrypt(&nonce.into(), payload).map_err(|_| Fault::new(Code::RecordDamaged))?;
+        getrandom::fill(&mut nonce).map_err(|cause| NodeError::new(Code::NodeRandom).caused_by(cause))?;
+        let payload = Payload { msg: text, aad: &location.bytes() };
+        let sealed = self.cipher().encrypt(&nonce.into(), payload).map_err(|_| NodeError::new(Code::RecordDamaged))?;
         Ok([&nonce[..], &sealed].concat())
     }
 
     /// Decrypts a value. Returns `None` if it was modified or encrypted for another row or key.
-    pub(super) fn open(&self, place: Place<'_>, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
+    pub(super) fn open(&self, location: RowLocation<'_>, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
         let (nonce, sealed) = sealed.split_first_chunk::<NONCE_BYTES>()?;
-        let payload = Payload { msg: sealed, aad: &place.bytes() };
+        let payload = Payload { msg: sealed, aad: &location.bytes() };
         self.cipher().decrypt(nonce.into(), payload).ok().map(Zeroizing::new)
     }
 
@@ -73,7 +73,7 @@ impl std::fmt::Debug for Secret {
     }
 }
 
-impl Place<'_> {
+impl RowLocation<'_> {
     fn bytes(&self) -> Vec<u8> {
         [self.table.as_bytes(), &[0], self.key].concat()
     }
@@ -87,21 +87,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_opens_in_its_own_row_with_its_own_secret_and_unchanged() {
+    fn decryption_needs_the_same_row_key_and_ciphertext() {
         let (mine, other) = (Secret::generate().expect("random"), Secret::generate().expect("random"));
-        let place = Place { table: "records", key: b"1" };
-        let sealed = mine.seal(place, b"text").expect("sealed");
-        assert_eq!(mine.open(place, &sealed).as_deref().map(Vec::as_slice), Some(&b"text"[..]));
-        assert_ne!(mine.seal(place, b"text").expect("sealed"), sealed, "a nonce is used once");
-        assert!(other.open(place, &sealed).is_none());
-        for elsewhere in [Place { key: b"2", ..place }, Place { table: "record", key: b"s\x001" }] {
+        let location = RowLocation { table: "records", key: b"1" };
+        let sealed = mine.seal(location, b"text").expect("sealed");
+        assert_eq!(mine.open(location, &sealed).as_deref().map(Vec::as_slice), Some(&b"text"[..]));
+        assert_ne!(mine.seal(location, b"text").expect("sealed"), sealed, "a nonce is used once");
+        assert!(other.open(location, &sealed).is_none());
+        for elsewhere in [RowLocation { key: b"2", ..location }, RowLocation { table: "record", key: b"s\x001" }] {
             assert!(mine.open(elsewhere, &sealed).is_none(), "{elsewhere:?}");
         }
-        for place_of_byte in 0..sealed.len() {
+        for index in 0..sealed.len() {
             let mut changed = sealed.clone();
-            changed.iter_mut().skip(place_of_byte).take(1).for_each(|byte| *byte ^= 1);
-            assert!(mine.open(place, &changed).is_none(), "{place_of_byte}");
+            changed.iter_mut().skip(index).take(1).for_each(|byte| *byte ^= 1);
+            assert!(mine.open(location, &changed).is_none(), "{index}");
         }
-        assert!(mine.open(place, b"too short").is_none());
+        assert!(mine.open(location, b"too short").is_none());
     }
 }

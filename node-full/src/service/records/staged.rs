@@ -1,36 +1,36 @@
 //! Atomic writes. Later steps of a transaction see its earlier writes before they are committed.
 
 use crate::{
-    api::fault::Result,
+    api::error::Result,
     ledger::rows::{Change, Pair, Rows},
 };
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Stored rows, overlaid with the writes of the current transaction.
 pub(super) struct Staging {
-    below: Arc<dyn Rows>,
+    committed: Arc<dyn Rows>,
     /// `None` outside a transaction. A transaction's owner holds the storage lock, so there are no concurrent writers.
     staged: Mutex<Option<Vec<Change>>>,
 }
 
 /// A transaction. Dropping it without committing discards its writes.
-pub(super) struct Staged<'a>(&'a Staging);
+pub(super) struct Transaction<'a>(&'a Staging);
 
 impl Staging {
     /// Wraps the rows, with no open transaction.
-    pub(super) fn new(below: Arc<dyn Rows>) -> Self {
-        Self { below, staged: Mutex::default() }
+    pub(super) fn new(committed: Arc<dyn Rows>) -> Self {
+        Self { committed, staged: Mutex::default() }
     }
 
     /// Returns the committed rows, for access outside a transaction.
-    pub(super) fn below(&self) -> &dyn Rows {
-        &*self.below
+    pub(super) fn committed(&self) -> &dyn Rows {
+        &*self.committed
     }
 
     /// Starts a transaction, which buffers all further writes.
-    pub(super) fn begin(&self) -> Staged<'_> {
+    pub(super) fn begin(&self) -> Transaction<'_> {
         *self.lock() = Some(Vec::new());
-        Staged(self)
+        Transaction(self)
     }
 
     fn lock(&self) -> MutexGuard<'_, Option<Vec<Change>>> {
@@ -38,15 +38,15 @@ impl Staging {
     }
 }
 
-impl Staged<'_> {
+impl Transaction<'_> {
     /// Commits the buffered writes.
-    pub(super) fn keep(self) -> Result {
+    pub(super) fn commit(self) -> Result {
         let changes = self.0.lock().take().unwrap_or_default();
-        self.0.below.put(changes)
+        self.0.committed.put(changes)
     }
 }
 
-impl Drop for Staged<'_> {
+impl Drop for Transaction<'_> {
     fn drop(&mut self) {
         *self.0.lock() = None;
     }
@@ -57,15 +57,15 @@ impl Rows for Staging {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         let staged = self.lock();
         let newest = staged.iter().flatten().rev().find(|change| (change.table, &change.key[..]) == (table, key));
-        newest.map_or_else(|| self.below.get(table, key), |change| Ok(change.value.clone()))
+        newest.map_or_else(|| self.committed.get(table, key), |change| Ok(change.value.clone()))
     }
 
-    fn from(&self, table: &'static str, key: &[u8], most: usize) -> Result<Vec<Pair>> {
-        self.below.from(table, key, most)
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+        self.committed.from(table, key, limit)
     }
 
-    fn last(&self, table: &'static str, end: Option<&[u8]>, most: usize) -> Result<Vec<Pair>> {
-        self.below.last(table, end, most)
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<Pair>> {
+        self.committed.last(table, end, limit)
     }
 
     fn put(&self, changes: Vec<Change>) -> Result {
@@ -74,7 +74,7 @@ impl Rows for Staging {
                 staged.extend(changes);
                 Ok(())
             }
-            None => self.below.put(changes),
+            None => self.committed.put(changes),
         }
     }
 }
@@ -86,7 +86,7 @@ mod tests {
     use crate::ledger::rows::MemoryRows;
 
     #[test]
-    fn what_is_not_kept_was_never_written() {
+    fn uncommitted_writes_are_discarded() {
         let rows = Staging::new(Arc::new(MemoryRows::default()));
         let put = |value: u8| rows.put(vec![Change { table: "t", key: vec![1], value: Some(vec![value]) }]);
         let get = |rows: &dyn Rows| rows.get("t", &[1]).expect("read");
@@ -94,12 +94,12 @@ mod tests {
         let staged = rows.begin();
         put(2).expect("staged");
         put(3).expect("staged");
-        assert_eq!((get(&rows), get(rows.below())), (Some(vec![3]), Some(vec![1])));
+        assert_eq!((get(&rows), get(rows.committed())), (Some(vec![3]), Some(vec![1])));
         drop(staged);
         assert_eq!(get(&rows), Some(vec![1]));
         let staged = rows.begin();
         put(4).expect("staged");
-        staged.keep().expect("written");
-        assert_eq!(get(rows.below()), Some(vec![4]));
+        staged.commit().expect("written");
+        assert_eq!(get(rows.committed()), Some(vec![4]));
     }
 }

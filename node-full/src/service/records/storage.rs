@@ -2,16 +2,16 @@
 
 use super::{
     epoch::Epochs,
-    fact::{Facts, Parameter, Word},
     id::Id,
     kind::Kind,
-    seal::{Place, Secret},
-    sought::Sought,
+    seal::{RowLocation, Secret},
+    search_terms::{Parameter, SearchTerms, Term},
+    search_value::SearchValue,
 };
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::rows::{Change, Rows},
 };
@@ -21,7 +21,7 @@ use zeroize::Zeroizing;
 
 /// A resource's metadata and encryption key.
 #[derive(Clone, Debug)]
-pub(super) struct Known {
+pub(super) struct ResourceMeta {
     /// Encrypts the resource's versions. A patient's secret also encrypts their access log.
     pub(super) secret: Secret,
     /// The resource type.
@@ -37,7 +37,7 @@ pub(super) struct Known {
 }
 
 /// One page of resources that can no longer be decrypted.
-pub(super) struct Lost {
+pub(super) struct LostResources {
     /// Each resource, with the epoch that encrypts it.
     pub(super) lost: Vec<(Id, u32)>,
     /// The key at which the next page starts.
@@ -45,33 +45,33 @@ pub(super) struct Lost {
 }
 
 /// An entry of the search index.
-type Fact = (MemberId, Parameter, Word, Id);
+type IndexEntry = (MemberId, Parameter, Term, Id);
 
 /// The epochs, and the search index of all patients and medications.
 #[derive(Debug)]
 pub(super) struct Storage {
     epochs: Epochs,
-    facts: BTreeSet<Fact>,
+    index: BTreeSet<IndexEntry>,
     /// The index entries that the current transaction added (true) or removed.
-    journal: Option<Vec<(bool, Fact)>>,
+    journal: Option<Vec<(bool, IndexEntry)>>,
     /// The load error that blocks all requests. Otherwise an unreadable patient would look like a missing one.
-    closed: Option<Fault>,
+    load_error: Option<NodeError>,
 }
 
 impl Storage {
-    /// Creates a storage with an empty index. [`Self::put_facts`] fills it.
+    /// Creates a storage with an empty index. [`Self::add_terms`] fills it.
     pub(super) const fn new(epochs: Epochs) -> Self {
-        Self { epochs, facts: BTreeSet::new(), journal: None, closed: None }
+        Self { epochs, index: BTreeSet::new(), journal: None, load_error: None }
     }
 
     /// Sets or clears the error that all requests fail with.
-    pub(super) fn close(&mut self, fault: Option<Fault>) {
-        self.closed = fault;
+    pub(super) fn set_load_error(&mut self, error: Option<NodeError>) {
+        self.load_error = error;
     }
 
     /// Clears the search index.
-    pub(super) fn forget(&mut self) {
-        self.facts.clear();
+    pub(super) fn clear_index(&mut self) {
+        self.index.clear();
     }
 
     /// Reads the epochs' files.
@@ -81,32 +81,32 @@ impl Storage {
 
     /// Fails if loading failed.
     pub(super) fn check(&self) -> Result {
-        self.closed.clone().map_or(Ok(()), Err)
+        self.load_error.clone().map_or(Ok(()), Err)
     }
 
     /// Returns the metadata of a resource, if it exists.
-    pub(super) fn known(&self, rows: &dyn Rows, id: Id) -> Result<Option<Known>> {
+    pub(super) fn metadata(&self, rows: &dyn Rows, id: Id) -> Result<Option<ResourceMeta>> {
         let row = rows.get(TABLE, &id.to_bytes())?;
         row.map(|value| self.open(id, &value)).transpose()
     }
 
     /// Builds the row that stores a resource's metadata.
-    pub(super) fn row(&mut self, id: Id, known: &Known) -> Result<Change> {
-        self.seal(TABLE, &id.to_bytes(), &known.to_bytes())
+    pub(super) fn row(&mut self, id: Id, meta: &ResourceMeta) -> Result<Change> {
+        self.seal(TABLE, &id.to_bytes(), &meta.to_bytes())
     }
 
     /// Builds a row whose value is `text`, sealed by the newest epoch's secret.
     pub(super) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<Change> {
         let (epoch, secret) = self.epochs.newest()?;
-        let sealed = secret.seal(Place { table, key }, text)?;
+        let sealed = secret.seal(RowLocation { table, key }, text)?;
         Ok(Change { table, key: key.to_vec(), value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
     }
 
     /// Opens the value of a row that [`Self::seal`] built.
     pub(super) fn unseal(&self, table: &'static str, key: &[u8], value: &[u8]) -> Result<Zeroizing<Vec<u8>>> {
         let (epoch, sealed) = epoch_of(value).ok_or_else(damaged)?;
-        let missing = || Fault::new(Code::RecordSealed).with("path", self.epochs.file(epoch).display());
-        self.epochs.secret(epoch).ok_or_else(missing)?.open(Place { table, key }, sealed).ok_or_else(damaged)
+        let missing = || NodeError::new(Code::RecordSealed).with("path", self.epochs.file(epoch).display());
+        self.epochs.secret(epoch).ok_or_else(missing)?.open(RowLocation { table, key }, sealed).ok_or_else(damaged)
     }
 
     /// Calls `visit` with the metadata of every resource under `prefix`.
@@ -114,19 +114,19 @@ impl Storage {
         &mut self,
         rows: &dyn Rows,
         prefix: &[u8],
-        mut visit: impl FnMut(&mut Self, Id, Known) -> Result,
+        mut visit: impl FnMut(&mut Self, Id, ResourceMeta) -> Result,
     ) -> Result {
         let mut from = prefix.to_vec();
         loop {
             let page = self.page(rows, prefix, &from)?;
             let Some((last, _)) = page.last() else { return Ok(()) };
             from = after(*last);
-            page.into_iter().try_for_each(|(id, known)| visit(self, id, known))?;
+            page.into_iter().try_for_each(|(id, meta)| visit(self, id, meta))?;
         }
     }
 
     /// Returns one page of resource metadata under `prefix`, starting at the key `from`.
-    pub(super) fn page(&self, rows: &dyn Rows, prefix: &[u8], from: &[u8]) -> Result<Vec<(Id, Known)>> {
+    pub(super) fn page(&self, rows: &dyn Rows, prefix: &[u8], from: &[u8]) -> Result<Vec<(Id, ResourceMeta)>> {
         let page = rows.from(TABLE, from, PAGE)?.into_iter().take_while(|(key, _)| key.starts_with(prefix));
         page.map(|(key, value)| {
             let id = Id::from_bytes(&key).ok_or_else(damaged)?;
@@ -135,9 +135,9 @@ impl Storage {
         .collect()
     }
 
-    /// Starts the next epoch, with a number above `least`. All further writes use its secret.
-    pub(super) fn begin_epoch(&mut self, least: u32) -> Result {
-        self.epochs.begin(least).map(|_| ())
+    /// Starts the next epoch, with a number above `min`. All further writes use its secret.
+    pub(super) fn begin_epoch(&mut self, min: u32) -> Result {
+        self.epochs.begin(min).map(|_| ())
     }
 
     /// Returns the newest epoch if older ones still exist.
@@ -152,8 +152,8 @@ impl Storage {
         let next = [&last[..], &[0]].concat();
         let renew = |(key, value): &(Vec<u8>, Vec<u8>)| {
             let id = Id::from_bytes(key).ok_or_else(damaged)?;
-            let known = self.open(id, value)?;
-            self.row(id, &known)
+            let meta = self.open(id, value)?;
+            self.row(id, &meta)
         };
         rows.put(page.iter().map(renew).collect::<Result<_>>()?)?;
         Ok(Some(next))
@@ -165,44 +165,44 @@ impl Storage {
     }
 
     /// Returns one page of resources whose epoch file is missing, starting at `from`.
-    pub(super) fn lost(&self, rows: &dyn Rows, from: &[u8]) -> Result<Lost> {
+    pub(super) fn lost(&self, rows: &dyn Rows, from: &[u8]) -> Result<LostResources> {
         let page = rows.from(TABLE, from, PAGE)?;
         let next = page.last().map(|(last, _)| [&last[..], &[0]].concat());
         let lost = page.iter().filter_map(|(key, value)| Some((Id::from_bytes(key)?, epoch_of(value)?.0)));
-        Ok(Lost { lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(), next })
+        Ok(LostResources { lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(), next })
     }
 
     /// Finds the member's resources of `kind` that match at least one value in each group.
-    pub(super) fn find(&self, member: MemberId, kind: Kind, sought: &[Vec<Sought>]) -> BTreeSet<Id> {
-        let having = |one: &Sought| self.having(member, kind, one);
-        let mut sets = sought.iter().map(|any| any.iter().flat_map(having).collect::<BTreeSet<Id>>());
+    pub(super) fn find(&self, member: MemberId, kind: Kind, search: &[Vec<SearchValue>]) -> BTreeSet<Id> {
+        let having = |one: &SearchValue| self.having(member, kind, one);
+        let mut sets = search.iter().map(|any| any.iter().flat_map(having).collect::<BTreeSet<Id>>());
         let first = sets.next().unwrap_or_default();
         sets.fold(first, |found, set| found.intersection(&set).copied().collect())
     }
 
-    fn having(&self, member: MemberId, kind: Kind, sought: &Sought) -> Vec<Id> {
-        let from = (member, sought.parameter(), sought.first(), Id::LEAST);
-        let is_near = |fact: &&Fact| {
-            (fact.0, fact.1) == (member, sought.parameter()) && (!sought.is_together() || sought.fits(&fact.2))
+    fn having(&self, member: MemberId, kind: Kind, search: &SearchValue) -> Vec<Id> {
+        let from = (member, search.parameter(), search.first(), Id::MIN);
+        let is_near = |entry: &&IndexEntry| {
+            (entry.0, entry.1) == (member, search.parameter()) && (!search.is_contiguous() || search.matches(&entry.2))
         };
-        let near = self.facts.range(from..).take_while(is_near);
-        near.filter(|fact| fact.3.fits(kind) && sought.fits(&fact.2)).map(|fact| fact.3).collect()
+        let near = self.index.range(from..).take_while(is_near);
+        near.filter(|entry| entry.3.fits(kind) && search.matches(&entry.2)).map(|entry| entry.3).collect()
     }
 
     /// Adds a resource's search terms to the index.
-    pub(super) fn put_facts(&mut self, member: MemberId, id: Id, facts: Facts) {
-        for fact in rows_of(member, id, facts) {
-            if self.facts.insert(fact.clone()) {
-                self.journal.iter_mut().for_each(|journal| journal.push((true, fact.clone())));
+    pub(super) fn add_terms(&mut self, member: MemberId, id: Id, terms: SearchTerms) {
+        for entry in index_entries(member, id, terms) {
+            if self.index.insert(entry.clone()) {
+                self.journal.iter_mut().for_each(|journal| journal.push((true, entry.clone())));
             }
         }
     }
 
     /// Removes a resource's search terms from the index.
-    pub(super) fn drop_facts(&mut self, member: MemberId, id: Id, facts: Facts) {
-        for fact in rows_of(member, id, facts) {
-            if self.facts.remove(&fact) {
-                self.journal.iter_mut().for_each(|journal| journal.push((false, fact.clone())));
+    pub(super) fn remove_terms(&mut self, member: MemberId, id: Id, terms: SearchTerms) {
+        for entry in index_entries(member, id, terms) {
+            if self.index.remove(&entry) {
+                self.journal.iter_mut().for_each(|journal| journal.push((false, entry.clone())));
             }
         }
     }
@@ -213,23 +213,23 @@ impl Storage {
     }
 
     /// Ends a transaction, rolling back its index changes unless it was committed.
-    pub(super) fn end(&mut self, is_kept: bool) {
+    pub(super) fn end(&mut self, is_committed: bool) {
         let changes = self.journal.take().unwrap_or_default();
-        for (is_added, fact) in changes.into_iter().rev().filter(|_| !is_kept) {
+        for (is_added, entry) in changes.into_iter().rev().filter(|_| !is_committed) {
             if is_added {
-                self.facts.remove(&fact);
+                self.index.remove(&entry);
             } else {
-                self.facts.insert(fact);
+                self.index.insert(entry);
             }
         }
     }
 
-    fn open(&self, id: Id, value: &[u8]) -> Result<Known> {
-        Known::from_bytes(&self.unseal(TABLE, &id.to_bytes(), value)?).ok_or_else(damaged)
+    fn open(&self, id: Id, value: &[u8]) -> Result<ResourceMeta> {
+        ResourceMeta::from_bytes(&self.unseal(TABLE, &id.to_bytes(), value)?).ok_or_else(damaged)
     }
 }
 
-impl Known {
+impl ResourceMeta {
     fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
         let (version, member) = (self.version.to_be_bytes(), self.member.0.to_be_bytes());
         let (since, lots) = (self.since.0.to_be_bytes(), self.lots.to_be_bytes());
@@ -254,9 +254,9 @@ impl Known {
 }
 
 /// Returns the index entries for a resource, including one for its ID.
-fn rows_of(member: MemberId, id: Id, Facts(facts): Facts) -> impl Iterator<Item = Fact> {
-    let own = (Parameter::Id, Word::Typed(id.to_string()));
-    facts.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id))
+fn index_entries(member: MemberId, id: Id, SearchTerms(terms): SearchTerms) -> impl Iterator<Item = IndexEntry> {
+    let own = (Parameter::Id, Term::Normalized(id.to_string()));
+    terms.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id))
 }
 
 /// Returns the first key after a resource's row.
@@ -269,8 +269,8 @@ fn epoch_of(value: &[u8]) -> Option<(u32, &[u8])> {
     Some((u32::from_be_bytes(*epoch), sealed))
 }
 
-fn damaged() -> Fault {
-    Fault::new(Code::RecordDamaged)
+fn damaged() -> NodeError {
+    NodeError::new(Code::RecordDamaged)
 }
 
 /// The table of secrets.

@@ -23,22 +23,22 @@ const NOW: UnixMillis = UnixMillis(1_800_000_000_000);
 const CONFIG: config::Records = config::Records { window_minutes: 15, keep_days: 0 };
 const TABLES: [&str; 4] = [storage::TABLE, RECORD, ACCESS, due::TABLE];
 
-struct Desk {
-    place: tempfile::TempDir,
+struct Fixture {
+    dir: tempfile::TempDir,
     rows: Arc<dyn Rows>,
     records: Arc<Records>,
 }
 
-impl Desk {
+impl Fixture {
     fn new() -> Self {
-        let place = tempfile::tempdir().expect("a folder");
-        Folder::new(place.path()).create().expect("made");
-        Self::on(place, Arc::new(MemoryRows::default()))
+        let dir = tempfile::tempdir().expect("a folder");
+        Folder::new(dir.path()).create().expect("made");
+        Self::on(dir, Arc::new(MemoryRows::default()))
     }
 
-    fn on(place: tempfile::TempDir, rows: Arc<dyn Rows>) -> Self {
-        let records = Records::open(&Folder::new(place.path()), Arc::clone(&rows), CONFIG);
-        Self { place, rows, records }
+    fn on(dir: tempfile::TempDir, rows: Arc<dyn Rows>) -> Self {
+        let records = Records::open(&Folder::new(dir.path()), Arc::clone(&rows), CONFIG);
+        Self { dir, rows, records }
     }
 
     /// Waits for an interrupted erasure to finish.
@@ -52,7 +52,7 @@ impl Desk {
     }
 
     fn keys(&self) -> Vec<String> {
-        let entries = fs::read_dir(Folder::new(self.place.path()).keys()).expect("read");
+        let entries = fs::read_dir(Folder::new(self.dir.path()).keys()).expect("read");
         let mut names: Vec<String> =
             entries.map(|entry| entry.expect("an entry").file_name().to_string_lossy().into_owned()).collect();
         names.sort();
@@ -61,7 +61,7 @@ impl Desk {
 
     fn enter(&self, kind: Kind, text: &str) -> Id {
         let resource = Resource::read(kind, text).expect("a resource");
-        self.records.create(by(&nurse()), &Digest::ZERO, resource).expect("entered").id
+        self.records.create(context(&nurse()), &Digest::ZERO, resource).expect("entered").id
     }
 
     fn patient(&self, name: &str) -> Id {
@@ -77,14 +77,16 @@ impl Desk {
     }
 
     fn read(&self, kind: Kind, id: Id) -> std::result::Result<String, &'static str> {
-        let kept = self.records.read(by(&nurse()), kind, id, None);
-        kept.map(|kept| kept.resource.text().to_owned()).map_err(|fault| fault.code().as_str())
+        let stored = self.records.read(context(&nurse()), kind, id, None);
+        stored.map(|stored| stored.resource.text().to_owned()).map_err(|error| error.code().as_str())
     }
 
-    fn enter_fault(&self) -> &'static str {
+    fn create_error(&self) -> &'static str {
         let text = r#"{"resourceType":"Patient","name":[{"text":"New"}]}"#;
         let resource = Resource::read(Kind::Patient, text).expect("a resource");
-        self.records.create(by(&nurse()), &Digest::ZERO, resource).map_or_else(|fault| fault.code().as_str(), |_| "")
+        self.records
+            .create(context(&nurse()), &Digest::ZERO, resource)
+            .map_or_else(|error| error.code().as_str(), |_| "")
     }
 
     fn copy_of_rows(&self) -> Arc<dyn Rows> {
@@ -101,8 +103,8 @@ impl Desk {
     }
 }
 
-fn by(caller: &Caller) -> By<'_> {
-    By { caller, now: NOW }
+fn context(caller: &Caller) -> AccessContext<'_> {
+    AccessContext { caller, now: NOW }
 }
 
 fn nurse() -> Caller {
@@ -110,11 +112,11 @@ fn nurse() -> Caller {
 }
 
 #[test]
-fn rows_say_nothing_without_the_key() {
-    let desk = Desk::new();
-    let ada = desk.patient("Lovelace");
-    desk.vaccine(ada);
-    for Change { table, value, .. } in desk.all_rows() {
+fn rows_contain_no_plaintext() {
+    let fixture = Fixture::new();
+    let ada = fixture.patient("Lovelace");
+    fixture.vaccine(ada);
+    for Change { table, value, .. } in fixture.all_rows() {
         let value = value.unwrap_or_default();
         for word in [&b"Lovelace"[..], b"MMR", b"nurse", b"Immunization"] {
             assert!(!value.windows(word.len()).any(|window| window == word), "{table}");
@@ -123,113 +125,113 @@ fn rows_say_nothing_without_the_key() {
 }
 
 #[test]
-fn an_old_backup_does_not_bring_the_erased_back() {
-    let desk = Desk::new();
-    let (ada, eve) = (desk.patient("Lovelace"), desk.patient("Moneypenny"));
-    let vaccine = desk.vaccine(ada);
-    let backup = desk.copy_of_rows();
-    desk.records.erase(by(&nurse()), ada).expect("erased");
-    assert_eq!(desk.records.erase(by(&nurse()), ada), Ok(()), "the same call again");
+fn old_backup_cannot_restore_an_erased_patient() {
+    let fixture = Fixture::new();
+    let (ada, eve) = (fixture.patient("Lovelace"), fixture.patient("Moneypenny"));
+    let vaccine = fixture.vaccine(ada);
+    let backup = fixture.copy_of_rows();
+    fixture.records.erase(context(&nurse()), ada).expect("erased");
+    assert_eq!(fixture.records.erase(context(&nurse()), ada), Ok(()), "the same call again");
     for (kind, id) in [(Kind::Patient, ada), (Kind::Immunization, vaccine)] {
-        assert_eq!(desk.read(kind, id), Err("request.not-found"));
+        assert_eq!(fixture.read(kind, id), Err("request.not-found"));
     }
-    assert!(desk.read(Kind::Patient, eve).is_ok());
-    let left: Vec<_> = desk.all_rows().into_iter().filter(|row| row.key.starts_with(&ada.to_bytes())).collect();
-    assert!(left.is_empty() && desk.records.due(UnixMillis(u64::MAX), None).expect("read").is_empty());
-    assert_eq!(desk.keys(), ["records-2.key"]);
+    assert!(fixture.read(Kind::Patient, eve).is_ok());
+    let left: Vec<_> = fixture.all_rows().into_iter().filter(|row| row.key.starts_with(&ada.to_bytes())).collect();
+    assert!(left.is_empty() && fixture.records.due(UnixMillis(u64::MAX), None).expect("read").is_empty());
+    assert_eq!(fixture.keys(), ["records-2.key"]);
 
     // The backup is unreadable even with all remaining keys.
-    let desk = Desk::on(desk.place, backup);
-    assert_eq!(desk.read(Kind::Patient, ada), Err("record.sealed"));
-    let (nurse, part) = (nurse(), Part { from: 0, most: 9, order: Vec::new() });
-    let sought = Sought::read(Parameter::Name, None, "money").expect("a name");
-    let found = desk.records.find(by(&nurse), Kind::Patient, &sought, &part);
-    assert_eq!(found.map(drop).map_err(|fault| fault.code().as_str()), Err("record.sealed"));
-    assert_eq!(desk.enter_fault(), "record.sealed");
+    let fixture = Fixture::on(fixture.dir, backup);
+    assert_eq!(fixture.read(Kind::Patient, ada), Err("record.sealed"));
+    let (nurse, paging) = (nurse(), Paging { from: 0, most: 9, order: Vec::new() });
+    let criteria = SearchValue::read(Parameter::Name, None, "money").expect("a name");
+    let found = fixture.records.find(context(&nurse), Kind::Patient, &criteria, &paging);
+    assert_eq!(found.map(drop).map_err(|error| error.code().as_str()), Err("record.sealed"));
+    assert_eq!(fixture.create_error(), "record.sealed");
 
     // A key file with unsafe permissions is reported instead of being treated as lost, so no readable data is deleted.
-    let keys = Folder::new(desk.place.path()).keys();
+    let keys = Folder::new(fixture.dir.path()).keys();
     let put_back = keys.join("records-1.key");
     folder::write_public(&put_back, b"").expect("written");
-    assert_eq!(desk.records.give_up_lost().map_err(|fault| fault.code().as_str()), Err("node.key.mode"));
+    assert_eq!(fixture.records.remove_unreadable().map_err(|error| error.code().as_str()), Err("node.key.mode"));
     fs::remove_file(&put_back).expect("removed");
 
     // Without a copy of the file, the hospital must start over.
-    assert_eq!(desk.records.give_up_lost(), Ok(3));
-    assert_eq!(desk.keys(), ["records-2.key", "records-3.key"], "a lost number is not used again");
-    let again = desk.patient("Lovelace");
-    assert!(desk.read(Kind::Patient, again).is_ok());
-    assert_eq!(desk.read(Kind::Patient, eve), Err("request.not-found"));
+    assert_eq!(fixture.records.remove_unreadable(), Ok(3));
+    assert_eq!(fixture.keys(), ["records-2.key", "records-3.key"], "a lost number is not used again");
+    let again = fixture.patient("Lovelace");
+    assert!(fixture.read(Kind::Patient, again).is_ok());
+    assert_eq!(fixture.read(Kind::Patient, eve), Err("request.not-found"));
 }
 
 #[test]
-fn an_erasure_that_was_cut_off_is_ended_at_the_next_start() {
-    let desk = Desk::new();
-    let (ada, eve) = (desk.patient("Lovelace"), desk.patient("Moneypenny"));
-    desk.records.guard().begin_epoch(0).expect("begun");
-    assert_eq!(desk.keys(), ["records-1.key", "records-2.key"]);
-    let desk = Desk::on(desk.place, desk.rows).settled();
-    assert_eq!(desk.keys(), ["records-2.key"]);
-    assert!(desk.read(Kind::Patient, ada).is_ok() && desk.read(Kind::Patient, eve).is_ok());
+fn interrupted_erasure_finishes_at_the_next_start() {
+    let fixture = Fixture::new();
+    let (ada, eve) = (fixture.patient("Lovelace"), fixture.patient("Moneypenny"));
+    fixture.records.guard().begin_epoch(0).expect("begun");
+    assert_eq!(fixture.keys(), ["records-1.key", "records-2.key"]);
+    let fixture = Fixture::on(fixture.dir, fixture.rows).settled();
+    assert_eq!(fixture.keys(), ["records-2.key"]);
+    assert!(fixture.read(Kind::Patient, ada).is_ok() && fixture.read(Kind::Patient, eve).is_ok());
 
     // Simulate a crash while the old file was being overwritten. The remains decrypt nothing and block nothing.
-    let zeros = Folder::new(desk.place.path()).keys().join("records-1.key");
+    let zeros = Folder::new(fixture.dir.path()).keys().join("records-1.key");
     folder::write_private(&zeros, format!("{}\n", "0".repeat(64)).as_bytes()).expect("written");
     fs::set_permissions(&zeros, fs::Permissions::from_mode(0o400)).expect("changed");
-    let desk = Desk::on(desk.place, desk.rows).settled();
-    assert_eq!(desk.keys(), ["records-2.key"]);
-    assert!(desk.read(Kind::Patient, ada).is_ok());
+    let fixture = Fixture::on(fixture.dir, fixture.rows).settled();
+    assert_eq!(fixture.keys(), ["records-2.key"]);
+    assert!(fixture.read(Kind::Patient, ada).is_ok());
 }
 
 #[test]
-fn a_key_file_that_was_put_back_brings_everybody_back() {
-    let desk = Desk::new();
-    let ada = desk.patient("Lovelace");
-    let file = Folder::new(desk.place.path()).keys().join("records-1.key");
-    let away = desk.place.path().join("away");
+fn restoring_a_key_file_restores_access() {
+    let fixture = Fixture::new();
+    let ada = fixture.patient("Lovelace");
+    let file = Folder::new(fixture.dir.path()).keys().join("records-1.key");
+    let away = fixture.dir.path().join("away");
     fs::rename(&file, &away).expect("moved");
-    let desk = Desk::on(desk.place, desk.rows);
-    assert_eq!(desk.read(Kind::Patient, ada), Err("record.sealed"));
+    let fixture = Fixture::on(fixture.dir, fixture.rows);
+    assert_eq!(fixture.read(Kind::Patient, ada), Err("record.sealed"));
     fs::rename(&away, &file).expect("moved");
-    assert_eq!(desk.records.give_up_lost(), Ok(0));
-    assert!(desk.read(Kind::Patient, ada).is_ok());
+    assert_eq!(fixture.records.remove_unreadable(), Ok(0));
+    assert!(fixture.read(Kind::Patient, ada).is_ok());
 
     // If the file is deleted while the node runs, the node rewrites it from memory.
     fs::remove_file(&file).expect("removed");
-    assert_eq!(desk.records.give_up_lost(), Ok(0));
-    assert!(file.exists() && desk.read(Kind::Patient, ada).is_ok());
+    assert_eq!(fixture.records.remove_unreadable(), Ok(0));
+    assert!(file.exists() && fixture.read(Kind::Patient, ada).is_ok());
 }
 
 #[test]
-fn a_row_in_the_place_of_another_does_not_open() {
-    let desk = Desk::new();
-    let (ada, eve) = (desk.patient("Lovelace"), desk.patient("Moneypenny"));
+fn swapped_rows_fail_to_decrypt() {
+    let fixture = Fixture::new();
+    let (ada, eve) = (fixture.patient("Lovelace"), fixture.patient("Moneypenny"));
     for table in [storage::TABLE, RECORD] {
         let row = |id: Id| if table == RECORD { version_key(id, 1) } else { id.to_bytes() };
-        let mine = desk.rows.get(table, &row(ada)).expect("read");
-        let others = desk.rows.get(table, &row(eve)).expect("read");
-        desk.rows.put(vec![Change { table, key: row(ada), value: others }]).expect("written");
-        assert_eq!(desk.read(Kind::Patient, ada), Err("record.damaged"), "{table}");
+        let mine = fixture.rows.get(table, &row(ada)).expect("read");
+        let others = fixture.rows.get(table, &row(eve)).expect("read");
+        fixture.rows.put(vec![Change { table, key: row(ada), value: others }]).expect("written");
+        assert_eq!(fixture.read(Kind::Patient, ada), Err("record.damaged"), "{table}");
         // Neither a restart nor removing unreadable records may hide the missing patient.
-        let folder = Folder::new(desk.place.path());
-        let started = Records::open(&folder, Arc::clone(&desk.rows), CONFIG);
+        let folder = Folder::new(fixture.dir.path());
+        let started = Records::open(&folder, Arc::clone(&fixture.rows), CONFIG);
         for _ in 0..2 {
-            assert_eq!(started.lock().map(drop).map_err(|fault| fault.code().as_str()), Err("record.damaged"));
-            assert_eq!(started.give_up_lost().map_err(|fault| fault.code().as_str()), Err("record.damaged"));
+            assert_eq!(started.lock().map(drop).map_err(|error| error.code().as_str()), Err("record.damaged"));
+            assert_eq!(started.remove_unreadable().map_err(|error| error.code().as_str()), Err("record.damaged"));
         }
-        desk.rows.put(vec![Change { table, key: row(ada), value: mine }]).expect("written");
-        assert!(desk.read(Kind::Patient, ada).is_ok());
+        fixture.rows.put(vec![Change { table, key: row(ada), value: mine }]).expect("written");
+        assert!(fixture.read(Kind::Patient, ada).is_ok());
     }
 }
 
 #[test]
-fn commitments_leave_within_the_window_and_not_all_at_once() {
-    let desk = Desk::new();
-    let ada = desk.patient("Lovelace");
+fn commitments_are_spread_over_the_window() {
+    let fixture = Fixture::new();
+    let ada = fixture.patient("Lovelace");
     for _ in 0..40 {
-        desk.vaccine(ada);
+        fixture.vaccine(ada);
     }
-    let due = |minutes: u64| desk.records.due(UnixMillis(NOW.0 + minutes * 60_000), None).expect("read").len();
+    let due = |minutes: u64| fixture.records.due(UnixMillis(NOW.0 + minutes * 60_000), None).expect("read").len();
     assert_eq!(due(15), 40);
     // The chance that all 40 fall in the same half is 1 in 2^39.
     assert!((1..40).contains(&due(7)) || (1..40).contains(&due(8)));

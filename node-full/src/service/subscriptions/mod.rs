@@ -7,18 +7,18 @@
 //! Only a 2xx status counts as delivered. After any other response the events are sent again. The one exception is an
 //! event that the receiver repeatedly rejects as too large: it is skipped and listed in the subscription.
 
-mod news;
+mod cursor;
 mod schedule;
 mod webhook;
 
-pub use news::{Followed, Place, When};
+pub use cursor::{SubscribedQuery, SubscriptionCursor, Trigger};
 pub use schedule::Schedule;
 
 use super::named_queries::{self, NamedQuery};
 use crate::{
     api::{
         code::Code,
-        fault::{Fault, Result},
+        error::{NodeError, Result},
     },
     ledger::{
         clock,
@@ -28,9 +28,9 @@ use crate::{
         rows::{Change, Rows},
     },
 };
+use cursor::{Batch, MAX_BATCH_BYTES};
 use medproof_core::{header::UnixMillis, identity::MemberId};
-use medproof_epcis::{answer::EpcFormat, query::Query};
-use news::{Batch, MAX_BATCH_BYTES};
+use medproof_epcis::{query::Query, response::EpcFormat};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::HashMap,
@@ -46,7 +46,7 @@ pub struct Subscriptions {
     rows: Arc<dyn Rows>,
     /// Held while writing, so that a deleted subscription cannot be written back.
     writing: Mutex<()>,
-    tries: Mutex<HashMap<Vec<u8>, Try>>,
+    deliveries: Mutex<HashMap<Vec<u8>, DeliveryState>>,
 }
 
 /// A subscription.
@@ -62,7 +62,7 @@ pub struct Subscription {
     /// The identifier format, as named by the standard. `None` means the default.
     #[serde(default)]
     pub(crate) epc_format: Option<String>,
-    place: Place,
+    place: SubscriptionCursor,
     /// The cause of the last failure, until an attempt succeeds.
     #[serde(default)]
     pub(crate) last_error: Option<String>,
@@ -79,17 +79,17 @@ pub struct Subscription {
 
 /// The parameters of a new subscription.
 #[derive(Clone, Debug)]
-pub(crate) struct Wanted {
+pub(crate) struct SubscriptionParams {
     pub(crate) dest: String,
     pub(crate) signature_token: Option<String>,
-    pub(crate) when: When,
-    pub(crate) tells_nothing_new: bool,
+    pub(crate) when: Trigger,
+    pub(crate) report_if_empty: bool,
     pub(crate) since: Option<UnixMillis>,
     pub(crate) epc_format: Option<String>,
 }
 
 /// The delivery and retry state of one subscription.
-struct Try {
+struct DeliveryState {
     is_running: bool,
     failures: u32,
     /// The earliest time for the next attempt.
@@ -98,12 +98,12 @@ struct Try {
 
 impl Subscription {
     /// Returns the trigger: streaming or a schedule.
-    pub(crate) const fn when(&self) -> &When {
+    pub(crate) const fn when(&self) -> &Trigger {
         self.place.when()
     }
 
     /// Counts a 413 for a batch that cannot be split. Returns true if its event is now recorded as skipped.
-    fn skip_if_hopeless(&mut self, batch: &Batch) -> bool {
+    fn skip_if_too_large(&mut self, batch: &Batch) -> bool {
         let [event_id] = batch.event_ids.as_slice() else { return false };
         self.too_large_tries += 1;
         if self.too_large_tries < MAX_TOO_LARGE_TRIES {
@@ -122,33 +122,34 @@ impl Subscription {
 impl Subscriptions {
     /// Opens the subscriptions stored in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
-        Self { node, rows, writing: Mutex::new(()), tries: Mutex::default() }
+        Self { node, rows, writing: Mutex::new(()), deliveries: Mutex::default() }
     }
 
     /// Creates a subscription to a query of `member`.
-    pub(crate) fn begin(&self, member: MemberId, query: &str, wanted: Wanted) -> Result<Subscription> {
-        if !self.may_send_to(&wanted.dest) {
-            return Err(Fault::new(Code::RequestWebhook));
+    pub(crate) fn create(&self, member: MemberId, query: &str, params: SubscriptionParams) -> Result<Subscription> {
+        if !self.may_send_to(&params.dest) {
+            return Err(NodeError::new(Code::RequestWebhook));
         }
         let now = self.node.clock().now();
-        let place = Place::begin(&*self.rows, member, (wanted.when, wanted.tells_nothing_new), wanted.since, now)?;
+        let cursor =
+            SubscriptionCursor::begin(&*self.rows, member, (params.when, params.report_if_empty), params.since, now)?;
         let subscription = Subscription {
             id: to_hex(random()?.first_chunk::<16>().unwrap_or(&[0; 16])),
             query: query.to_owned(),
-            dest: wanted.dest,
-            signature_token: wanted.signature_token,
+            dest: params.dest,
+            signature_token: params.signature_token,
             created_ms: now.0,
             notified_ms: None,
-            epc_format: wanted.epc_format,
-            place: place.ok_or_else(|| Fault::new(Code::RequestSchedule))?,
+            epc_format: params.epc_format,
+            place: cursor.ok_or_else(|| NodeError::new(Code::RequestSchedule))?,
             last_error: None,
             too_large_tries: 0,
             skipped_count: 0,
             skipped_ids: Vec::new(),
         };
         let _held = self.hold();
-        if self.all(member)?.len() >= MOST {
-            return Err(Fault::new(Code::RequestTooLarge));
+        if self.all(member)?.len() >= MAX_SUBSCRIPTIONS {
+            return Err(NodeError::new(Code::RequestTooLarge));
         }
         self.rows.put(vec![row(member, &subscription)?])?;
         Ok(subscription)
@@ -162,22 +163,22 @@ impl Subscriptions {
     }
 
     /// Deletes a subscription.
-    pub(crate) fn end(&self, member: MemberId, id: &str) -> Result {
+    pub(crate) fn delete(&self, member: MemberId, id: &str) -> Result {
         let _held = self.hold();
         self.rows.put(vec![Change { table: TABLE, key: key(member, id), value: None }])
     }
 
     /// Deletes a named query and ends its subscriptions.
     pub(crate) fn delete_query(&self, member: MemberId, name: &str) -> Result {
-        named_queries::forget(&*self.rows, member, name)?;
+        named_queries::delete(&*self.rows, member, name)?;
         for subscription in self.all(member)?.iter().filter(|subscription| subscription.query == name) {
-            self.end(member, &subscription.id)?;
+            self.delete(member, &subscription.id)?;
         }
         Ok(())
     }
 
     /// Delivers new events until the node stops.
-    pub async fn keep(self: Arc<Self>) {
+    pub async fn run(self: Arc<Self>) {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
@@ -194,20 +195,20 @@ impl Subscriptions {
 
     /// Returns the subscriptions that are due, and marks them as running.
     fn due(&self) -> Vec<(Vec<u8>, MemberId, Subscription)> {
-        let found = self.rows.from(TABLE, &[], usize::MAX).unwrap_or_else(|fault| {
-            tracing::error!(code = fault.code().as_str(), "subscriptions could not be read");
+        let found = self.rows.from(TABLE, &[], usize::MAX).unwrap_or_else(|error| {
+            tracing::error!(code = error.code().as_str(), "subscriptions could not be read");
             Vec::new()
         });
         let (now, mut due) = (self.node.clock().now(), Vec::new());
         for (key, value) in found {
-            let mut tries = self.tries();
-            if tries.get(&key).is_some_and(|last| last.is_running || last.next > Instant::now()) {
+            let mut deliveries = self.deliveries();
+            if deliveries.get(&key).is_some_and(|last| last.is_running || last.next > Instant::now()) {
                 continue;
             }
             let Some(member) = key.first_chunk().map(|member| MemberId(u32::from_be_bytes(*member))) else { continue };
             let Ok(subscription) = read(&value) else { continue };
             if subscription.place.is_due(&*self.rows, member, now).unwrap_or_default() {
-                let last = tries.entry(key.clone()).or_insert_with(Try::new);
+                let last = deliveries.entry(key.clone()).or_insert_with(DeliveryState::new);
                 last.is_running = true;
                 due.push((key, member, subscription));
             }
@@ -217,52 +218,52 @@ impl Subscriptions {
 
     fn attempt(&self, key: Vec<u8>, member: MemberId, mut subscription: Subscription) {
         let start = subscription.place.clone();
-        let done = self.tell(member, &mut subscription);
+        let done = self.notify(member, &mut subscription);
         if let Err(cause) = &done {
             subscription.last_error = Some(cause.to_string());
-            if let Err(fault) = self.write(member, &subscription) {
-                tracing::error!(%fault, "a subscription could not be saved");
+            if let Err(error) = self.write(member, &subscription) {
+                tracing::error!(fault = %error, "a subscription could not be saved");
             }
         }
-        let mut tries = self.tries();
+        let mut deliveries = self.deliveries();
         match done {
-            Ok(()) => _ = tries.remove(&key),
+            Ok(()) => _ = deliveries.remove(&key),
             Err(cause) => {
-                let last = tries.entry(key).or_insert_with(Try::new);
+                let last = deliveries.entry(key).or_insert_with(DeliveryState::new);
                 // Reset the backoff if the receiver accepted events since the last failure.
                 last.failures = if subscription.place == start { last.failures + 1 } else { 1 };
                 last.is_running = false;
-                last.next = Instant::now() + pause(last.failures);
+                last.next = Instant::now() + backoff(last.failures);
                 tracing::warn!(subscription = subscription.id, %cause, "a subscriber was not reached");
             }
         }
     }
 
-    fn tell(&self, member: MemberId, subscription: &mut Subscription) -> std::result::Result<(), DeliveryError> {
+    fn notify(&self, member: MemberId, subscription: &mut Subscription) -> std::result::Result<(), DeliveryError> {
         let Some(named) = named_queries::find(&*self.rows, member, &subscription.query)? else {
-            return Ok(self.end(member, &subscription.id)?);
+            return Ok(self.delete(member, &subscription.id)?);
         };
         // The host allowlist may have changed.
         if !self.may_send_to(&subscription.dest) {
-            return Err(Fault::new(Code::RequestWebhook).into());
+            return Err(NodeError::new(Code::RequestWebhook).into());
         }
         let (query, id) = (parsed(&named)?, subscription.id.clone());
         let format = subscription.epc_format.as_deref().and_then(EpcFormat::of_header).unwrap_or_default();
-        let followed = Followed { member, name: &named.name, query: &query, subscription: Some(&id), format };
+        let followed = SubscribedQuery { member, name: &named.name, query: &query, subscription: Some(&id), format };
         self.deliver(followed, subscription)
     }
 
     /// Sends all new events in order, and saves the position after each batch. A 413 halves the size of the batches.
     fn deliver(
         &self,
-        followed: Followed<'_>,
+        followed: SubscribedQuery<'_>,
         subscription: &mut Subscription,
     ) -> std::result::Result<(), DeliveryError> {
         let webhook = Webhook::new(&subscription.dest, subscription.signature_token.as_deref())?;
         let (now, mut max_bytes) = (self.node.clock().now(), MAX_BATCH_BYTES);
         loop {
-            let mut place = subscription.place.clone();
-            let batch = place.next_batch(&*self.rows, followed, now, max_bytes)?;
+            let mut cursor = subscription.place.clone();
+            let batch = cursor.next_batch(&*self.rows, followed, now, max_bytes)?;
             match batch.document.as_deref().map(|document| webhook.post(document)) {
                 None => {}
                 Some(Ok(())) => subscription.notified_ms = Some(self.node.clock().now().0),
@@ -270,11 +271,11 @@ impl Subscriptions {
                     max_bytes = batch.len_bytes / 2;
                     continue;
                 }
-                Some(Err(DeliveryError::TooLarge)) if subscription.skip_if_hopeless(&batch) => {}
+                Some(Err(DeliveryError::TooLarge)) if subscription.skip_if_too_large(&batch) => {}
                 Some(Err(cause)) => return Err(cause),
             }
-            if place != subscription.place {
-                (subscription.place, subscription.last_error, subscription.too_large_tries) = (place, None, 0);
+            if cursor != subscription.place {
+                (subscription.place, subscription.last_error, subscription.too_large_tries) = (cursor, None, 0);
                 self.write(followed.member, subscription)?;
             }
             if batch.is_end {
@@ -301,8 +302,8 @@ impl Subscriptions {
         is_plain && allowed.iter().any(|allowed| allowed.eq_ignore_ascii_case(host))
     }
 
-    fn tries(&self) -> MutexGuard<'_, HashMap<Vec<u8>, Try>> {
-        self.tries.lock().unwrap_or_else(PoisonError::into_inner)
+    fn deliveries(&self) -> MutexGuard<'_, HashMap<Vec<u8>, DeliveryState>> {
+        self.deliveries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn hold(&self) -> MutexGuard<'_, ()> {
@@ -310,15 +311,15 @@ impl Subscriptions {
     }
 }
 
-impl Try {
+impl DeliveryState {
     fn new() -> Self {
         Self { is_running: false, failures: 0, next: Instant::now() }
     }
 }
 
 /// Returns the exponential backoff after `failures` failed deliveries.
-fn pause(failures: u32) -> Duration {
-    TICK.saturating_mul(2_u32.saturating_pow(failures.min(10))).min(LONGEST_PAUSE)
+fn backoff(failures: u32) -> Duration {
+    TICK.saturating_mul(2_u32.saturating_pow(failures.min(10))).min(MAX_BACKOFF)
 }
 
 /// Parses a stored named query, which was validated before it was saved.
@@ -341,19 +342,19 @@ fn read(value: &[u8]) -> Result<Subscription> {
     serde_json::from_slice(value).map_err(|cause| damaged().with_source(cause))
 }
 
-fn damaged() -> Fault {
-    Fault::new(Code::NodeStore).with("cause", "a subscription is damaged")
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeStore).with("cause", "a subscription is damaged")
 }
 
 /// Formats a timestamp for EPCIS responses.
-pub(crate) fn moment(time_ms: u64) -> String {
-    clock::written(UnixMillis(time_ms))
+pub(crate) fn format_time(time_ms: u64) -> String {
+    clock::format_time(UnixMillis(time_ms))
 }
 
 const TABLE: &str = "epcis-subscription";
 
 /// Maximum subscriptions per member.
-const MOST: usize = 100;
+const MAX_SUBSCRIPTIONS: usize = 100;
 
 /// Interval between checks for new events.
 pub(crate) const TICK: Duration = Duration::from_secs(1);
@@ -365,15 +366,15 @@ const MAX_TOO_LARGE_TRIES: u32 = 3;
 /// Maximum number of skipped events that a subscription lists. The log names all of them.
 const MAX_SKIPPED_IDS: usize = 1_000;
 
-const LONGEST_PAUSE: Duration = Duration::from_secs(600);
+const MAX_BACKOFF: Duration = Duration::from_secs(600);
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn who_cannot_be_reached_is_left_alone_for_longer() {
-        let pauses = [1, 2, 9, 10, u32::MAX].map(|failures| pause(failures).as_secs());
+    fn backoff_doubles_up_to_the_limit() {
+        let pauses = [1, 2, 9, 10, u32::MAX].map(|failures| backoff(failures).as_secs());
         assert_eq!(pauses, [2, 4, 512, 600, 600]);
     }
 }

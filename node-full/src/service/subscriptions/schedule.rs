@@ -25,12 +25,12 @@ pub struct Schedule {
 
 /// Numbers and ranges: `5`, `1,15` or `[9-17]`. Some clients send a JSON number instead of a string.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(from = "Said")]
+#[serde(from = "RawField")]
 struct Field(String);
 
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "a number or a string")]
-enum Said {
+enum RawField {
     Number(u8),
     Text(String),
 }
@@ -65,7 +65,7 @@ impl Schedule {
         let times = self.times()?;
         let now = Timestamp::from_millisecond(now.0.try_into().ok()?).ok()?;
         let mut day = zone.to_datetime(now).date();
-        for _ in 0..MOST_DAYS {
+        for _ in 0..MAX_LOOKAHEAD_DAYS {
             if let Some(time) = times.on(day, now, zone) {
                 return time.as_millisecond().try_into().ok().map(UnixMillis);
             }
@@ -137,17 +137,17 @@ impl Field {
     }
 }
 
-impl From<Said> for Field {
-    fn from(said: Said) -> Self {
-        Self(match said {
-            Said::Number(number) => number.to_string(),
-            Said::Text(text) => text,
+impl From<RawField> for Field {
+    fn from(raw: RawField) -> Self {
+        Self(match raw {
+            RawField::Number(number) => number.to_string(),
+            RawField::Text(text) => text,
         })
     }
 }
 
 /// Number of days searched ahead. 29 February is a Monday every 28 years, and less often around years such as 2100.
-const MOST_DAYS: u32 = 41 * 366;
+const MAX_LOOKAHEAD_DAYS: u32 = 41 * 366;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_schedule_names_its_next_moment() {
+    fn computes_the_next_scheduled_time() {
         for (schedule, expected) in [
             (r#"{"hour":"1","minute":"5"}"#, "2026-12-22T01:05:00"),
             (r#"{"hour":10}"#, "2026-12-22T10:00:00"),
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_comes_or_cannot_be_read_has_none() {
+    fn invalid_or_impossible_schedules_never_fire() {
         for schedule in [
             "{}",
             r#"{"month":"2","dayOfMonth":"30"}"#,

@@ -1,7 +1,7 @@
 //! Posts signed documents to a subscriber's URL.
 
 use crate::{
-    api::fault::Fault,
+    api::error::NodeError,
     ledger::{keyring::to_hex, outgoing},
 };
 use ring::hmac;
@@ -19,7 +19,7 @@ pub(super) struct Webhook {
 #[derive(Debug)]
 pub(super) enum DeliveryError {
     /// The node could not prepare the document.
-    Fault(Fault),
+    Internal(NodeError),
     /// The receiver did not respond.
     Transport(Box<ureq::Error>),
     /// The receiver responded with 413.
@@ -29,7 +29,7 @@ pub(super) enum DeliveryError {
 }
 
 impl Webhook {
-    pub(super) fn new(url: &str, signature_token: Option<&str>) -> Result<Self, Fault> {
+    pub(super) fn new(url: &str, signature_token: Option<&str>) -> Result<Self, NodeError> {
         let agent = outgoing::agent(None, TIMEOUT)?;
         Ok(Self { agent, url: url.to_owned(), signature_token: signature_token.map(str::to_owned) })
     }
@@ -77,7 +77,7 @@ impl DeliveryError {
 impl fmt::Display for DeliveryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Fault(fault) => fault.fmt(f),
+            Self::Internal(error) => error.fmt(f),
             Self::Transport(cause) => cause.fmt(f),
             Self::TooLarge => f.write_str("HTTP 413"),
             Self::Status(status) => write!(f, "HTTP {}", status.as_u16()),
@@ -85,9 +85,9 @@ impl fmt::Display for DeliveryError {
     }
 }
 
-impl From<Fault> for DeliveryError {
-    fn from(fault: Fault) -> Self {
-        Self::Fault(fault)
+impl From<NodeError> for DeliveryError {
+    fn from(error: NodeError) -> Self {
+        Self::Internal(error)
     }
 }
 

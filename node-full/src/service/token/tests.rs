@@ -32,7 +32,7 @@ fn claims() -> Claims {
 }
 
 fn code(token: &str) -> &'static str {
-    issuer().verifier().check(token, NOW).map_or_else(|fault| fault.code().as_str(), |_| "accepted")
+    issuer().verifier().check(token, NOW).map_or_else(|error| error.code().as_str(), |_| "accepted")
 }
 
 fn with(change: impl FnOnce(&mut Claims)) -> &'static str {
@@ -49,13 +49,13 @@ fn with_header(header: &Value) -> &'static str {
 }
 
 #[test]
-fn what_is_issued_is_accepted_until_it_expires() {
+fn issued_token_is_accepted_until_it_expires() {
     let token = issuer().issue(&caller(), NOW, 12).expect("issued");
-    let at = |ms: u64| issuer().verifier().check(&token, UnixMillis(NOW.0 + ms)).map_err(|fault| fault.code().as_str());
+    let at = |ms: u64| issuer().verifier().check(&token, UnixMillis(NOW.0 + ms)).map_err(|error| error.code().as_str());
     assert_eq!(at(0), Ok(caller()));
     assert_eq!(at(12 * 3_600_000 - 1), Ok(caller()));
     assert_eq!(at(12 * 3_600_000), Err("token.expired"));
-    assert_eq!(issuer().issue(&caller(), NOW, 13).map_err(|fault| fault.code().as_str()), Err("token.hours"));
+    assert_eq!(issuer().issue(&caller(), NOW, 13).map_err(|error| error.code().as_str()), Err("token.hours"));
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn only_a_bearer_header_carries_a_token() {
     assert_eq!(bearer("Bearer abc.def"), Ok("abc.def"));
     assert_eq!(bearer("bearer abc"), Ok("abc"));
     for header in ["abc", "Bearer", "Bearer ", "Basic abc", "Bearer a b", "Bearer a,b", "Bearer  abc"] {
-        assert_eq!(bearer(header).map_err(|fault| fault.code().as_str()), Err("token.malformed"), "{header}");
+        assert_eq!(bearer(header).map_err(|error| error.code().as_str()), Err("token.malformed"), "{header}");
     }
     assert_eq!(code(&"A".repeat(5_000)), "token.malformed");
     assert_eq!(code(""), "token.malformed");

@@ -2,15 +2,15 @@
 
 use super::{
     file_header::{FileHeader, HEADER_BYTES},
-    health::Health,
+    health::DamageTracker,
     key::StoreKey,
-    page::{Cipher, PAGE_BYTES, Place, SEALED_BYTES},
+    page::{Cipher, PAGE_BYTES, PagePosition, SEALED_BYTES},
     page_zero::{PageZero, SLOTS_BYTES},
     writer::PageWriter,
 };
 use crate::{
     disk::Disk,
-    error::{Fault, PageIndex, StoreError},
+    error::{DamageKind, PageIndex, StoreError},
     record::Record,
 };
 use std::{
@@ -25,38 +25,38 @@ pub(crate) struct SealedDisk {
     cipher: Arc<Cipher>,
     writer: PageWriter,
     page_zero: Mutex<PageZero>,
-    health: Arc<Health>,
+    health: Arc<DamageTracker>,
 }
 
 impl SealedDisk {
     /// Initializes encryption on an empty disk.
     pub(crate) fn create(disk: Arc<dyn Disk>, header: &FileHeader, key: &StoreKey) -> Result<Self, StoreError> {
         let cipher = Arc::new(header.unwrap(key)?);
-        disk.set_len(PAGES_AT_BYTES)?;
+        disk.set_len(PAGES_OFFSET_BYTES)?;
         header.write(&*disk)?;
         let mut page_zero = PageZero::blank();
-        page_zero.put(&*disk, &cipher, SLOTS_AT_BYTES, 0, &[])?;
+        page_zero.put(&*disk, &cipher, SLOTS_OFFSET_BYTES, 0, &[])?;
         Ok(Self::start(disk, cipher, page_zero))
     }
 
     /// Opens a disk that was encrypted with `key`.
     pub(crate) fn open(disk: Arc<dyn Disk>, header: &FileHeader, key: &StoreKey) -> Result<Self, StoreError> {
         let cipher = Arc::new(header.unwrap(key)?);
-        if disk.len_bytes()? < PAGES_AT_BYTES {
-            return Err(StoreError::damaged(Record::Engine, Fault::Absent));
+        if disk.len_bytes()? < PAGES_OFFSET_BYTES {
+            return Err(StoreError::damaged(Record::Engine, DamageKind::Absent));
         }
-        let page_zero = PageZero::read(&*disk, &cipher, SLOTS_AT_BYTES)?;
-        let page_zero = page_zero.ok_or(StoreError::damaged(Record::Engine, Fault::Page(PageIndex(0))))?;
+        let page_zero = PageZero::read(&*disk, &cipher, SLOTS_OFFSET_BYTES)?;
+        let page_zero = page_zero.ok_or(StoreError::damaged(Record::Engine, DamageKind::Page(PageIndex(0))))?;
         Ok(Self::start(disk, cipher, page_zero))
     }
 
     fn start(disk: Arc<dyn Disk>, cipher: Arc<Cipher>, page_zero: PageZero) -> Self {
-        let writer = PageWriter::new(Arc::clone(&disk), Arc::clone(&cipher), sealed_at);
+        let writer = PageWriter::new(Arc::clone(&disk), Arc::clone(&cipher), page_offset);
         Self { disk, cipher, writer, page_zero: Mutex::new(page_zero), health: Arc::default() }
     }
 
     /// Returns the tracker of damaged pages.
-    pub(crate) fn health(&self) -> Arc<Health> {
+    pub(crate) fn health(&self) -> Arc<DamageTracker> {
         Arc::clone(&self.health)
     }
 
@@ -67,7 +67,7 @@ impl SealedDisk {
 
 impl redb::StorageBackend for SealedDisk {
     fn len(&self) -> io::Result<u64> {
-        let pages = self.disk.len_bytes()?.saturating_sub(PAGES_AT_BYTES) / SEALED_BYTES as u64;
+        let pages = self.disk.len_bytes()?.saturating_sub(PAGES_OFFSET_BYTES) / SEALED_BYTES as u64;
         // A new file has no pages, not even page 0.
         Ok(if pages == 0 { 0 } else { (pages + 1) * PAGE_BYTES as u64 })
     }
@@ -75,14 +75,14 @@ impl redb::StorageBackend for SealedDisk {
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
         let Some(first) = page_at(offset) else {
             let inside = usize::try_from(offset).ok().and_then(|offset| self.page_zero().get(offset, out));
-            return inside.ok_or_else(crosses);
+            return inside.ok_or_else(unaligned_error);
         };
         let mut sealed = vec![0; out.len() / PAGE_BYTES * SEALED_BYTES];
         self.writer.before_reading(first..first + (out.len() / PAGE_BYTES) as u64)?;
-        let (pages, []) = out.as_chunks_mut::<PAGE_BYTES>() else { return Err(crosses()) };
-        self.disk.read_at(sealed_at(first), &mut sealed)?;
+        let (pages, []) = out.as_chunks_mut::<PAGE_BYTES>() else { return Err(unaligned_error()) };
+        self.disk.read_at(page_offset(first), &mut sealed)?;
         for ((index, sealed), page) in (first..).zip(sealed.chunks_exact(SEALED_BYTES)).zip(pages) {
-            if !self.cipher.open(Place::Page(index), sealed, page) {
+            if !self.cipher.open(PagePosition::Page(index), sealed, page) {
                 return Err(self.health.damaged(PageIndex(index)));
             }
         }
@@ -92,7 +92,7 @@ impl redb::StorageBackend for SealedDisk {
     fn set_len(&self, len: u64) -> io::Result<()> {
         self.writer.drain()?;
         let pages = (len / PAGE_BYTES as u64).saturating_sub(1);
-        self.disk.set_len(PAGES_AT_BYTES + pages * SEALED_BYTES as u64)
+        self.disk.set_len(PAGES_OFFSET_BYTES + pages * SEALED_BYTES as u64)
     }
 
     fn sync_data(&self) -> io::Result<()> {
@@ -106,11 +106,11 @@ impl redb::StorageBackend for SealedDisk {
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
         let Some(first) = page_at(offset) else {
-            let offset = usize::try_from(offset).map_err(|_| crosses())?;
-            return self.page_zero().put(&*self.disk, &self.cipher, SLOTS_AT_BYTES, offset, data);
+            let offset = usize::try_from(offset).map_err(|_| unaligned_error())?;
+            return self.page_zero().put(&*self.disk, &self.cipher, SLOTS_OFFSET_BYTES, offset, data);
         };
         if !data.len().is_multiple_of(PAGE_BYTES) {
-            return Err(crosses());
+            return Err(unaligned_error());
         }
         self.writer.write(first, data)
     }
@@ -122,14 +122,14 @@ fn page_at(offset: u64) -> Option<u64> {
 }
 
 /// Returns the file offset of a page other than page 0.
-const fn sealed_at(page: u64) -> u64 {
-    PAGES_AT_BYTES + (page - 1) * SEALED_BYTES as u64
+const fn page_offset(page: u64) -> u64 {
+    PAGES_OFFSET_BYTES + (page - 1) * SEALED_BYTES as u64
 }
 
-fn crosses() -> io::Error {
+fn unaligned_error() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidInput, "reads and writes are of whole pages")
 }
 
-const SLOTS_AT_BYTES: u64 = 2 * HEADER_BYTES;
+const SLOTS_OFFSET_BYTES: u64 = 2 * HEADER_BYTES;
 
-const PAGES_AT_BYTES: u64 = SLOTS_AT_BYTES + SLOTS_BYTES;
+const PAGES_OFFSET_BYTES: u64 = SLOTS_OFFSET_BYTES + SLOTS_BYTES;

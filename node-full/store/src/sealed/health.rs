@@ -4,30 +4,30 @@
 //! that later errors can report it.
 
 use crate::{
-    error::{Fault, PageIndex, StoreError},
+    error::{DamageKind, PageIndex, StoreError},
     record::Record,
 };
 use std::{error::Error, fmt, io, sync::OnceLock};
 
 /// The first damaged page found in an open store.
 #[derive(Debug, Default)]
-pub(crate) struct Health(OnceLock<PageIndex>);
+pub(crate) struct DamageTracker(OnceLock<PageIndex>);
 
-impl Health {
+impl DamageTracker {
     /// Records a damaged page and returns the error for the engine to propagate.
     pub(super) fn damaged(&self, page: PageIndex) -> io::Error {
         let _ = self.0.set(page);
-        io::Error::new(io::ErrorKind::InvalidData, Damage(page))
+        io::Error::new(io::ErrorKind::InvalidData, PageAuthError(page))
     }
 
     /// Converts an engine error that occurred while accessing `record` into a store error.
-    pub(crate) fn blame(&self, error: impl Into<redb::Error>, record: Record) -> StoreError {
+    pub(crate) fn to_error(&self, error: impl Into<redb::Error>, record: Record) -> StoreError {
         match error.into() {
-            redb::Error::Io(error) => match error.get_ref().and_then(|inner| inner.downcast_ref::<Damage>()) {
-                Some(Damage(page)) => StoreError::damaged(record, Fault::Page(*page)),
+            redb::Error::Io(error) => match error.get_ref().and_then(|inner| inner.downcast_ref::<PageAuthError>()) {
+                Some(PageAuthError(page)) => StoreError::damaged(record, DamageKind::Page(*page)),
                 None => error.into(),
             },
-            redb::Error::Corrupted(_) => StoreError::damaged(record, Fault::Malformed),
+            redb::Error::Corrupted(_) => StoreError::damaged(record, DamageKind::Malformed),
             redb::Error::DatabaseAlreadyOpen => StoreError::InUse,
             redb::Error::PreviousIo | redb::Error::DatabaseClosed => self.cause(record),
             other => StoreError::Io { kind: io::ErrorKind::Other, text: other.to_string() },
@@ -36,18 +36,18 @@ impl Health {
 
     /// Returns the damage that stopped the store, if known.
     fn cause(&self, record: Record) -> StoreError {
-        self.0.get().map_or(StoreError::Stopped, |page| StoreError::damaged(record, Fault::Page(*page)))
+        self.0.get().map_or(StoreError::Stopped, |page| StoreError::damaged(record, DamageKind::Page(*page)))
     }
 }
 
 /// A page authentication failure, passed through the engine inside an I/O error.
 #[derive(Debug)]
-struct Damage(PageIndex);
+struct PageAuthError(PageIndex);
 
-impl fmt::Display for Damage {
+impl fmt::Display for PageAuthError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "page {} does not authenticate", self.0.0)
     }
 }
 
-impl Error for Damage {}
+impl Error for PageAuthError {}

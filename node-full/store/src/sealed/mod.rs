@@ -24,5 +24,5 @@ mod writer;
 
 pub(crate) use backend::SealedDisk;
 pub(crate) use file_header::{FileHeader, HEADER_BYTES};
-pub(crate) use health::Health;
+pub(crate) use health::DamageTracker;
 pub use key::StoreKey;

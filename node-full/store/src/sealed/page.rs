@@ -17,7 +17,7 @@ const TAG_BYTES: usize = 16;
 
 /// The position of a page, used as associated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum PagePosition {
     /// The key of the file.
     FileKey,
     /// A slot of page 0.
@@ -38,36 +38,36 @@ impl Cipher {
     }
 
     /// Encrypts `plain` into `out`, which must already start with the nonce and have room for the tag.
-    pub(super) fn seal(&self, place: Place, plain: &[u8], out: &mut [u8]) -> io::Result<()> {
-        let (nonce, text) = out.split_first_chunk_mut::<NONCE_BYTES>().ok_or_else(short)?;
-        let (text, tag_out) = text.split_last_chunk_mut::<TAG_BYTES>().ok_or_else(short)?;
-        let buffer = InOutBuf::new(plain, text).map_err(|_| short())?;
-        let tag = self.aead.encrypt_inout_detached((&*nonce).into(), &self.bound_to(place), buffer);
-        *tag_out = tag.map_err(|_| short())?.into();
+    pub(super) fn seal(&self, place: PagePosition, plain: &[u8], out: &mut [u8]) -> io::Result<()> {
+        let (nonce, text) = out.split_first_chunk_mut::<NONCE_BYTES>().ok_or_else(length_error)?;
+        let (text, tag_out) = text.split_last_chunk_mut::<TAG_BYTES>().ok_or_else(length_error)?;
+        let buffer = InOutBuf::new(plain, text).map_err(|_| length_error())?;
+        let tag = self.aead.encrypt_inout_detached((&*nonce).into(), &self.associated_data(place), buffer);
+        *tag_out = tag.map_err(|_| length_error())?.into();
         Ok(())
     }
 
     /// Decrypts `sealed` into `out`. Returns false if it was not encrypted by this cipher for this position.
-    pub(super) fn open(&self, place: Place, sealed: &[u8], out: &mut [u8]) -> bool {
+    pub(super) fn open(&self, place: PagePosition, sealed: &[u8], out: &mut [u8]) -> bool {
         let Some((nonce, text)) = sealed.split_first_chunk::<NONCE_BYTES>() else { return false };
         let Some((text, tag)) = text.split_last_chunk::<TAG_BYTES>() else { return false };
         let Ok(buffer) = InOutBuf::new(text, out) else { return false };
-        self.aead.decrypt_inout_detached(nonce.into(), &self.bound_to(place), buffer, tag.into()).is_ok()
+        self.aead.decrypt_inout_detached(nonce.into(), &self.associated_data(place), buffer, tag.into()).is_ok()
     }
 
     /// Encrypts one message with a fresh nonce.
-    pub(super) fn seal_one(&self, place: Place, plain: &[u8]) -> io::Result<Vec<u8>> {
+    pub(super) fn seal_one(&self, place: PagePosition, plain: &[u8]) -> io::Result<Vec<u8>> {
         let mut out = vec![0; NONCE_BYTES + plain.len() + TAG_BYTES];
         fill_random(out.get_mut(..NONCE_BYTES).unwrap_or_default())?;
         self.seal(place, plain, &mut out)?;
         Ok(out)
     }
 
-    fn bound_to(&self, place: Place) -> [u8; 25] {
+    fn associated_data(&self, place: PagePosition) -> [u8; 25] {
         let (kind, number) = match place {
-            Place::FileKey => (0, 0),
-            Place::PageZero { slot } => (1, u64::from(slot)),
-            Place::Page(index) => (2, index),
+            PagePosition::FileKey => (0, 0),
+            PagePosition::PageZero { slot } => (1, u64::from(slot)),
+            PagePosition::Page(index) => (2, index),
         };
         let mut bound = [kind; 25];
         let parts = self.file_id.into_iter().chain(number.to_be_bytes());
@@ -82,6 +82,6 @@ impl fmt::Debug for Cipher {
     }
 }
 
-fn short() -> io::Error {
+fn length_error() -> io::Error {
     io::Error::other("a sealed page has a fixed length")
 }

@@ -4,7 +4,7 @@
 //! slot = two copies of sealed(sequence u64 ‖ the first 4,088 bytes of page 0)
 //! ```
 
-use super::page::{Cipher, PAGE_BYTES, Place, SEALED_BYTES};
+use super::page::{Cipher, PAGE_BYTES, PagePosition, SEALED_BYTES};
 use crate::disk::Disk;
 use std::io;
 
@@ -35,7 +35,7 @@ impl PageZero {
             let mut sealed = vec![0; SEALED_BYTES];
             disk.read_at(at_bytes + u64::from(copy) * SEALED_BYTES as u64, &mut sealed)?;
             let mut plain = vec![0; PAGE_BYTES];
-            if !cipher.open(Place::PageZero { slot }, &sealed, &mut plain) {
+            if !cipher.open(PagePosition::PageZero { slot }, &sealed, &mut plain) {
                 continue;
             }
             let Some((sequence, page)) = plain.split_first_chunk() else { continue };
@@ -72,7 +72,7 @@ impl PageZero {
         }
         let plain = [&self.sequence.to_be_bytes()[..], &self.page].concat();
         for copy in 0..2 {
-            let sealed = cipher.seal_one(Place::PageZero { slot: self.slot }, &plain)?;
+            let sealed = cipher.seal_one(PagePosition::PageZero { slot: self.slot }, &plain)?;
             let number = u64::from(self.slot * 2 + copy);
             disk.write_at(at_bytes + number * SEALED_BYTES as u64, &sealed)?;
         }

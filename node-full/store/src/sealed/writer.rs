@@ -5,7 +5,7 @@
 
 use super::{
     key::fill_random,
-    page::{Cipher, NONCE_BYTES, PAGE_BYTES, Place, SEALED_BYTES},
+    page::{Cipher, NONCE_BYTES, PAGE_BYTES, PagePosition, SEALED_BYTES},
 };
 use crate::disk::Disk;
 use std::{
@@ -22,14 +22,14 @@ pub(super) struct PageWriter {
     cipher: Arc<Cipher>,
     /// Maps a page index to its file offset.
     at_bytes: fn(u64) -> u64,
-    waiting: Mutex<Waiting>,
+    waiting: Mutex<WriteBuffer>,
 }
 
 #[derive(Debug, Default)]
-struct Waiting {
+struct WriteBuffer {
     pages: BTreeMap<u64, Vec<u8>>,
     /// The first I/O error. Nothing is written after it.
-    refused: Option<(io::ErrorKind, String)>,
+    first_error: Option<(io::ErrorKind, String)>,
 }
 
 /// A page's index and bytes.
@@ -44,7 +44,7 @@ impl PageWriter {
     pub(super) fn write(&self, first: u64, bytes: &[u8]) -> io::Result<()> {
         let mut waiting = self.waiting()?;
         waiting.pages.extend((first..).zip(bytes.chunks(PAGE_BYTES).map(<[u8]>::to_vec)));
-        if waiting.pages.len() < MOST_WAITING { Ok(()) } else { self.flush(&mut waiting) }
+        if waiting.pages.len() < MAX_BUFFERED_PAGES { Ok(()) } else { self.flush(&mut waiting) }
     }
 
     /// Flushes the buffer if it holds any of these pages, so that a read sees their latest contents.
@@ -58,18 +58,18 @@ impl PageWriter {
         self.flush(&mut *self.waiting()?)
     }
 
-    fn waiting(&self) -> io::Result<MutexGuard<'_, Waiting>> {
+    fn waiting(&self) -> io::Result<MutexGuard<'_, WriteBuffer>> {
         let waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
-        match &waiting.refused {
+        match &waiting.first_error {
             Some((kind, text)) => Err(io::Error::new(*kind, text.clone())),
             None => Ok(waiting),
         }
     }
 
-    fn flush(&self, waiting: &mut Waiting) -> io::Result<()> {
+    fn flush(&self, waiting: &mut WriteBuffer) -> io::Result<()> {
         let pages = Vec::from_iter(std::mem::take(&mut waiting.pages));
         let written = if pages.len() <= SHARE_PAGES { self.write_share(&pages) } else { self.write_shares(&pages) };
-        written.inspect_err(|error| waiting.refused = Some((error.kind(), error.to_string())))
+        written.inspect_err(|error| waiting.first_error = Some((error.kind(), error.to_string())))
     }
 
     fn write_shares(&self, pages: &[Page]) -> io::Result<()> {
@@ -92,7 +92,7 @@ impl PageWriter {
                 run.iter().zip(sealed.chunks_exact_mut(SEALED_BYTES)).zip(&mut nonces)
             {
                 frame.iter_mut().zip(nonce).for_each(|(to, from)| *to = *from);
-                self.cipher.seal(Place::Page(*index), page, frame)?;
+                self.cipher.seal(PagePosition::Page(*index), page, frame)?;
             }
             run.first().map_or(Ok(()), |(first, _)| self.disk.write_at((self.at_bytes)(*first), &sealed))?;
         }
@@ -101,7 +101,7 @@ impl PageWriter {
 }
 
 /// Maximum number of buffered pages (32 MiB).
-const MOST_WAITING: usize = 8_192;
+const MAX_BUFFERED_PAGES: usize = 8_192;
 
 /// Number of pages that one thread processes at a time.
 const SHARE_PAGES: usize = 512;

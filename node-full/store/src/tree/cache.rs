@@ -5,9 +5,9 @@
 
 use super::{
     key::NodeKey,
-    node::{Node, Summary, combined},
+    node::{Node, SubtreeSummary, combined},
 };
-use crate::error::{Fault, StoreError};
+use crate::error::{DamageKind, StoreError};
 use medproof_core::state::NodeHash;
 use std::{
     collections::HashMap,
@@ -17,30 +17,30 @@ use std::{
 
 /// A node with precomputed hashes over groups of two, four and eight children.
 #[derive(Debug)]
-pub(crate) struct Hashed {
+pub(crate) struct HashedNode {
     pub(crate) node: Node,
     pairs: [NodeHash; 8],
     fours: [NodeHash; 4],
     eights: [NodeHash; 2],
 }
 
-impl Hashed {
+impl HashedNode {
     /// Hashes a node and verifies it against `expected`.
-    pub(crate) fn new(node: Node, key: &NodeKey, expected: &Summary) -> Result<Self, StoreError> {
+    pub(crate) fn new(node: Node, key: &NodeKey, expected: &SubtreeSummary) -> Result<Self, StoreError> {
         let mut hashed =
             Self { pairs: [NodeHash::EMPTY; 8], fours: [NodeHash::EMPTY; 4], eights: [NodeHash::EMPTY; 2], node };
         fill(&mut hashed.pairs, &hashed.node.0);
-        let short = |hashes: &[NodeHash]| -> Vec<Summary> {
-            hashes.iter().map(|hash| Summary { hash: *hash, leaves: 0 }).collect()
+        let summaries = |hashes: &[NodeHash]| -> Vec<SubtreeSummary> {
+            hashes.iter().map(|hash| SubtreeSummary { hash: *hash, leaves: 0 }).collect()
         };
-        fill(&mut hashed.fours, &short(&hashed.pairs));
-        fill(&mut hashed.eights, &short(&hashed.fours));
-        let root = combined(&short(&hashed.eights));
-        if root == expected.hash { Ok(hashed) } else { Err(StoreError::damaged(key.record(), Fault::Contradicts)) }
+        fill(&mut hashed.fours, &summaries(&hashed.pairs));
+        fill(&mut hashed.eights, &summaries(&hashed.fours));
+        let root = combined(&summaries(&hashed.eights));
+        if root == expected.hash { Ok(hashed) } else { Err(StoreError::damaged(key.record(), DamageKind::Contradicts)) }
     }
 
     /// Returns the hash over 1, 2, 4 or 8 adjacent children.
-    pub(crate) fn over(&self, range: &Range<u8>) -> NodeHash {
+    pub(crate) fn hash_range(&self, range: &Range<u8>) -> NodeHash {
         let at = |hashes: &[NodeHash]| hashes.get(usize::from(range.start) / range.len().max(1)).copied();
         let hash = match range.len() {
             1 => self.node.0.get(usize::from(range.start)).map(|child| child.hash),
@@ -52,21 +52,21 @@ impl Hashed {
     }
 }
 
-fn fill(hashes: &mut [NodeHash], below: &[Summary]) {
+fn fill(hashes: &mut [NodeHash], below: &[SubtreeSummary]) {
     hashes.iter_mut().zip(below.chunks(2)).for_each(|(hash, pair)| *hash = combined(pair));
 }
 
 /// The nodes visited by recent proofs.
 #[derive(Debug, Default)]
-pub(crate) struct NodeCache(RwLock<HashMap<NodeHash, Arc<Hashed>>>);
+pub(crate) struct NodeCache(RwLock<HashMap<NodeHash, Arc<HashedNode>>>);
 
 impl NodeCache {
     /// Returns the node with this hash, calling `read` on a cache miss.
     pub(crate) fn get(
         &self,
         hash: &NodeHash,
-        read: impl FnOnce() -> Result<Hashed, StoreError>,
-    ) -> Result<Arc<Hashed>, StoreError> {
+        read: impl FnOnce() -> Result<HashedNode, StoreError>,
+    ) -> Result<Arc<HashedNode>, StoreError> {
         if let Some(node) = self.0.read().unwrap_or_else(PoisonError::into_inner).get(hash) {
             return Ok(Arc::clone(node));
         }

@@ -49,8 +49,8 @@ impl NodeKey {
     pub(crate) fn last(&self) -> Path {
         let mut bytes = *self.first.as_bytes();
         for (index, byte) in bytes.iter_mut().enumerate() {
-            let kept_bits = self.depth().saturating_sub(8 * index).min(8);
-            *byte |= u8::MAX.checked_shr(kept_bits as u32).unwrap_or(0);
+            let prefix_bits = self.depth().saturating_sub(8 * index).min(8);
+            *byte |= u8::MAX.checked_shr(prefix_bits as u32).unwrap_or(0);
         }
         Path::new(bytes)
     }

@@ -16,24 +16,24 @@ mod stage;
 mod subtree;
 
 use crate::error::StoreError;
-pub(crate) use cache::{Hashed, NodeCache};
+pub(crate) use cache::{HashedNode, NodeCache};
 pub(crate) use key::NodeKey;
 use medproof_core::state::complete_root;
 use node::leaf_hash;
-pub(crate) use node::{Node, Summary};
+pub(crate) use node::{Node, SubtreeSummary};
 pub(crate) use read::{LeafRow, TreeRead};
-pub use stage::Staged;
+pub use stage::StagedChanges;
 pub(crate) use stage::{stage, stage_on};
-pub(crate) use subtree::Part;
+pub(crate) use subtree::StoredSubtree;
 
 /// Recomputes a subtree's summary from its row or, for a bucket, from its leaves.
-pub(crate) fn recomputed(tree: &dyn TreeRead, key: &NodeKey, leaves: u64) -> Result<Summary, StoreError> {
+pub(crate) fn recompute_summary(tree: &dyn TreeRead, key: &NodeKey, leaves: u64) -> Result<SubtreeSummary, StoreError> {
     if leaves > BUCKET_LEAVES {
         return Ok(tree.node(key)?.summary());
     }
     let leaves = tree.leaves(key)?;
     let hashed: Vec<_> = leaves.iter().map(|(path, value)| (*path, leaf_hash(path, value))).collect();
-    Ok(Summary { hash: complete_root(&hashed, key.depth()), leaves: hashed.len() as u64 })
+    Ok(SubtreeSummary { hash: complete_root(&hashed, key.depth()), leaves: hashed.len() as u64 })
 }
 
 /// Maximum number of leaves in a bucket.

@@ -4,12 +4,12 @@ use medproof_core::state::{NodeHash, Path, ValueHash};
 
 /// The hash and leaf count of a subtree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Summary {
+pub(crate) struct SubtreeSummary {
     pub(crate) hash: NodeHash,
     pub(crate) leaves: u64,
 }
 
-impl Summary {
+impl SubtreeSummary {
     pub(crate) const EMPTY: Self = Self { hash: NodeHash::EMPTY, leaves: 0 };
 
     /// Encodes the summary as 40 bytes.
@@ -32,19 +32,19 @@ impl Summary {
 
 /// The summaries of the 16 subtrees one nibble below a prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Node(pub(crate) [Summary; 16]);
+pub(crate) struct Node(pub(crate) [SubtreeSummary; 16]);
 
 impl Node {
-    pub(crate) const EMPTY: Self = Self([Summary::EMPTY; 16]);
+    pub(crate) const EMPTY: Self = Self([SubtreeSummary::EMPTY; 16]);
 
     /// Returns the node's summary, hashed at the node's own depth.
-    pub(crate) fn summary(&self) -> Summary {
-        Summary { hash: combined(&self.0), leaves: self.0.iter().map(|child| child.leaves).sum() }
+    pub(crate) fn summary(&self) -> SubtreeSummary {
+        SubtreeSummary { hash: combined(&self.0), leaves: self.0.iter().map(|child| child.leaves).sum() }
     }
 
     /// Encodes the node as a row value.
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
-        let present = |child: &&Summary| child.leaves > 0;
+        let present = |child: &&SubtreeSummary| child.leaves > 0;
         let bitmap = self.0.iter().fold(0_u16, |bitmap, child| bitmap << 1 | u16::from(child.leaves > 0));
         let mut bytes = Vec::with_capacity(2 + 16 * SUMMARY_BYTES);
         bytes.extend(bitmap.to_be_bytes());
@@ -60,7 +60,7 @@ impl Node {
         let mut node = Self::EMPTY;
         for (index, child) in node.0.iter_mut().enumerate() {
             if bitmap & 0x8000 >> index != 0 {
-                *child = Summary::from_bytes(children.next()?)?;
+                *child = SubtreeSummary::from_bytes(children.next()?)?;
             }
         }
         children.next().is_none().then_some(node)
@@ -68,7 +68,7 @@ impl Node {
 }
 
 /// Hashes adjacent subtrees using core's root rule. Their count must be a power of two.
-pub(crate) fn combined(children: &[Summary]) -> NodeHash {
+pub(crate) fn combined(children: &[SubtreeSummary]) -> NodeHash {
     match children {
         [] => NodeHash::EMPTY,
         [child] => child.hash,

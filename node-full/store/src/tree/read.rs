@@ -1,10 +1,10 @@
 //! Read access to a stored tree, optionally with staged changes on top.
 
 use super::{
-    cache::Hashed,
+    cache::HashedNode,
     key::NodeKey,
-    node::{Node, Summary},
-    stage::Staged,
+    node::{Node, SubtreeSummary},
+    stage::StagedChanges,
 };
 use crate::error::StoreError;
 use medproof_core::state::Path;
@@ -16,14 +16,14 @@ pub(crate) type LeafRow = (Path, Vec<u8>);
 /// Read access to the nodes and leaves of one version of the tree.
 pub(crate) trait TreeRead: Sync {
     /// Returns the summary of the whole tree.
-    fn root(&self) -> Summary;
+    fn root(&self) -> SubtreeSummary;
 
     /// Returns the node row of a subtree with more than 32 leaves.
     fn node(&self, key: &NodeKey) -> Result<Node, StoreError>;
 
     /// Like [`node`](Self::node), but hashes the node and verifies it against `expected`.
-    fn hashed(&self, key: &NodeKey, expected: &Summary) -> Result<Arc<Hashed>, StoreError> {
-        Hashed::new(self.node(key)?, key, expected).map(Arc::new)
+    fn hashed(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedNode>, StoreError> {
+        HashedNode::new(self.node(key)?, key, expected).map(Arc::new)
     }
 
     /// Returns the leaves under a prefix, in ascending order.
@@ -31,13 +31,13 @@ pub(crate) trait TreeRead: Sync {
 }
 
 /// A tree with staged changes on top.
-pub(crate) struct Layered<'a> {
+pub(crate) struct LayeredTree<'a> {
     pub(crate) below: &'a dyn TreeRead,
-    pub(crate) top: &'a Staged,
+    pub(crate) top: &'a StagedChanges,
 }
 
-impl TreeRead for Layered<'_> {
-    fn root(&self) -> Summary {
+impl TreeRead for LayeredTree<'_> {
+    fn root(&self) -> SubtreeSummary {
         self.top.root
     }
 

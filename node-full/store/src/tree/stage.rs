@@ -3,10 +3,10 @@
 use super::{
     BUCKET_LEAVES,
     key::NodeKey,
-    node::{Node, Summary, leaf_hash},
-    read::{Layered, LeafRow, TreeRead},
+    node::{Node, SubtreeSummary, leaf_hash},
+    read::{LayeredTree, LeafRow, TreeRead},
 };
-use crate::error::{BlockFault, StoreError};
+use crate::error::{BlockError, StoreError};
 use medproof_core::state::{MAX_VALUE_BYTES, NodeHash, Path, complete_root};
 use std::{collections::BTreeMap, thread};
 
@@ -14,14 +14,14 @@ use std::{collections::BTreeMap, thread};
 ///
 /// The changes record their base state and can only be committed on top of that state.
 #[derive(Clone, Debug)]
-pub struct Staged {
-    pub(crate) base: Summary,
-    pub(crate) root: Summary,
+pub struct StagedChanges {
+    pub(crate) base: SubtreeSummary,
+    pub(crate) root: SubtreeSummary,
     pub(crate) leaves: BTreeMap<Path, Option<Vec<u8>>>,
     pub(crate) nodes: BTreeMap<NodeKey, Option<Node>>,
 }
 
-impl Staged {
+impl StagedChanges {
     /// Returns the state root after the changes.
     pub const fn state_root(&self) -> NodeHash {
         self.root.hash
@@ -39,49 +39,57 @@ impl Staged {
 }
 
 /// Computes the state that results from applying `changes` to `tree`. A `None` value removes a leaf.
-pub(crate) fn stage(tree: &dyn TreeRead, changes: &BTreeMap<Path, Option<Vec<u8>>>) -> Result<Staged, StoreError> {
+pub(crate) fn stage(
+    tree: &dyn TreeRead,
+    changes: &BTreeMap<Path, Option<Vec<u8>>>,
+) -> Result<StagedChanges, StoreError> {
     let fits = |value: &Vec<u8>| (1..=MAX_VALUE_BYTES).contains(&value.len());
     if !changes.values().flatten().all(fits) {
-        return Err(StoreError::Block(BlockFault::Value));
+        return Err(StoreError::Block(BlockError::Value));
     }
     let sorted: Vec<Change<'_>> = changes.iter().map(|(path, value)| (path, value.as_deref())).collect();
     let base = tree.root();
-    let (root, writes) = Update { tree }.subtree(NodeKey::ROOT, base, &sorted)?;
-    Ok(Staged { base, root, leaves: changes.clone(), nodes: writes.into_iter().collect() })
+    let (root, writes) = TreeUpdater { tree }.subtree(NodeKey::ROOT, base, &sorted)?;
+    Ok(StagedChanges { base, root, leaves: changes.clone(), nodes: writes.into_iter().collect() })
 }
 
 /// Like [`stage`], but first applies the staged changes in `below` to `tree`, oldest first.
 pub(crate) fn stage_on(
     tree: &dyn TreeRead,
-    below: &[&Staged],
+    below: &[&StagedChanges],
     changes: &BTreeMap<Path, Option<Vec<u8>>>,
-) -> Result<Staged, StoreError> {
+) -> Result<StagedChanges, StoreError> {
     let Some((first, rest)) = below.split_first() else { return stage(tree, changes) };
     if first.base != tree.root() {
-        return Err(StoreError::Block(BlockFault::Staged));
+        return Err(StoreError::Block(BlockError::Staged));
     }
-    stage_on(&Layered { below: tree, top: first }, rest, changes)
+    stage_on(&LayeredTree { below: tree, top: first }, rest, changes)
 }
 
 /// A leaf's path and its new value, if it has one.
 type Change<'a> = (&'a Path, Option<&'a [u8]>);
 
 /// Node rows to write or remove.
-type Writes = Vec<(NodeKey, Option<Node>)>;
+type NodeWrites = Vec<(NodeKey, Option<Node>)>;
 
 #[derive(Clone, Copy)]
-struct Update<'a> {
+struct TreeUpdater<'a> {
     tree: &'a dyn TreeRead,
 }
 
-impl Update<'_> {
-    fn subtree(self, key: NodeKey, old: Summary, changes: &[Change<'_>]) -> Result<(Summary, Writes), StoreError> {
+impl TreeUpdater<'_> {
+    fn subtree(
+        self,
+        key: NodeKey,
+        old: SubtreeSummary,
+        changes: &[Change<'_>],
+    ) -> Result<(SubtreeSummary, NodeWrites), StoreError> {
         if changes.is_empty() {
             return Ok((old, Vec::new()));
         }
         if old.leaves <= BUCKET_LEAVES {
             let leaves = if old.leaves == 0 { Vec::new() } else { self.tree.leaves(&key)? };
-            return Ok(grown(key, &merged(&leaves, changes)));
+            return Ok(build_subtree(key, &merged(&leaves, changes)));
         }
         let mut node = self.tree.node(&key)?;
         let mut writes = self.children(key, &mut node, changes)?;
@@ -90,12 +98,12 @@ impl Update<'_> {
         Ok((summary, writes))
     }
 
-    fn children(self, key: NodeKey, node: &mut Node, changes: &[Change<'_>]) -> Result<Writes, StoreError> {
+    fn children(self, key: NodeKey, node: &mut Node, changes: &[Change<'_>]) -> Result<NodeWrites, StoreError> {
         let jobs = jobs(key, changes);
         let done = if jobs.len() > 1 && changes.len() >= PARALLEL_CHANGES {
-            self.on_two_cores(key, node, &jobs)?
+            self.run_in_parallel(key, node, &jobs)?
         } else {
-            self.in_turn(key, node, &jobs)?
+            self.run_sequentially(key, node, &jobs)?
         };
         let mut writes = Vec::new();
         for (nibble, summary, more) in done {
@@ -107,20 +115,30 @@ impl Update<'_> {
         Ok(writes)
     }
 
-    fn in_turn(self, key: NodeKey, node: &Node, jobs: &[Job<'_, '_>]) -> Result<Vec<Done>, StoreError> {
-        let run = |(nibble, changes): &Job<'_, '_>| {
-            let old = node.0.get(usize::from(*nibble)).copied().unwrap_or(Summary::EMPTY);
+    fn run_sequentially(
+        self,
+        key: NodeKey,
+        node: &Node,
+        jobs: &[ChildJob<'_, '_>],
+    ) -> Result<Vec<ChildResult>, StoreError> {
+        let run = |(nibble, changes): &ChildJob<'_, '_>| {
+            let old = node.0.get(usize::from(*nibble)).copied().unwrap_or(SubtreeSummary::EMPTY);
             let (summary, writes) = self.subtree(key.child(*nibble), old, changes)?;
             Ok((*nibble, summary, writes))
         };
         jobs.iter().map(run).collect()
     }
 
-    fn on_two_cores(self, key: NodeKey, node: &Node, jobs: &[Job<'_, '_>]) -> Result<Vec<Done>, StoreError> {
+    fn run_in_parallel(
+        self,
+        key: NodeKey,
+        node: &Node,
+        jobs: &[ChildJob<'_, '_>],
+    ) -> Result<Vec<ChildResult>, StoreError> {
         let (left, right) = jobs.split_at(jobs.len() / 2);
         thread::scope(|scope| {
-            let right = scope.spawn(|| self.in_turn(key, node, right));
-            let mut done = self.in_turn(key, node, left)?;
+            let right = scope.spawn(|| self.run_sequentially(key, node, right));
+            let mut done = self.run_sequentially(key, node, left)?;
             done.extend(right.join().map_err(|_| StoreError::Stopped)??);
             Ok(done)
         })
@@ -128,12 +146,12 @@ impl Update<'_> {
 }
 
 /// The changes below one child.
-type Job<'a, 'b> = (u8, &'a [Change<'b>]);
+type ChildJob<'a, 'b> = (u8, &'a [Change<'b>]);
 
 /// A child's nibble, its new summary and the row writes below it.
-type Done = (u8, Summary, Writes);
+type ChildResult = (u8, SubtreeSummary, NodeWrites);
 
-fn jobs<'a, 'b>(key: NodeKey, changes: &'a [Change<'b>]) -> Vec<Job<'a, 'b>> {
+fn jobs<'a, 'b>(key: NodeKey, changes: &'a [Change<'b>]) -> Vec<ChildJob<'a, 'b>> {
     let nibble = |change: &Change<'_>| key.next_nibble(change.0);
     let groups = changes.chunk_by(|one, other| nibble(one) == nibble(other));
     groups.filter_map(|group| Some((nibble(group.first()?), group))).collect()
@@ -157,16 +175,16 @@ fn merged(leaves: &[LeafRow], changes: &[Change<'_>]) -> Vec<(Path, NodeHash)> {
 }
 
 /// Builds a subtree from these leaves and returns its summary and node rows.
-fn grown(key: NodeKey, leaves: &[(Path, NodeHash)]) -> (Summary, Writes) {
+fn build_subtree(key: NodeKey, leaves: &[(Path, NodeHash)]) -> (SubtreeSummary, NodeWrites) {
     let count = leaves.len() as u64;
     if count <= BUCKET_LEAVES {
-        return (Summary { hash: complete_root(leaves, key.depth()), leaves: count }, Vec::new());
+        return (SubtreeSummary { hash: complete_root(leaves, key.depth()), leaves: count }, Vec::new());
     }
     let mut node = Node::EMPTY;
     let mut writes = Vec::new();
     for group in leaves.chunk_by(|one, other| key.next_nibble(&one.0) == key.next_nibble(&other.0)) {
         let nibble = group.first().map_or(0, |(path, _)| key.next_nibble(path));
-        let (summary, more) = grown(key.child(nibble), group);
+        let (summary, more) = build_subtree(key.child(nibble), group);
         if let Some(child) = node.0.get_mut(usize::from(nibble)) {
             *child = summary;
         }

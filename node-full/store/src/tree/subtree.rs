@@ -2,9 +2,9 @@
 
 use super::{
     BUCKET_LEAVES,
-    cache::Hashed,
+    cache::HashedNode,
     key::NodeKey,
-    node::{Summary, leaf_hash},
+    node::{SubtreeSummary, leaf_hash},
     read::{LeafRow, TreeRead},
 };
 use crate::error::StoreError;
@@ -12,23 +12,23 @@ use medproof_core::state::{Fork, NodeHash, Subtree, complete_root};
 use std::{ops::Range, sync::Arc};
 
 /// Part of a stored tree, with at least one leaf.
-pub(crate) enum Part<'a> {
+pub(crate) enum StoredSubtree<'a> {
     /// The whole subtree under a nibble-aligned prefix, not yet loaded.
-    Below { tree: &'a dyn TreeRead, key: NodeKey, summary: Summary },
+    Below { tree: &'a dyn TreeRead, key: NodeKey, summary: SubtreeSummary },
     /// Two, four or eight neighbouring children of a row.
-    Children { tree: &'a dyn TreeRead, key: NodeKey, node: Arc<Hashed>, range: Range<u8> },
+    Children { tree: &'a dyn TreeRead, key: NodeKey, node: Arc<HashedNode>, range: Range<u8> },
     /// Leaves of a bucket.
     Leaves(Arc<[LeafRow]>, Range<usize>),
 }
 
-impl<'a> Part<'a> {
+impl<'a> StoredSubtree<'a> {
     /// Returns the whole tree, or `None` if it is empty.
     pub(crate) fn whole(tree: &'a dyn TreeRead) -> Option<Self> {
         let summary = tree.root();
         (summary.leaves > 0).then_some(Self::Below { tree, key: NodeKey::ROOT, summary })
     }
 
-    fn children(tree: &'a dyn TreeRead, key: NodeKey, node: &Arc<Hashed>, range: Range<u8>) -> Option<Self> {
+    fn children(tree: &'a dyn TreeRead, key: NodeKey, node: &Arc<HashedNode>, range: Range<u8>) -> Option<Self> {
         let mut filled = range.clone().zip(part(node, &range)).filter(|(_, child)| child.leaves > 0);
         let (nibble, summary) = filled.next()?;
         if range.len() == 1 || summary.leaves == 1 && filled.next().is_none() {
@@ -49,14 +49,14 @@ impl<'a> Part<'a> {
         Ok(leaves)
     }
 
-    fn halves(tree: &'a dyn TreeRead, key: NodeKey, node: &Arc<Hashed>, range: &Range<u8>) -> Fork<Self> {
+    fn halves(tree: &'a dyn TreeRead, key: NodeKey, node: &Arc<HashedNode>, range: &Range<u8>) -> Fork<Self> {
         let middle = range.start + (range.end - range.start) / 2;
         let half = |range| Self::children(tree, key, node, range);
         (half(range.start..middle), half(middle..range.end))
     }
 }
 
-impl Subtree for Part<'_> {
+impl Subtree for StoredSubtree<'_> {
     type Error = StoreError;
 
     fn fork(&self, depth: usize) -> Result<Option<Fork<Self>>, StoreError> {
@@ -77,7 +77,7 @@ impl Subtree for Part<'_> {
     fn hash_at(&self, depth: usize) -> Result<NodeHash, StoreError> {
         Ok(match self {
             Self::Below { summary, .. } => summary.hash,
-            Self::Children { node, range, .. } => node.over(range),
+            Self::Children { node, range, .. } => node.hash_range(range),
             Self::Leaves(leaves, range) => {
                 let leaves = leaves.get(range.clone()).unwrap_or_default();
                 let hashed: Vec<_> = leaves.iter().map(|(path, value)| (*path, leaf_hash(path, value))).collect();
@@ -106,16 +106,16 @@ impl Subtree for Part<'_> {
 }
 
 /// Splits a range of bucket leaves at bit `depth`. Returns `None` for a single leaf.
-fn split<'a>(leaves: &Arc<[LeafRow]>, range: Range<usize>, depth: usize) -> Option<Fork<Part<'a>>> {
+fn split<'a>(leaves: &Arc<[LeafRow]>, range: Range<usize>, depth: usize) -> Option<Fork<StoredSubtree<'a>>> {
     if range.len() < 2 {
         return None;
     }
     let left = leaves.get(range.clone()).unwrap_or_default().partition_point(|(path, _)| !path.bit(depth));
-    let half = |range: Range<usize>| (!range.is_empty()).then(|| Part::Leaves(Arc::clone(leaves), range));
+    let half = |range: Range<usize>| (!range.is_empty()).then(|| StoredSubtree::Leaves(Arc::clone(leaves), range));
     let middle = range.start + left;
     Some((half(range.start..middle), half(middle..range.end)))
 }
 
-fn part<'a>(node: &'a Hashed, range: &Range<u8>) -> &'a [Summary] {
+fn part<'a>(node: &'a HashedNode, range: &Range<u8>) -> &'a [SubtreeSummary] {
     node.node.0.get(usize::from(range.start)..usize::from(range.end)).unwrap_or_default()
 }

@@ -4,8 +4,8 @@ use super::*;
 use crate::engine::codec::{decode, encode};
 use proptest::{collection::vec, prelude::*};
 
-type SignedVote = SignedMessage<Ledger, Vote>;
-type SignedProposal = SignedMessage<Ledger, Proposal>;
+type SignedVote = SignedMessage<LedgerContext, Vote>;
+type SignedProposal = SignedMessage<LedgerContext, Proposal>;
 
 fn round() -> impl Strategy<Value = Round> {
     (0..=i32::MAX as u32).prop_map(Round::new)
@@ -55,14 +55,14 @@ fn proposal() -> impl Strategy<Value = SignedProposal> {
     )
 }
 
-fn polka() -> impl Strategy<Value = PolkaCertificate<Ledger>> {
+fn polka() -> impl Strategy<Value = PolkaCertificate<LedgerContext>> {
     let signer = (address(), signature()).prop_map(|(address, signature)| PolkaSignature { address, signature });
     (height(), round(), hash(), vec(signer, 0..4)).prop_map(|(height, round, value_id, polka_signatures)| {
         PolkaCertificate { height, round, value_id, polka_signatures }
     })
 }
 
-fn round_certificate() -> impl Strategy<Value = RoundCertificate<Ledger>> {
+fn round_certificate() -> impl Strategy<Value = RoundCertificate<LedgerContext>> {
     let signer = (kind(), value(), address(), signature());
     let signer =
         signer.prop_map(|(kind, value, address, signature)| RoundSignature::new(kind, value, address, signature));
@@ -72,7 +72,7 @@ fn round_certificate() -> impl Strategy<Value = RoundCertificate<Ledger>> {
     })
 }
 
-fn commit() -> impl Strategy<Value = ExtendedCommitCertificate<Ledger>> {
+fn commit() -> impl Strategy<Value = ExtendedCommitCertificate<LedgerContext>> {
     let signer =
         (address(), signature()).prop_map(|(key, signature)| ExtendedCommitSignature::new(key, signature, None));
     (height(), round(), hash(), vec(signer, 0..4)).prop_map(|(height, round, value_id, commit_signatures)| {
@@ -84,13 +84,13 @@ fn bytes() -> impl Strategy<Value = Bytes> {
     vec(any::<u8>(), 0..50).prop_map(Bytes::from)
 }
 
-fn part() -> impl Strategy<Value = Part> {
-    let lead = (height(), round(), lock_round(), bytes(), signature()).prop_map(
+fn part() -> impl Strategy<Value = StreamPart> {
+    let head = (height(), round(), lock_round(), bytes(), signature()).prop_map(
         |(height, round, lock_round, header, signature)| {
-            Part::Lead(Lead { height, round, lock_round, header, signature })
+            StreamPart::Head(ProposalHead { height, round, lock_round, header, signature })
         },
     );
-    prop_oneof![lead, bytes().prop_map(Part::Body), bytes().prop_map(Part::Gossip)]
+    prop_oneof![head, bytes().prop_map(StreamPart::Body), bytes().prop_map(StreamPart::Gossip)]
 }
 
 fn peer() -> impl Strategy<Value = PeerId> {
@@ -99,7 +99,7 @@ fn peer() -> impl Strategy<Value = PeerId> {
 }
 
 /// Checks that a value round-trips and that extended or truncated encodings are rejected.
-fn check<T: Encoded + PartialEq + std::fmt::Debug>(value: &T) {
+fn check<T: EngineWire + PartialEq + std::fmt::Debug>(value: &T) {
     let bytes = encode(value);
     assert_eq!(decode::<T>(&bytes).as_ref(), Ok(value));
     assert_eq!(decode::<T>(&[&bytes[..], &[0]].concat()), Err(DecodeError::Trailing));
@@ -109,7 +109,7 @@ fn check<T: Encoded + PartialEq + std::fmt::Debug>(value: &T) {
 }
 
 /// Checks that any bytes that decode are re-encoded identically.
-fn canonical<T: Encoded>(bytes: &[u8]) {
+fn canonical<T: EngineWire>(bytes: &[u8]) {
     if let Ok(value) = decode::<T>(bytes) {
         assert_eq!(&encode(&value)[..], bytes);
     }
@@ -120,11 +120,11 @@ proptest! {
 
     #[test]
     fn votes(vote in vote(), proposal in proposal(), polka in polka(), certificate in round_certificate()) {
-        check(&SignedConsensusMsg::<Ledger>::Proposal(proposal));
-        check(&SignedConsensusMsg::<Ledger>::Vote(vote.clone()));
-        check(&LivenessMsg::<Ledger>::Vote(vote));
-        check(&LivenessMsg::<Ledger>::PolkaCertificate(polka.clone()));
-        check(&LivenessMsg::<Ledger>::SkipRoundCertificate(certificate));
+        check(&SignedConsensusMsg::<LedgerContext>::Proposal(proposal));
+        check(&SignedConsensusMsg::<LedgerContext>::Vote(vote.clone()));
+        check(&LivenessMsg::<LedgerContext>::Vote(vote));
+        check(&LivenessMsg::<LedgerContext>::PolkaCertificate(polka.clone()));
+        check(&LivenessMsg::<LedgerContext>::SkipRoundCertificate(certificate));
         check(&polka);
     }
 
@@ -133,37 +133,37 @@ proptest! {
         check(&part);
         let stream_id = StreamId::new(name);
         check(&StreamMessage::new(stream_id.clone(), sequence, StreamContent::Data(part)));
-        check(&StreamMessage::<Part>::new(stream_id, sequence, StreamContent::Fin));
-        check(&ValidatorProof::<Ledger>::new(vec![7; 32], peer_id.to_vec(), signature));
+        check(&StreamMessage::<StreamPart>::new(stream_id, sequence, StreamContent::Fin));
+        check(&ValidatorProof::<LedgerContext>::new(vec![7; 32], peer_id.to_vec(), signature));
     }
 
     #[test]
     fn sync(peer_id in peer(), tip_height in height(), history_min_height in height(), values in vec((bytes(), commit()), 0..3)) {
-        check(&Status::<Ledger> { peer_id, tip_height, history_min_height });
-        check(&Request::<Ledger>::ValueRequest(ValueRequest::new(history_min_height..=tip_height)));
+        check(&Status::<LedgerContext> { peer_id, tip_height, history_min_height });
+        check(&Request::<LedgerContext>::ValueRequest(ValueRequest::new(history_min_height..=tip_height)));
         let values = values.into_iter().map(|(value_bytes, certificate)| RawDecidedValue { value_bytes, certificate });
-        check(&Response::<Ledger>::ValueResponse(ValueResponse::new(tip_height, values.collect())));
+        check(&Response::<LedgerContext>::ValueResponse(ValueResponse::new(tip_height, values.collect())));
     }
 
     #[test]
     fn log(height in height(), round in round(), valid_round in lock_round(), proposer in address(), value in hash(), valid in any::<bool>()) {
         let validity = Validity::from_bool(valid);
-        check(&ProposedValue::<Ledger> { height, round, valid_round, proposer, value, validity });
+        check(&ProposedValue::<LedgerContext> { height, round, valid_round, proposer, value, validity });
     }
 
     #[test]
-    fn any_bytes_are_refused_or_written_so_again(bytes in vec(0..6_u8, 0..300)) {
-        canonical::<SignedConsensusMsg<Ledger>>(&bytes);
-        canonical::<LivenessMsg<Ledger>>(&bytes);
-        canonical::<StreamMessage<Part>>(&bytes);
-        canonical::<ValidatorProof<Ledger>>(&bytes);
-        canonical::<Response<Ledger>>(&bytes);
-        canonical::<ProposedValue<Ledger>>(&bytes);
+    fn arbitrary_bytes_are_rejected_or_canonical(bytes in vec(0..6_u8, 0..300)) {
+        canonical::<SignedConsensusMsg<LedgerContext>>(&bytes);
+        canonical::<LivenessMsg<LedgerContext>>(&bytes);
+        canonical::<StreamMessage<StreamPart>>(&bytes);
+        canonical::<ValidatorProof<LedgerContext>>(&bytes);
+        canonical::<Response<LedgerContext>>(&bytes);
+        canonical::<ProposedValue<LedgerContext>>(&bytes);
     }
 }
 
 #[test]
-fn a_round_that_cores_messages_cannot_hold_is_refused() {
+fn rejects_invalid_rounds() {
     for round in [i32::MIN, -2] {
         assert_eq!(decode::<Round>(&round.to_be_bytes()), Err(DecodeError::Value));
     }

@@ -1,7 +1,7 @@
 //! Validation of an ID token (OpenID Connect Core 1.0, section 3.1.3.7).
 
-use super::{failed, ring_provider};
-use crate::api::fault::{Fault, Result};
+use super::{provider_error, ring_provider};
+use crate::api::error::{NodeError, Result};
 use jsonwebtoken::{
     Algorithm, AlgorithmFamily, DecodingKey, Header, Validation,
     errors::{Error, ErrorKind},
@@ -48,7 +48,7 @@ pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Res
     // The library has no algorithm `none`, so such a header does not parse.
     let header = jsonwebtoken::decode_header(token).ok();
     let header = header.filter(|header| header.alg.family() != AlgorithmFamily::Hmac && header.crit.is_none());
-    let header = header.ok_or_else(|| failed("its ID token is not signed with RSA, ECDSA or Ed25519"))?;
+    let header = header.ok_or_else(|| provider_error("its ID token is not signed with RSA, ECDSA or Ed25519"))?;
     let validation = validation(header.alg, expected);
     for key in keys.candidates(&header) {
         match jsonwebtoken::decode::<Claims>(token, &key, &validation) {
@@ -57,7 +57,7 @@ pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Res
             Err(error) => return Err(invalid(&error)),
         }
     }
-    Err(failed("its ID token is not signed by any of its published keys"))
+    Err(provider_error("its ID token is not signed by any of its published keys"))
 }
 
 impl KeySet {
@@ -85,7 +85,7 @@ impl Claims {
         if is_for_client && is_for_login && !self.sub.is_empty() {
             return Ok(self);
         }
-        Err(failed("its ID token is for another login"))
+        Err(provider_error("its ID token is for another login"))
     }
 }
 
@@ -98,14 +98,14 @@ fn validation(algorithm: Algorithm, expected: &Expected<'_>) -> Validation {
     validation
 }
 
-fn invalid(error: &Error) -> Fault {
+fn invalid(error: &Error) -> NodeError {
     match error.kind() {
         ErrorKind::ExpiredSignature | ErrorKind::ImmatureSignature => {
-            failed("its ID token has expired or is not valid yet; check both clocks")
+            provider_error("its ID token has expired or is not valid yet; check both clocks")
         }
-        ErrorKind::InvalidIssuer => failed("its ID token names another issuer"),
-        ErrorKind::InvalidAudience => failed("its ID token is for another client"),
-        _ => failed(format!("its ID token cannot be read: {error}")),
+        ErrorKind::InvalidIssuer => provider_error("its ID token names another issuer"),
+        ErrorKind::InvalidAudience => provider_error("its ID token is for another client"),
+        _ => provider_error(format!("its ID token cannot be read: {error}")),
     }
 }
 

@@ -1,0 +1,69 @@
+//! A single validator that produces blocks on demand, without the consensus engine.
+
+use crate::{
+    execute::certified,
+    servers::stdout_of,
+    world::{Rng, SITE, World},
+};
+use medproof_consensus::{Block, Chain, Round};
+use medproof_core::{certificate::Certificate, hash::Digest, identity::MemberId};
+use medproof_node::ledger::{
+    clock::Clock,
+    config::Config,
+    folder::Folder,
+    genesis_file::Role,
+    index::Index,
+    items::{self, Subject},
+    node::{Node, validator_key},
+    pool::Bundle,
+};
+use medproof_rules::body::{Act, Body, Capacity, ItemsAtSite};
+use std::{collections::BTreeSet, path::Path, process::Command, sync::Arc};
+
+pub(crate) struct BlockProducer {
+    pub(crate) node: Arc<Node>,
+    signer: ed25519_dalek::SigningKey,
+    rng: Rng,
+}
+
+impl BlockProducer {
+    /// Creates the chain of `world` and its archive.
+    pub(crate) fn new(world: &World, dir: &Path, config: Config) -> Self {
+        let folder = world.create_folder(dir);
+        let (signer, node) = (validator_key(&folder).unwrap().key, Node::open(folder, config, Clock::wall()).unwrap());
+        node.archive().unwrap().connect(node.ledger().store()).unwrap();
+        Self { node: Arc::new(node), signer, rng: Rng(1) }
+    }
+
+    /// Copies the data folder in its current state.
+    pub(crate) fn copy_folder(&self, dir: &Path, config: &Config) -> Folder {
+        stdout_of(Command::new("cp").arg("-a").arg(self.node.folder().path()).arg(dir));
+        let folder = Folder::new(dir);
+        config.save(&folder).unwrap();
+        folder
+    }
+
+    /// Makes and commits a block of at most 256 events.
+    pub(crate) async fn block(&self, acts: impl IntoIterator<Item = Act>) -> (Block, Certificate) {
+        let sign = |act| self.node.sign(MemberId(1), Role::Manufacturer, &Body::new(Digest::ZERO, act)).unwrap();
+        let (ledger, events) = (self.node.ledger(), Vec::from_iter(acts.into_iter().map(sign)));
+        let size = ledger.view().log_size().0 + events.len() as u64;
+        let _waiting = ledger.pool().add(Bundle::new(events)).unwrap();
+        let block = ledger.propose(ledger.next().await.unwrap().height, Round(0)).await.unwrap();
+        let certificate = certified(&block.header, &self.signer);
+        ledger.apply(&block, certificate.clone()).unwrap();
+        assert_eq!(ledger.view().log_size().0, size, "the rules refused an event");
+        (block, certificate)
+    }
+
+    /// Builds a put-away action for `count` random packs from the first `among`.
+    pub(crate) fn update(&mut self, world: &World, count: u64, among: u64) -> Act {
+        let mut packs = BTreeSet::new();
+        while (packs.len() as u64) < count {
+            packs.insert(self.rng.below(among));
+        }
+        let subjects: Vec<_> = packs.into_iter().map(|pack| Subject::Pack(world.pack(pack))).collect();
+        let items = items::resolve(&Index::new(&self.node.view()), Capacity::Holder, &subjects).unwrap().items;
+        Act::PutAway(ItemsAtSite { site: SITE, items })
+    }
+}

@@ -1,0 +1,123 @@
+//! Benchmark results and their targets.
+
+use crate::meter::{self, Timing};
+
+/// All measurements.
+pub(crate) struct Results {
+    rows: Vec<Measurement>,
+    has_targets: bool,
+}
+
+struct Measurement {
+    name: String,
+    unit: &'static str,
+    target: Target,
+    value: f64,
+    timing: Option<Timing>,
+    load: String,
+}
+
+/// The target for a measurement.
+#[derive(Clone, Copy)]
+pub(crate) enum Target {
+    /// Higher is better. The run fails below half of this value.
+    AtLeast(f64),
+    /// Lower is better. The run fails above twice this value.
+    AtMost(f64),
+    /// No target.
+    None,
+}
+
+impl Results {
+    /// Creates an empty set. Disable targets for short runs, whose results are not meaningful.
+    pub(crate) const fn new(has_targets: bool) -> Self {
+        Self { rows: Vec::new(), has_targets }
+    }
+
+    pub(crate) fn add(
+        &mut self,
+        name: &str,
+        (value, unit): (f64, &'static str),
+        target: Target,
+        timing: Option<Timing>,
+    ) {
+        let target = if self.has_targets { target } else { Target::None };
+        let measurement = Measurement { name: name.to_owned(), unit, target, value, timing, load: meter::load() };
+        println!("{}: {} {unit}", measurement.name, number(value));
+        self.rows.push(measurement);
+    }
+
+    /// Returns true if every measurement is within a factor of two of its target.
+    pub(crate) fn all_acceptable(&self) -> bool {
+        self.rows.iter().all(Measurement::is_acceptable)
+    }
+
+    /// Prints one table.
+    pub(crate) fn print(&self) {
+        println!("\n{}\n", meter::machine());
+        let head = ["figure", "unit", "aim", "half", "measured", "", "wall s", "CPU s", "load"];
+        let mut rows = vec![head.map(str::to_owned)];
+        rows.extend(self.rows.iter().map(Measurement::row));
+        let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
+        for row in &rows {
+            let cells = row.iter().enumerate().map(|(column, cell)| {
+                let width = width(column);
+                if column < 2 { format!("{cell:<width$}") } else { format!("{cell:>width$}") }
+            });
+            println!("{}", cells.collect::<Vec<_>>().join("  ").trim_end());
+        }
+    }
+}
+
+impl Measurement {
+    fn is_acceptable(&self) -> bool {
+        match self.target {
+            Target::AtLeast(goal) => self.value >= goal / 2.0,
+            Target::AtMost(goal) => self.value <= goal * 2.0,
+            Target::None => true,
+        }
+    }
+
+    fn is_met(&self) -> bool {
+        match self.target {
+            Target::AtLeast(goal) => self.value >= goal,
+            Target::AtMost(goal) => self.value <= goal,
+            Target::None => true,
+        }
+    }
+
+    fn row(&self) -> [String; 9] {
+        let (goal, half) = match self.target {
+            Target::AtLeast(goal) => (format!("≥ {}", number(goal)), number(goal / 2.0)),
+            Target::AtMost(goal) => (format!("≤ {}", number(goal)), number(goal * 2.0)),
+            Target::None => Default::default(),
+        };
+        let verdict = match self.target {
+            Target::None => "",
+            _ if self.is_met() => "met",
+            _ if self.is_acceptable() => "half",
+            _ => "MISSED",
+        };
+        let seconds = |pick: fn(&Timing) -> f64| {
+            self.timing.as_ref().map_or(String::new(), |timing| format!("{:.2}", pick(timing)))
+        };
+        let (wall_s, cpu_s) = (seconds(|timing| timing.wall_s), seconds(|timing| timing.cpu_s));
+        let (name, unit, value) = (self.name.clone(), self.unit.to_owned(), number(self.value));
+        [name, unit, goal, half, value, verdict.to_owned(), wall_s, cpu_s, self.load.clone()]
+    }
+}
+
+/// Formats a value with at least three significant digits.
+fn number(value: f64) -> String {
+    match value {
+        value if value >= 100.0 => format!("{value:.0}"),
+        value if value >= 10.0 => format!("{value:.1}"),
+        value => format!("{value:.2}"),
+    }
+}
+
+/// Returns a quantile of sorted values, such as 0.95 for p95.
+pub(crate) fn quantile(sorted: &[f64], part: f64) -> f64 {
+    let place = (sorted.len() as f64 * part) as usize;
+    sorted.get(place.min(sorted.len().saturating_sub(1))).copied().unwrap_or(f64::NAN)
+}

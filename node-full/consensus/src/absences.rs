@@ -1,0 +1,97 @@
+//! Skips the rounds of absent proposers, so that a validator that is down causes one full timeout instead of one per
+//! turn.
+//!
+//! A validator counts as *away* from the time it misses its turn to propose until it supports a decided block again.
+//! Each node tracks this independently. Timeouts do not affect safety, and only each validator's first round at a
+//! height is shortened, so a mistake costs one round.
+
+use crate::engine::context::{BlockHeight, LedgerContext, Validators};
+use arc_malachitebft_app::types::core::{self as engine, LinearTimeouts, Round, Timeout, TimeoutKind};
+use medproof_core::keys::PublicKey;
+use std::{collections::BTreeSet, time::Duration};
+
+/// The validators that are away.
+#[derive(Debug, Default)]
+pub(crate) struct AbsenceTracker {
+    usual: LinearTimeouts,
+    away: BTreeSet<PublicKey>,
+}
+
+/// The timeouts of one height.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Timeouts {
+    usual: LinearTimeouts,
+    /// Bit n is set if the proposer of round n is away.
+    skipped: u32,
+}
+
+impl AbsenceTracker {
+    pub(crate) const fn new(usual: LinearTimeouts) -> Self {
+        Self { usual, away: BTreeSet::new() }
+    }
+
+    /// Records that `height` was decided in `round`. `is_present` returns true for validators that supported the block.
+    pub(crate) fn decided(
+        &mut self,
+        validators: &Validators,
+        (height, round): (BlockHeight, Round),
+        is_present: impl Fn(&PublicKey) -> bool,
+    ) {
+        let missed =
+            first_rounds(validators, height).take_while(|(proposer_round, _)| Round::new(*proposer_round) < round);
+        self.away.extend(missed.map(|(_, key)| *key));
+        self.away.retain(|key| validators.contains(key) && !is_present(key));
+    }
+
+    pub(crate) fn timeouts(&self, validators: &Validators, height: BlockHeight) -> Timeouts {
+        let skipped = first_rounds(validators, height).filter(|(_, key)| self.away.contains(key));
+        Timeouts { usual: self.usual, skipped: skipped.map(|(proposer_round, _)| 1_u32 << proposer_round).sum() }
+    }
+}
+
+impl engine::Timeouts<LedgerContext> for Timeouts {
+    fn duration_for(&self, timeout: Timeout) -> Duration {
+        let bit = timeout.round.as_u32().and_then(|round| self.skipped.checked_shr(round));
+        let is_step = matches!(timeout.kind, TimeoutKind::Propose | TimeoutKind::Prevote | TimeoutKind::Precommit);
+        if is_step && bit.is_some_and(|bit| bit & 1 == 1) {
+            SKIPPED_STEP_TIMEOUT
+        } else {
+            self.usual.duration_for(timeout)
+        }
+    }
+}
+
+/// Iterates over each validator's first round as proposer at `height`.
+fn first_rounds(validators: &Validators, height: BlockHeight) -> impl Iterator<Item = (u32, &PublicKey)> {
+    let rounds = (0..u32::BITS).take(validators.set().validators().len());
+    rounds.map(move |round| (round, validators.proposer(height, Round::new(round)).key()))
+}
+
+/// Timeout for each step of a skipped round.
+const SKIPPED_STEP_TIMEOUT: Duration = Duration::from_millis(2);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use engine::Timeouts as _;
+    use medproof_core::validators::{Validator, ValidatorSet};
+
+    #[test]
+    fn skips_an_absent_proposer_until_it_returns() {
+        let set = (0..4).map(|key| Validator { key: PublicKey([key; 32]), power: 1 }).collect();
+        let validators: Validators = ValidatorSet::new(set).unwrap().into();
+        let skipped = |absences: &AbsenceTracker, height| -> Vec<u32> {
+            let timeouts = absences.timeouts(&validators, BlockHeight(height));
+            (0..40)
+                .filter(|round| timeouts.duration_for(Timeout::propose(Round::new(*round))) == SKIPPED_STEP_TIMEOUT)
+                .collect()
+        };
+        let (mut absences, others) = (AbsenceTracker::default(), |key: &PublicKey| *key != PublicKey([1; 32]));
+        absences.decided(&validators, (BlockHeight(4), Round::ZERO), others);
+        assert!(skipped(&absences, 5).is_empty(), "a late vote is no absence");
+        absences.decided(&validators, (BlockHeight(5), Round::new(2)), others);
+        assert_eq!((skipped(&absences, 6), skipped(&absences, 9)), (vec![3], vec![0]));
+        absences.decided(&validators, (BlockHeight(6), Round::ZERO), |_| true);
+        assert!(skipped(&absences, 9).is_empty());
+    }
+}

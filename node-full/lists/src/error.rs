@@ -1,0 +1,149 @@
+//! Errors for a list or row: a stable code with values. The texts are in the message catalogue.
+
+use std::fmt;
+
+/// An error or note about a list, with the row, column and value concerned.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListError {
+    code: Code,
+    values: Vec<(&'static str, String)>,
+}
+
+/// The result type of list operations.
+pub type Result<T = ()> = std::result::Result<T, ListError>;
+
+macro_rules! codes {
+    ($($name:ident = $text:literal,)*) => {
+        /// The code of a list error or note.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[non_exhaustive]
+        pub enum Code { $(#[doc = concat!("`", $text, "`")] $name,)* }
+
+        impl Code {
+            /// Returns the stable code string, which is the key in the message catalogue.
+            pub const fn as_str(self) -> &'static str {
+                match self { $(Self::$name => $text,)* }
+            }
+
+            /// Looks up a code by its string.
+            pub fn find(text: &str) -> Option<Self> {
+                [$(Self::$name,)*].into_iter().find(|code| code.as_str() == text)
+            }
+        }
+    };
+}
+
+codes! {
+    Above = "list.above",
+    BecameDate = "list.became-date",
+    Broken = "list.broken",
+    Cells = "list.cells",
+    Character = "list.character",
+    Columns = "list.columns",
+    Complex = "list.complex",
+    Damaged = "list.damaged",
+    Date = "list.date",
+    Dates = "list.dates",
+    DatesMixed = "list.dates-mixed",
+    Differs = "list.differs",
+    Empty = "list.empty",
+    Encoding = "list.encoding",
+    Expired = "list.expired",
+    ExpiryDiffers = "list.expiry-differs",
+    ExpiryRegistered = "list.expiry-registered",
+    HeadingTwice = "list.heading-twice",
+    IssuerOther = "list.issuer-other",
+    Kind = "list.kind",
+    Large = "list.large",
+    Lot = "list.lot",
+    LotHeld = "list.lot-held",
+    LotRegistered = "list.lot-registered",
+    NoCodes = "list.no-codes",
+    NoExpiry = "list.no-expiry",
+    NoLot = "list.no-lot",
+    NoProduct = "list.no-product",
+    NoteColumns = "list.note.columns",
+    NoteDescribed = "list.note.described",
+    NoteEncoding = "list.note.encoding",
+    NoteNoLot = "list.note.no-lot",
+    NoteSheet = "list.note.sheet",
+    NoteTwice = "list.note.twice",
+    NoteZeros = "list.note.zeros",
+    Number = "list.number",
+    Old = "list.old",
+    OtherLot = "list.other-lot",
+    Product = "list.product",
+    ProductAbsent = "list.product-absent",
+    Pzn = "list.pzn",
+    Quote = "list.quote",
+    Refused = "list.refused",
+    Rounded = "list.rounded",
+    Rows = "list.rows",
+    Scan = "list.scan",
+    Serial = "list.serial",
+    SerialTwice = "list.serial-twice",
+    Sheet = "list.sheet",
+    Text = "list.text",
+    Wide = "list.wide",
+    Write = "list.write",
+}
+
+impl ListError {
+    /// Creates an error without values.
+    pub const fn new(code: Code) -> Self {
+        Self { code, values: Vec::new() }
+    }
+
+    /// Adds a value for the placeholder `name`.
+    #[must_use]
+    pub fn with(mut self, name: &'static str, value: impl fmt::Display) -> Self {
+        self.values.push((name, shortened(&value.to_string())));
+        self
+    }
+
+    /// Sets the spreadsheet row number, unless it is already set.
+    #[must_use]
+    pub fn in_row(self, row: u32) -> Self {
+        if self.row().is_some() { self } else { self.with("row", row) }
+    }
+
+    /// Returns the code.
+    pub const fn code(&self) -> Code {
+        self.code
+    }
+
+    /// Returns the placeholder values for the message.
+    pub fn values(&self) -> &[(&'static str, String)] {
+        &self.values
+    }
+
+    /// Returns the one-based row number, if the error concerns a single row.
+    pub fn row(&self) -> Option<u32> {
+        self.value("row")?.parse().ok()
+    }
+
+    /// Returns the value of a placeholder.
+    pub fn value(&self, name: &str) -> Option<&str> {
+        self.values.iter().find(|(known, _)| *known == name).map(|(_, value)| value.as_str())
+    }
+}
+
+impl fmt::Display for ListError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(self.code.as_str())?;
+        self.values.iter().try_for_each(|(name, value)| write!(formatter, " {name}=`{value}`"))
+    }
+}
+
+impl std::error::Error for ListError {}
+
+/// Truncates a value and puts it on one line, for use in a message.
+fn shortened(value: &str) -> String {
+    let line: String = value.chars().map(|c| if c.is_control() { ' ' } else { c }).take(MAX_VALUE_CHARS + 1).collect();
+    match line.char_indices().nth(MAX_VALUE_CHARS) {
+        Some((end, _)) => format!("{}…", line.get(..end).unwrap_or_default()),
+        None => line,
+    }
+}
+
+const MAX_VALUE_CHARS: usize = 80;

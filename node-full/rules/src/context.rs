@@ -1,0 +1,219 @@
+//! The execution context of one event: its access to the state and the effects it has produced.
+
+use crate::{
+    body::{EventSalt, Site},
+    effect::{Effect, ItemName, NewHolder},
+    item::ItemLeaf,
+    overlay::{Overlay, ReadError},
+    refusal::{ExecutionError, Rule, refuse, require},
+};
+use medproof_core::{
+    custody,
+    event::{EventHead, LogEntry, MemberRole},
+    hash::Digest,
+    header::UnixMillis,
+    identity::{Day, MemberId, ProductCode, Sscc},
+    keys::KeyNumber,
+    leaf::{self, Exposure, Leaf, MemberState, Parameters, Parent, Paths, State, StateCode, Unit},
+    state::Path,
+};
+
+/// The regulators' role.
+pub(crate) const REGULATOR: MemberRole = MemberRole(1);
+
+/// The context in which one event is executed.
+pub(crate) struct ExecutionContext<'t, 's> {
+    pub(crate) chain_id: &'t Digest,
+    pub(crate) paths: Paths<'t>,
+    pub(crate) head: &'t EventHead,
+    pub(crate) entry: LogEntry,
+    /// The header's time.
+    pub(crate) now: UnixMillis,
+    pub(crate) today: Day,
+    pub(crate) leaves: &'t mut Overlay<'s>,
+    pub(crate) effects: Vec<Effect>,
+    /// The cached path of the last product looked up. Items are sorted by product, so it usually hits.
+    last_product: Option<(ProductCode, Path)>,
+}
+
+/// Defines a typed getter for each leaf type.
+macro_rules! typed {
+    ($($name:ident -> $variant:ident($type:ty)),*) => {$(
+        /// Returns the leaf at `path`, if any. Fails if it has another type.
+        pub(crate) fn $name(&mut self, path: &Path) -> Result<Option<$type>, ExecutionError> {
+            match self.leaves.leaf(path)? {
+                None => Ok(None),
+                Some(Leaf::$variant(leaf)) => Ok(Some(leaf.clone())),
+                Some(_) => Err(ReadError::Tree(*path).into()),
+            }
+        }
+    )*};
+}
+
+impl<'t, 's> ExecutionContext<'t, 's> {
+    pub(crate) const fn new(
+        chain_id: &'t Digest,
+        now: UnixMillis,
+        head: &'t EventHead,
+        entry: LogEntry,
+        leaves: &'t mut Overlay<'s>,
+    ) -> Self {
+        let (paths, today) = (Paths::new(chain_id), day_of(now));
+        Self { chain_id, paths, head, entry, now, today, leaves, effects: Vec::new(), last_product: None }
+    }
+
+    typed! {
+        member_at -> Member(leaf::Member),
+        key_at -> Key(leaf::Key),
+        lot_at -> Lot(leaf::Lot),
+        unit_at -> Unit(Unit),
+        head_at -> UnitHead(u32),
+        exposure_at -> Exposure(Exposure),
+        counter_at -> Counter(leaf::Counter),
+        parameters_at -> Parameters(Parameters),
+        rules_at -> Rules(u32),
+        validators_at -> Validators(Digest)
+    }
+
+    pub(crate) fn put(&mut self, path: Path, leaf: Leaf) {
+        self.leaves.put(path, leaf);
+    }
+
+    /// Decodes a state code. Fails if these rules do not know it.
+    pub(crate) fn known(&self, state: StateCode) -> Result<State, ExecutionError> {
+        state.known().ok_or_else(|| ReadError::State(state).into())
+    }
+
+    /// Returns the member that sent the event.
+    pub(crate) const fn sender(&self) -> MemberId {
+        self.head.member
+    }
+
+    /// Returns true if the sender acts as a regulator.
+    pub(crate) fn is_regulator(&self) -> bool {
+        self.head.role == REGULATOR
+    }
+
+    /// Computes the holder commitment for `member` at `path`, using this event's salt.
+    pub(crate) fn holder(&self, path: &Path, member: MemberId) -> Digest {
+        custody::holder(&custody::holder_salt(&self.head.salt, path), member)
+    }
+
+    /// Computes the place commitment for the sender at `site` and `path`, using this event's salt.
+    pub(crate) fn place(&self, path: &Path, site: Site) -> Digest {
+        custody::place(&custody::holder_salt(&self.head.salt, path), self.sender(), site.0)
+    }
+
+    /// Returns the effect record for `member` as a new holder.
+    pub(crate) const fn held_by(&self, member: MemberId) -> NewHolder {
+        NewHolder { member, salt: self.salt() }
+    }
+
+    /// Returns the event's salt.
+    pub(crate) const fn salt(&self) -> EventSalt {
+        EventSalt(self.head.salt)
+    }
+
+    /// Returns the chain's parameters.
+    pub(crate) fn parameters(&mut self) -> Result<Parameters, ExecutionError> {
+        let path = self.paths.parameters();
+        self.parameters_at(&path)?.ok_or(ExecutionError::Read(ReadError::Tree(path)))
+    }
+
+    /// Returns the current rules version.
+    pub(crate) fn rules_version(&mut self) -> Result<u32, ExecutionError> {
+        Ok(self.rules_at(&self.paths.rules())?.unwrap_or(0))
+    }
+
+    /// Loads a member, which must be admitted.
+    pub(crate) fn admitted(&mut self, member: MemberId) -> Result<leaf::Member, ExecutionError> {
+        let leaf = self.member_at(&self.paths.member(member))?;
+        let admitted = leaf.filter(|leaf| leaf.known_state() == Some(MemberState::Admitted));
+        admitted.map_or_else(|| refuse(Rule::MemberAbsent), Ok)
+    }
+
+    /// Loads a member's key, which must exist.
+    pub(crate) fn key(&mut self, member: MemberId, number: KeyNumber) -> Result<leaf::Key, ExecutionError> {
+        let key = self.key_at(&self.paths.key(member, number))?;
+        key.map_or_else(|| refuse(Rule::KeyAbsent), Ok)
+    }
+
+    /// Returns the path of a product.
+    pub(crate) fn product_path(&mut self, code: &ProductCode) -> Path {
+        match &self.last_product {
+            Some((last, path)) if last == code => *path,
+            _ => {
+                let path = self.paths.product(code);
+                self.last_product = Some((code.clone(), path));
+                path
+            }
+        }
+    }
+
+    /// Loads a registered product by its canonical code.
+    pub(crate) fn product(&mut self, code: &ProductCode) -> Result<leaf::Product, ExecutionError> {
+        let path = self.product_path(code);
+        match self.leaves.leaf(&path)? {
+            None => refuse(Rule::ProductAbsent),
+            Some(Leaf::ProductAlias(_)) => refuse(Rule::AliasNotCanonical),
+            Some(Leaf::Product(product)) => Ok(product.clone()),
+            Some(_) => Err(ReadError::Tree(path).into()),
+        }
+    }
+
+    /// Checks that a product code is unused and returns its path.
+    pub(crate) fn require_free_product(&mut self, code: &ProductCode) -> Result<Path, ExecutionError> {
+        let path = self.product_path(code);
+        match self.leaves.leaf(&path)? {
+            None => Ok(path),
+            Some(Leaf::ProductAlias(_)) => refuse(Rule::AliasPresent),
+            Some(_) => refuse(Rule::ProductPresent),
+        }
+    }
+
+    /// Checks that a pack's path is unused.
+    pub(crate) fn require_free_pack(&mut self, path: &Path) -> Result<(), ExecutionError> {
+        match self.leaves.leaf(path)? {
+            None => Ok(()),
+            Some(Leaf::PackAlias(_)) => refuse(Rule::AliasPresent),
+            Some(_) => refuse(Rule::PackPresent),
+        }
+    }
+
+    /// Returns the current generation of an SSCC, if it was ever used.
+    pub(crate) fn unit_head(&mut self, sscc: Sscc) -> Result<Option<u32>, ExecutionError> {
+        self.head_at(&self.paths.unit_head(sscc))
+    }
+
+    /// Loads a unit that another leaf refers to.
+    pub(crate) fn referenced_unit(&mut self, unit: Parent) -> Result<(Path, Unit), ExecutionError> {
+        let path = self.paths.unit(unit);
+        let leaf = self.unit_at(&path)?.ok_or(ReadError::Tree(path))?;
+        Ok((path, leaf))
+    }
+
+    /// Checks that the sender is one of `issuers`.
+    pub(crate) fn require_issuer(&self, issuers: &[MemberId]) -> Result<(), ExecutionError> {
+        require(issuers.contains(&self.sender()), Rule::IssuerOther)
+    }
+
+    /// Writes an exposure leaf and records the effect.
+    pub(crate) fn put_exposure(&mut self, item: ItemName, path: Path, after: Exposure) {
+        self.put(path, Leaf::Exposure(after.clone()));
+        self.effects.push(Effect::Exposure { item, after });
+    }
+
+    /// Returns the path of an item's exposure leaf.
+    pub(crate) fn exposure_path(&self, item: &ItemLeaf) -> Path {
+        match item {
+            ItemLeaf::Pack { pack, .. } => self.paths.pack_exposure(pack),
+            ItemLeaf::Unit { unit, .. } => self.paths.exposure(*unit),
+        }
+    }
+}
+
+/// Returns the UTC day of a timestamp.
+pub(crate) const fn day_of(time: UnixMillis) -> Day {
+    let days = time.0 / 86_400_000;
+    Day(if days > u32::MAX as u64 { u32::MAX } else { days as u32 })
+}

@@ -1,0 +1,121 @@
+//! Updates to an item: leaving a dissolved unit, changing its holder, extending its custody chain and writing its leaf.
+
+use crate::{
+    body::Site,
+    context::ExecutionContext,
+    effect::{Effect, PackEffect, UnitEffect},
+    exposure,
+    item::{Item, ItemLeaf},
+    refusal::ExecutionError,
+};
+use medproof_core::{
+    custody::{Custody, Step},
+    identity::MemberId,
+    leaf::{Exposure, Leaf, Parent, Prior, StateCode, UnitPlace},
+    state::Path,
+};
+use std::mem;
+
+impl ExecutionContext<'_, '_> {
+    /// Detaches an item from its dissolved unit on the holder's first action. The item inherits the unit's exposure.
+    pub(crate) fn leave_dissolved_unit(&mut self, item: &mut Item) -> Result<(), ExecutionError> {
+        let Some(parent) = item.dissolved_parent.take() else { return Ok(()) };
+        self.inherit_exposure(item, parent.unit)?;
+        self.set_holder(item, self.sender());
+        let unit = Custody { events: parent.leaf.events, hash: parent.leaf.custody };
+        self.append_through(item, &parent.path, unit);
+        Ok(())
+    }
+
+    /// Merges the exposure of the unit that the item is leaving into its own.
+    pub(crate) fn inherit_exposure(&mut self, item: &Item, unit: Parent) -> Result<(), ExecutionError> {
+        let of_unit = self.exposure_at(&self.paths.exposure(unit))?;
+        if of_unit.is_none() {
+            return Ok(());
+        }
+        let path = self.exposure_path(&item.leaf);
+        let own = self.exposure_at(&path)?;
+        let merged = exposure::merge(own.as_ref(), of_unit.as_ref());
+        if let Some(merged) = merged.filter(|merged| Some(merged) != own.as_ref()) {
+            self.put_exposure(item.leaf.name(), path, merged);
+        }
+        Ok(())
+    }
+
+    /// Returns the item's exposure, merged with that of the dissolved unit it has yet to leave.
+    pub(crate) fn exposure_with_inherited(&mut self, item: &Item) -> Result<Option<Exposure>, ExecutionError> {
+        let own = self.exposure_at(&self.exposure_path(&item.leaf))?;
+        let Some(parent) = &item.dissolved_parent else { return Ok(own) };
+        let of_unit = self.exposure_at(&self.paths.exposure(parent.unit))?;
+        Ok(exposure::merge(own.as_ref(), of_unit.as_ref()))
+    }
+
+    /// Makes `member` the item's holder.
+    pub(crate) fn set_holder(&self, item: &mut Item, member: MemberId) {
+        item.place = UnitPlace::Holder(self.holder(&item.path, member));
+        item.held = Some(self.held_by(member));
+    }
+
+    /// Marks the unit as dissolved, with the sender as the holder of its contents.
+    pub(crate) fn mark_dissolved(&self, item: &mut Item) {
+        item.place = UnitPlace::Dissolved(self.holder(&item.path, self.sender()));
+        item.held = Some(self.held_by(self.sender()));
+    }
+
+    /// Places the item inside `unit`.
+    pub(crate) const fn put_inside(&self, item: &mut Item, unit: Parent) {
+        item.place = UnitPlace::Inside(unit);
+        item.held = None;
+    }
+
+    /// Saves the item's current state, so that the event can be undone at `site`.
+    pub(crate) fn save_undo(&self, item: &mut Item, site: Site) {
+        let (state, quantity) = (item.state, item.quantity());
+        self.save_undo_as(item, state, quantity, site);
+    }
+
+    /// Like [`Self::save_undo`], but with an explicit state and quantity to restore.
+    pub(crate) fn save_undo_as(&self, item: &mut Item, state: StateCode, quantity: u16, site: Site) {
+        item.prior = Some(Prior::Undo { state, quantity, place: self.place(&item.path, site) });
+        item.undo = Some(self.salt());
+    }
+
+    /// Appends the event to the item's own chain.
+    pub(crate) fn append(&self, item: &mut Item) {
+        item.custody = item.custody.after(&self.entry);
+        item.steps.push(Step::Own(self.entry));
+    }
+
+    /// Appends the event as a step that joins or leaves a unit.
+    pub(crate) fn append_through(&self, item: &mut Item, unit_path: &Path, unit: Custody) {
+        item.custody = item.custody.after_unit(unit_path, &unit, &self.entry);
+        item.steps.push(Step::Unit(*unit_path, unit, self.entry));
+    }
+
+    /// Appends the event to the item's chain, unless it has already been appended.
+    pub(crate) fn append_once(&self, item: &mut Item) {
+        if item.steps.is_empty() {
+            self.append(item);
+        }
+    }
+
+    /// Appends the event if necessary, writes the item's leaf and records the effect.
+    pub(crate) fn write_item(&mut self, mut item: Item) {
+        self.append_once(&mut item);
+        let undo = item.undo.filter(|_| matches!(item.prior, Some(Prior::Undo { .. })));
+        let (path, held, steps) = (item.path, item.held, mem::take(&mut item.steps));
+        match &item.leaf {
+            ItemLeaf::Pack { pack, lot, leaf, before } => {
+                let (after, before) = (item.pack_leaf(leaf), Some(before.clone()));
+                let (pack, lot) = (pack.clone(), lot.clone());
+                self.put(path, Leaf::Pack(after.clone()));
+                self.effects.push(Effect::Pack(PackEffect { pack, path, lot, before, after, held, undo, steps }));
+            }
+            ItemLeaf::Unit { unit, leaf, before } => {
+                let (after, before) = (item.unit_leaf(leaf), before.clone());
+                self.put(path, Leaf::Unit(after.clone()));
+                self.effects.push(Effect::Unit(UnitEffect { unit: *unit, path, before, after, held, undo, steps }));
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+//! The network checks of `medproof doctor`: a matching genesis, and a connection to each peer.
+
+use super::{Context, output::Failure, run_file::RunFile, status};
+use medproof_consensus::Peer;
+use medproof_node::{
+    api::{
+        code::Code,
+        error::{NodeError, Result},
+        network::{Condition, NetworkHealth},
+    },
+    ledger::{
+        chain,
+        clock::{Clock, format_time},
+        config::Config,
+        folder::Folder,
+        genesis_file::{self, GenesisFile, first_anchor},
+        keyring::public_key,
+        network_file::NetworkFile,
+        node::{peer_name, peers, store_key, validator_key},
+    },
+};
+use medproof_store::{Options, Store};
+use std::{
+    io,
+    net::{SocketAddr, TcpStream, ToSocketAddrs},
+    time::Duration,
+};
+
+/// Runs the checks and returns each result with its name. Returns nothing if the folder or configuration is unreadable,
+/// which other checks report.
+pub(super) fn checks(context: &Context, run: Option<&RunFile>) -> Vec<(&'static str, Result)> {
+    let data = &context.folder;
+    let (Ok(config), Ok(_)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
+    let mut checks = vec![("genesis", genesis(data))];
+    let network = match run.map(|_| status::network(context)) {
+        // A running node that does not respond is unhealthy.
+        Some(Err(Failure::Local(error))) if error.code() == Code::CliUnreachable => {
+            checks.push(("api", Err(error)));
+            None
+        }
+        answer => answer.and_then(std::result::Result::ok),
+    };
+    match peers(data, &config) {
+        Err(error) => checks.push(("peers", Err(error))),
+        Ok(peers) if peers.is_empty() => checks.push(("peers", require_sole_validator(data, network.as_ref()))),
+        Ok(peers) => {
+            checks.push(("address", own_address(data, config.consensus.listen, &peers, run.is_some())));
+            checks.extend(peers.iter().map(|peer| ("peer", check_peer(data, peer, network.as_ref()))));
+        }
+    }
+    checks
+}
+
+/// Checks that the genesis time has passed and that the shared files describe this chain.
+fn genesis(data: &Folder) -> Result {
+    let (genesis, path) = (genesis_file::stored(data)?, data.path().join("genesis.toml"));
+    if genesis.time > Clock::wall().now() {
+        return Err(NodeError::new(Code::CliDoctorFuture).with("found", format_time(genesis.time)));
+    }
+    if path.exists() && GenesisFile::load(&path)?.genesis()?.chain_id() != genesis.chain_id() {
+        return Err(NodeError::new(Code::CliJoinOtherChain).with("path", path.display()));
+    }
+    NetworkFile::load_from_folder(data)?.map_or(Ok(()), |file| file.require_chain_of(data, &data.network()))
+}
+
+/// Checks that a node without peers is the chain's only validator.
+fn require_sole_validator(data: &Folder, network: Option<&NetworkHealth>) -> Result {
+    let in_ledger = || -> Result<bool> {
+        let store = Store::open(&data.store(), &store_key(data)?, &Options::default())?;
+        let own = public_key(&validator_key(data)?.key);
+        Ok(chain::signing_set(&store.view())?.validators().iter().any(|validator| validator.key != own))
+    };
+    let has_others = network.map_or_else(|| in_ledger() == Ok(true), |network| network.nodes.len() > 1);
+    if has_others { Err(NodeError::new(Code::CliDoctorNoPeers)) } else { Ok(()) }
+}
+
+/// Checks that other machines can reach the listen address, and that the advertised address accepts connections.
+fn own_address(data: &Folder, listen: SocketAddr, peers: &[Peer], is_running: bool) -> Result {
+    if is_hidden(listen, peers) {
+        return Err(NodeError::new(Code::CliDoctorLoopback).with("address", listen));
+    }
+    let (file, name) = (NetworkFile::load_from_folder(data)?.filter(|_| is_running), peer_name(data)?);
+    let Some(own) = file.as_ref().and_then(|file| file.node(name)) else { return Ok(()) };
+    check_connection(&own.peer()?, Code::CliDoctorOwnAddress)
+}
+
+fn is_hidden(listen: SocketAddr, peers: &[Peer]) -> bool {
+    let is_here = |place: &str| {
+        place.rsplit_once(':').is_some_and(|(host, _)| host == "localhost")
+            || place.parse::<SocketAddr>().is_ok_and(|place| place.ip().is_loopback())
+    };
+    listen.ip().is_loopback() && !peers.iter().all(|peer| is_here(peer.host_port()))
+}
+
+fn check_peer(data: &Folder, peer: &Peer, network: Option<&NetworkHealth>) -> Result {
+    check_connection(peer, Code::CliDoctorUnreachable)?;
+    let (Some(network), Some(name)) = (network, peer.name().map(|name| name.to_string())) else { return Ok(()) };
+    if network.nodes.iter().any(|node| name.starts_with(&node.id) && node.condition == Condition::Unreachable) {
+        let fingerprint = first_anchor(&genesis_file::stored(data)?)?.fingerprint();
+        let error = NodeError::new(Code::CliDoctorTurnedAway).with("address", peer.host_port());
+        return Err(error.with("key", peer_name(data)?).with("fingerprint", fingerprint));
+    }
+    Ok(())
+}
+
+/// Checks that the peer's address accepts a TCP connection.
+fn check_connection(peer: &Peer, otherwise: Code) -> Result {
+    let connect = || {
+        let mut last = io::Error::from(io::ErrorKind::AddrNotAvailable);
+        for address in peer.host_port().to_socket_addrs()? {
+            let Err(cause) = TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) else { return Ok(()) };
+            last = cause;
+        }
+        Err(last)
+    };
+    connect().map_err(|cause| NodeError::new(otherwise).with("address", peer.host_port()).caused_by(cause))
+}
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+
+#[cfg(test)]
+#[expect(clippy::unwrap_used, reason = "tests")]
+mod tests {
+    #[test]
+    fn a_node_on_loopback_is_hidden_from_other_machines_only() {
+        let is_hidden = |listen: &str, peer: &str| super::is_hidden(listen.parse().unwrap(), &[peer.parse().unwrap()]);
+        assert!(is_hidden("127.0.0.1:1", "east.example:1") && is_hidden("[::1]:1", "192.0.2.1:1"));
+        assert!(!is_hidden("0.0.0.0:1", "east.example:1") && !is_hidden("127.0.0.1:1", "127.0.0.1:2"));
+    }
+}

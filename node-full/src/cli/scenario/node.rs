@@ -1,0 +1,92 @@
+//! The node for a scenario: a new chain of the demo's members, with its API on a free local port.
+
+use super::super::{node_client::NodeClient, output::Result};
+use medproof_consensus::Handle;
+use medproof_core::{anchor::Anchor, identity::MemberId};
+use medproof_node::{
+    api::{
+        code::Code,
+        error::{self, NodeError},
+        messages::Language,
+    },
+    demo,
+    http::{
+        AppState,
+        server::{RunningServer, serve},
+    },
+    ledger::{clock::Clock, config::Config, folder::Folder, node::Node},
+    service::{
+        access::{Caller, Staff},
+        token::{Issuer, issuer},
+    },
+};
+use std::{net::Ipv4Addr, path::Path, sync::Arc};
+
+/// A running scenario node.
+pub(super) struct ScenarioNode {
+    node: Arc<Node>,
+    consensus: Handle,
+    serving: RunningServer,
+    language: Language,
+}
+
+/// The node's API address and the token issuer for the scenario's users.
+pub(super) struct Endpoints {
+    api: String,
+    issuer: Issuer,
+    language: Language,
+    /// The anchor of the chain.
+    pub(super) anchor: Anchor,
+}
+
+impl ScenarioNode {
+    /// Creates the node in a new folder and starts it.
+    pub(super) async fn open(folder: &Path, language: Language) -> Result<Self> {
+        let data = Folder::new(folder.join("node"));
+        let mut config = Config::default();
+        config.api.listen = (Ipv4Addr::LOCALHOST, 0).into();
+        config.consensus.listen = (Ipv4Addr::LOCALHOST, 0).into();
+        demo::create_at(&data, config, jiff::Timestamp::now())?;
+        let config = Config::load(&data)?;
+        let node = Arc::new(Node::open(data, config, Clock::wall())?);
+        let consensus = node.start().await?;
+        let serving = serve(AppState::new(Arc::clone(&node))?.router(), &node.config().api).await?;
+        Ok(Self { node, consensus, serving, language })
+    }
+
+    /// Returns the connection details.
+    pub(super) fn endpoints(&self) -> Result<Endpoints> {
+        Ok(Endpoints {
+            api: format!("http://{}", self.serving.address()),
+            issuer: issuer(&self.node)?,
+            language: self.language,
+            anchor: self.node.anchor().clone(),
+        })
+    }
+
+    /// Waits until consensus stops, and returns the cause.
+    pub(super) async fn ended(&mut self) -> NodeError {
+        let cause =
+            self.consensus.ended().await.err().map_or_else(|| "it stopped".to_owned(), |cause| cause.to_string());
+        NodeError::new(Code::NodeConsensus).with("cause", cause)
+    }
+
+    /// Stops the node after in-flight requests finish.
+    pub(super) async fn stop(self) {
+        self.serving.stop().await;
+        // The scenario is over, so a shutdown error does not affect its result.
+        let _ = self.consensus.stop().await;
+    }
+}
+
+impl Endpoints {
+    /// Builds a client for a staff role of `member`.
+    pub(super) fn client(&self, member: MemberId, staff: Staff) -> error::Result<NodeClient> {
+        let purpose = Some(staff.default_purpose());
+        let caller = Caller { subject: staff.name().into(), member, staff: vec![staff], purpose };
+        let token = self.issuer.issue(&caller, Clock::wall().now(), TOKEN_HOURS)?;
+        Ok(NodeClient::with(self.api.clone(), token, self.language))
+    }
+}
+
+const TOKEN_HOURS: u8 = 1;

@@ -1,0 +1,130 @@
+//! The scenario harness: creates clients, checks responses and records each step's results.
+
+use super::{
+    super::{
+        check::{Audience, proof, verdict},
+        node_client::NodeClient,
+        output::{Failure, Result, is_done},
+    },
+    node::Endpoints,
+    step::{Step, VerifiedProof},
+};
+use medproof_core::{encoding::Message, identity::MemberId};
+use medproof_node::{
+    api::{code::Code, error::NodeError},
+    ledger::folder,
+    service::access::Staff,
+};
+use medproof_rules::Rule;
+use serde_json::{Value, json};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
+
+/// A recorder of a scenario's steps and proofs.
+pub(super) struct Recorder {
+    endpoints: Endpoints,
+    proofs: PathBuf,
+    steps: Vec<Step>,
+}
+
+impl Recorder {
+    /// Creates a recorder that saves proofs under `folder`.
+    pub(super) fn new(endpoints: Endpoints, folder: &Path) -> Result<Self> {
+        let proofs = folder.join(PROOFS);
+        fs::create_dir_all(&proofs).map_err(|cause| NodeError::file(&proofs, &cause))?;
+        folder::write_public(&proofs.join(ANCHOR), &endpoints.anchor.to_bytes())?;
+        Ok(Self { endpoints, proofs, steps: Vec::new() })
+    }
+
+    /// Builds a client for a staff role of `member`.
+    pub(super) fn client(&self, member: MemberId, staff: Staff) -> Result<NodeClient> {
+        Ok(self.endpoints.client(member, staff)?)
+    }
+
+    /// Starts a step. Everything recorded afterwards belongs to it.
+    pub(super) fn begin(&mut self, code: &'static str) {
+        self.steps.push(Step::new(code));
+    }
+
+    /// Records an event from the node's response.
+    pub(super) fn event(&mut self, name: &'static str, response: &Value) {
+        let height = response.get("height").and_then(Value::as_u64).unwrap_or_default();
+        self.note(|step| step.events.push((name, height)));
+    }
+
+    /// Records the step's counts.
+    pub(super) fn set_counts(&mut self, counts: Value) {
+        self.note(|step| step.counts = counts);
+    }
+
+    /// Checks that a request was refused because of `rule`, with the expected EMVS alert, and records the refusal.
+    pub(super) fn expect_refusal(&mut self, response: Result<Value>, rule: Rule, alert: Option<&str>) -> Result<()> {
+        let found = refusals(response)?;
+        let wanted = json!({ "code": rule.code(), "emvs_alert": alert });
+        if found != [wanted.clone()] {
+            return Err(unexpected(&wanted.to_string(), &json!(found).to_string()));
+        }
+        self.note(|step| step.refused.push(wanted));
+        Ok(())
+    }
+
+    /// Fetches and saves the proof for `code`, and verifies it as `medproof verify` does. Fails unless the verdict is
+    /// `overall`.
+    pub(super) fn prove(&mut self, name: &str, code: &str, purpose: Audience, overall: &str) -> Result<()> {
+        let file = format!("{:02}-{name}.mproof", self.steps.len());
+        // Proofs are public, so any token will do.
+        let bytes =
+            proof(&self.client(medproof_node::demo::HOSPITAL, Staff::Nurse)?, &self.endpoints.anchor, ("code", code))?;
+        folder::write_public(&self.proofs.join(&file), &bytes)?;
+        let verdict = verdict(&self.endpoints.anchor.to_bytes(), code, &bytes, (purpose, "online"))?;
+        if verdict.overall != overall {
+            return Err(unexpected(overall, &format!("{} {:?} {file}", verdict.overall, verdict.reasons)));
+        }
+        self.note(|step| step.proofs.push(VerifiedProof { file, code: code.to_owned(), purpose, verdict }));
+        Ok(())
+    }
+
+    /// Returns the recorded steps.
+    pub(super) fn into_steps(self) -> Vec<Step> {
+        self.steps
+    }
+
+    fn note(&mut self, note: impl FnOnce(&mut Step)) {
+        if let Some(step) = self.steps.last_mut() {
+            note(step);
+        }
+    }
+}
+
+/// Returns the response if every item in it succeeded.
+pub(super) fn require_all_done(response: Value) -> Result<Value> {
+    let items = response.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+    match items.iter().find(|item| !is_done(item)) {
+        Some(problem) => Err(Failure::Refused(problem.clone())),
+        None => Ok(response),
+    }
+}
+
+/// Returns the reasons why a request, or some of its items, was refused.
+fn refusals(response: Result<Value>) -> Result<Vec<Value>> {
+    let response = match response {
+        Ok(response) | Err(Failure::Refused(response)) => response,
+        Err(failure) => return Err(failure),
+    };
+    let items = response.get("items").and_then(Value::as_array).map_or(std::slice::from_ref(&response), Vec::as_slice);
+    let refused = items.iter().filter(|item| item.get("type").is_some());
+    Ok(refused.map(|item| json!({ "code": item.get("type"), "emvs_alert": item.get("emvs_alert") })).collect())
+}
+
+/// Builds the error for an unexpected result.
+pub(super) fn unexpected(expected: &str, found: &str) -> Failure {
+    let cause = format!("{expected} was expected, {found} found");
+    NodeError::new(Code::CliScenarioOther).with("cause", cause).into()
+}
+
+/// The folder of the proofs.
+pub(super) const PROOFS: &str = "proofs";
+/// The anchor file in that folder.
+pub(super) const ANCHOR: &str = "anchor.mpanchor";

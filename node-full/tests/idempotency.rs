@@ -1,0 +1,435 @@
+//! Sends every mutating request three times with one idempotency key, and expects one effect, the same response and no
+//! alert.
+
+#![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
+
+use crate::test_node::{GTIN, ME, TestNode, TestResponse};
+use axum::http::StatusCode;
+use medproof_core::{encoding::Message, hash::Digest, header::UnixMillis, identity::MemberId, keys::KeyNumber};
+use medproof_node::{
+    demo::region::gtin,
+    ledger::{
+        genesis_file::Role,
+        keyring::{MemberKey, public_key, to_hex},
+        node::validator_key,
+        rows::Change,
+    },
+    service::{
+        access::{Purpose, Staff, TABLE},
+        approval::Request,
+    },
+};
+use medproof_rules::body::{Act, AuditAnchor, Body};
+use medproof_tests::calendar;
+use serde_json::{Value, json};
+use std::{collections::BTreeSet, time::Duration};
+
+/// A request with the path pattern of its route.
+struct TestRequest {
+    route: &'static str,
+    uri: String,
+    body: Vec<u8>,
+    media_type: &'static str,
+}
+
+fn call(row: &'static str, query: &str, body: Value) -> TestRequest {
+    TestRequest {
+        route: row,
+        uri: format!("{row}{query}"),
+        body: body.to_string().into_bytes(),
+        media_type: "application/json",
+    }
+}
+
+fn scan(serial: &str) -> String {
+    format!("]d201{GTIN}21{serial}")
+}
+
+/// Builds the pack requests. Each uses its own packs or those that the previous request left in the right state.
+fn pack_requests() -> Vec<TestRequest> {
+    let to_me = format!("?consignee={}", ME.0);
+    let one = |row, query: &str, number: u32| call(row, query, json!([scan(&format!("S{number:05}"))]));
+    vec![
+        one("/v1/packs/ship", &to_me, 0),
+        one("/v1/packs/ship-cancel", "", 0),
+        one("/v1/packs/ship", &to_me, 1),
+        one("/v1/packs/receive", "", 1),
+        one("/v1/packs/return", &to_me, 2),
+        one("/v1/packs/put-away", "", 3),
+        one("/v1/packs/ward-issue", "", 3),
+        one("/v1/packs/dispense", "", 4),
+        one("/v1/packs/undo", "", 4),
+        one("/v1/packs/sample", "", 5),
+        one("/v1/packs/export", "?country=DE", 6),
+        one("/v1/packs/destroy", "", 7),
+        one("/v1/packs/stolen", "", 8),
+        one("/v1/packs/lock", "?capacity=holder", 9),
+        one("/v1/packs/unlock", "?capacity=holder", 9),
+        one("/v1/packs/quarantine", "", 10),
+        one("/v1/packs/release", "?capacity=holder", 10),
+        call("/v1/units/pack", "", json!({ "sscc": SSCC, "items": [scan("S00011"), scan("S00012")] })),
+        call("/v1/units/unpack", "", json!({ "sscc": SSCC })),
+    ]
+}
+
+/// Builds the requests that take another product from registration to recall.
+fn product_requests() -> Vec<TestRequest> {
+    let (product, alias) = (gtin(700), gtin(701));
+    let entry = json!({
+        "product": product, "name_zh": "胰岛素", "name_en": "Insulin", "holder": "Maker", "form": "injection",
+        "strength": "100 IU/ml", "pack_size": "10 ml",
+    });
+    let packs = json!({ "product": product, "lot": "L2", "quantity": 10, "serials": ["Q1", "Q2", "Q3"] });
+    let codes = json!({ "alias": format!("]d201{alias}21Q1"), "pack": format!("]d201{product}21Q1") });
+    vec![
+        call("/v1/medicines", "", entry.clone()),
+        call("/v1/medicines/change", "", entry),
+        call("/v1/medicines/alias", "", json!({ "product": product, "alias": alias })),
+        call("/v1/lots", "", json!({ "product": product, "lot": "L2", "expiry": calendar::expiry_date() })),
+        call("/v1/packs/register", "", packs),
+        call("/v1/packs/take-back", "", json!([format!("]d201{product}21Q3")])),
+        call("/v1/packs/alias", "", json!({ "aliases": [codes] })),
+        call("/v1/packs/dispense-partly", "", json!([{ "code": format!("]d201{product}21Q2"), "amount": 3 }])),
+        call("/v1/recalls", "", json!({ "measure": "recall", "product": product, "lot": "L2", "severity": 1 })),
+    ]
+}
+
+/// Builds the requests that admit a member, change roles and keys, and place an order.
+fn member_requests(chain_id: &Digest) -> Vec<TestRequest> {
+    let key = |member, number| MemberKey::new(member, KeyNumber(number), &[number as u8; 32]);
+    let signed = |key: &MemberKey| (to_hex(&key.public().0), to_hex(&key.register(chain_id).0));
+    let ((first, first_signature), (next, next_signature)) = (signed(&key(MemberId(2), 1)), signed(&key(ME, 2)));
+    let at = |row, uri: &str, body: Value| TestRequest { uri: uri.into(), ..call(row, "", body) };
+    vec![
+        call(
+            "/v1/members",
+            "",
+            json!({
+                "member": 2, "roles": ["wholesaler"], "name_zh": "批发", "name_en": "Wholesale", "key": first,
+                "signature": first_signature,
+            }),
+        ),
+        at("/v1/members/{member}", "/v1/members/2", json!({ "change": "roles", "roles": ["wholesaler", "pharmacy"] })),
+        at(
+            "/v1/members/{member}/keys",
+            "/v1/members/1/keys",
+            json!({ "change": "register", "key": next, "signature": next_signature }),
+        ),
+        at("/v1/members/{member}/keys", "/v1/members/1/keys", json!({ "change": "rotate" })),
+        call("/v1/orders", "", json!({ "step": "order", "counterparty": 2, "document": { "packs": 500 } })),
+    ]
+}
+
+/// Builds the requests that propose validator and parameter changes and submit an approval.
+async fn validator_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let validator = validator_key(server.node.folder()).expect("a key").key;
+    let set = |power: u32| json!({ "validators": [{ "key": to_hex(&public_key(&validator).0), "power": power }] });
+    let proposal = server.call("POST", "/v1/validators", Some(token), &set(2).to_string()).await;
+    let mut request: Request = serde_json::from_slice(&proposal.body).expect("a request");
+    let read = request.read(&server.node.genesis().chain_id()).expect("for this chain");
+    request.sign(&read, &validator, UnixMillis(server.now_ms())).expect("in force");
+    vec![
+        call("/v1/validators", "", set(3)),
+        call("/v1/parameters", "", json!({ "undo_days": 9 })),
+        call("/v1/approvals", "", json!(request)),
+    ]
+}
+
+/// Builds the EPCIS requests: captures, a named query and subscriptions. The subscription to delete is created first,
+/// because the node assigns its ID.
+async fn epcis_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let event = |serial: &str| {
+        json!({
+            "type": "ObjectEvent", "eventTime": "2026-01-05T10:00:00.000Z", "eventTimeZoneOffset": "+00:00",
+            "action": "OBSERVE", "bizStep": "storing", "epcList": [format!("https://id.gs1.org/01/{GTIN}/21/{serial}")],
+        })
+    };
+    let context = "https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld";
+    let document = json!({
+        "@context": [context], "type": "EPCISDocument", "schemaVersion": "2.0", "creationDate": "2026-01-05T10:00:00Z",
+        "epcisBody": { "eventList": [event("S00013")] },
+    });
+    let mut single = event("S00014");
+    single["@context"] = json!([context]);
+    let query = |name: &str| json!({ "name": name, "query": { "EQ_bizStep": ["storing", "shipping"] } });
+    server.call("POST", "/epcis/queries", Some(token), &query("followed").to_string()).await;
+    let location = "/epcis/queries/followed/subscriptions";
+    let subscription_body = json!({ "dest": "http://127.0.0.1:9/events", "schedule": { "month": "1" } });
+    let created = server.call("POST", location, Some(token), &subscription_body.to_string()).await;
+    let ended = created.headers["location"].to_str().expect("a place").to_owned();
+    let (subscriptions, subscription) =
+        ("/epcis/queries/{name}/subscriptions", "/epcis/queries/{name}/subscriptions/{id}");
+    vec![
+        call("/epcis/capture", "", document),
+        call("/epcis/events", "", single),
+        call("/epcis/queries", "", query("moves")),
+        TestRequest { uri: location.into(), ..call(subscriptions, "", subscription_body) },
+        TestRequest { uri: ended, body: Vec::new(), ..call(subscription, "", Value::Null) },
+        TestRequest {
+            uri: "/epcis/queries/moves".into(),
+            body: Vec::new(),
+            ..call("/epcis/queries/{name}", "", Value::Null)
+        },
+    ]
+}
+
+/// Builds the requests for the member's wards and reorder levels.
+fn inventory_requests() -> Vec<TestRequest> {
+    vec![
+        call("/v1/wards", "", json!({ "name": "Ward 3" })),
+        call("/v1/stock/levels", "", json!({ "product": GTIN, "level": 20 })),
+    ]
+}
+
+/// Builds the account and API key requests. Responses that contain secrets are never cached.
+fn account_requests() -> Vec<TestRequest> {
+    let change = call("/v1/accounts/{name}", "", json!({ "new_badge": true }));
+    vec![
+        call("/v1/accounts", "", json!({ "name": "Ada", "staff": ["nurse"] })),
+        TestRequest { uri: "/v1/accounts/ada".into(), ..change },
+        TestRequest { uri: "/v1/accounts/ada/unlink".into(), ..call("/v1/accounts/{name}/unlink", "", json!({})) },
+        call("/v1/api-keys", "", json!({ "name": "his", "staff": ["machine"] })),
+        TestRequest { uri: "/v1/api-keys/his/revoke".into(), ..call("/v1/api-keys/{name}/revoke", "", json!({})) },
+    ]
+}
+
+/// Builds the requests that create one patient, and update and erase another. The node assigns the IDs.
+async fn patient_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let patient = |name: &str| json!({ "resourceType": "Patient", "name": [{ "text": name }] });
+    let entered = server.call("POST", "/fhir/Patient", Some(token), &patient("Ada").to_string()).await;
+    let location = entered.headers["location"].to_str().expect("a place").to_owned();
+    let id = location.split('/').nth(3).expect("a name");
+    let mut changed = patient("Ada King");
+    changed["id"] = id.into();
+    let at = |row, uri: String, body: Value| TestRequest { uri, ..call(row, "", body) };
+    vec![
+        at("/fhir/{kind}", "/fhir/Patient".into(), patient("Eve")),
+        call("/fhir", "", transaction_bundle(&patient("Joan"))),
+        at("/fhir/{kind}/{id}", format!("/fhir/Patient/{id}"), changed),
+        at("/fhir/Patient/{id}/$erase", format!("/fhir/Patient/{id}/$erase"), json!({})),
+        call("/fhir/$give-up-lost", "", json!({})),
+    ]
+}
+
+/// Builds the requests that dispense one pack to a patient and undo another dispensing.
+async fn dispensing_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let patient = json!({ "resourceType": "Patient", "name": [{ "text": "Mei" }] });
+    let entered = server.call("POST", "/fhir/Patient", Some(token), &patient.to_string()).await;
+    let patient = entered.headers["location"].to_str().expect("a place").split('/').nth(3).expect("an id");
+    let to_patient = |serial| json!({ "code": scan(serial), "patient": patient });
+    let earlier = server.call("POST", "/v1/dispensings", Some(token), &to_patient("S00015").to_string()).await.json();
+    vec![
+        call("/v1/dispensings", "", to_patient("S00016")),
+        call("/v1/dispensings/undo", "", json!({ "code": scan("S00015"), "dispensing": earlier["id"] })),
+    ]
+}
+
+/// Builds a transaction bundle that creates one resource.
+fn transaction_bundle(resource: &Value) -> Value {
+    let request = json!({ "method": "POST", "url": resource["resourceType"] });
+    json!({ "resourceType": "Bundle", "type": "transaction", "entry": [{ "resource": resource, "request": request }] })
+}
+
+/// Returns the state that a request may change: the log size and the number of alerts.
+async fn state(server: &TestNode) -> (u64, usize) {
+    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let alerts = server.call("GET", "/v1/alerts", Some(&token), "").await.json();
+    (server.node.view().log_size().0, alerts["alerts"].as_array().expect("a list").len())
+}
+
+/// Waits for the capture job that a response points to, if any.
+async fn wait_for_capture(server: &TestNode, response: &TestResponse) {
+    let Some(location) = response.headers.get("location") else { return };
+    let (location, token) = (location.to_str().expect("text"), server.token(&[Staff::Machine], Purpose::Hoperat));
+    if !location.starts_with("/epcis/capture/") {
+        return;
+    }
+    for _ in 0..1_200 {
+        if server.call("GET", location, Some(&token), "").await.json()["running"] == false {
+            return;
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    panic!("the job does not end");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_change_that_is_sent_three_times_counts_once() {
+    let server = TestNode::stocked(17).await;
+    // Omit the patient role, which would restrict the token to the patient's own records.
+    let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
+    let token = server.token(&roles, Purpose::Treat);
+    // Scan an unregistered pack to raise an alert, which is resolved below.
+    server.call("POST", "/v1/packs/dispense", Some(&token), &json!([scan("nobody")]).to_string()).await;
+    let alerts = server.call("GET", "/v1/alerts", Some(&token), "").await.json();
+    let alert = alerts["alerts"][0]["id"].as_str().expect("an alert").to_owned();
+    let settle = TestRequest {
+        uri: format!("/v1/alerts/{alert}"),
+        ..call("/v1/alerts/{id}", "", json!({ "outcome": "technical" }))
+    };
+    let anchor = Act::AuditAnchor(AuditAnchor { first: 0, last: 1, head: Digest([7; 32]) });
+    let event = server.node.sign(ME, Role::Hospital, &Body::new(Digest::ZERO, anchor)).expect("signed");
+    let signed = TestRequest {
+        route: "/v1/events",
+        uri: "/v1/events".into(),
+        body: event.to_bytes(),
+        media_type: "application/vnd.medproof.event",
+    };
+    let list = TestRequest {
+        route: "/v1/import",
+        uri: "/v1/import".into(),
+        body: format!("GTIN;Lot;EXP\n{GTIN};L7;{}\n", calendar::expiry_date()).into_bytes(),
+        media_type: "text/csv",
+    };
+    let mut calls = pack_requests();
+    calls.push(list);
+    calls.extend(dispensing_requests(&server, &token).await);
+    calls.extend(product_requests());
+    calls.push(settle);
+    calls.push(signed);
+    calls.extend(account_requests());
+    calls.extend(inventory_requests());
+    calls.extend(epcis_requests(&server, &token).await);
+    calls.extend(validator_requests(&server, &token).await);
+    calls.extend(member_requests(&server.node.genesis().chain_id()));
+    calls.extend(patient_requests(&server, &token).await);
+    let covered: BTreeSet<&str> = calls.iter().map(|call| call.route).collect();
+    let rows: BTreeSet<&str> = TABLE.iter().filter(|row| row.is_change()).map(|row| row.path).collect();
+    assert_eq!(covered, rows, "every row that changes something is called");
+
+    let (_, alerts) = state(&server).await;
+    for (number, call) in calls.iter().enumerate() {
+        let key = format!("call {number}");
+        let headers = [
+            ("authorization", token.as_str()),
+            ("idempotency-key", &key),
+            ("content-type", call.media_type),
+            ("if-match", "W/\"1\""),
+        ];
+        let verb = TABLE.iter().find(|row| row.path == call.route && row.is_change()).expect("a row").verb.name();
+        let before = state(&server).await;
+        let first = server.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
+        assert!(first.status.is_success() && first.status != StatusCode::MULTI_STATUS, "{} {}", call.uri, first.text());
+        wait_for_capture(&server, &first).await;
+        let after = state(&server).await;
+        let is_local = matches!(call.route, "/v1/alerts/{id}" | "/v1/validators" | "/v1/parameters")
+            || matches!(call.route, "/v1/wards" | "/v1/stock/levels")
+            || matches!(call.route, "/v1/accounts/{name}/unlink" | "/v1/api-keys/{name}/revoke")
+            || call.route.starts_with("/epcis/queries");
+        let is_secret = matches!(call.route, "/v1/accounts" | "/v1/accounts/{name}" | "/v1/api-keys");
+        let events = u64::from(!is_local && !is_secret && !call.route.starts_with("/fhir"));
+        assert_eq!(after.0 - before.0, events, "{}: events", call.uri);
+        for _ in 0..2 {
+            let again = server.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
+            assert_eq!((again.status, again.text()), (first.status, first.text()), "{}", call.uri);
+            let is_cached = !is_secret && call.route != "/v1/dispensings";
+            assert_eq!(again.headers.contains_key("idempotency-replayed"), is_cached, "{}", call.uri);
+        }
+        wait_for_capture(&server, &first).await;
+        assert_eq!(state(&server).await, after, "{}", call.uri);
+        assert_eq!(after.1, alerts, "{}: no alert", call.uri);
+        // A repeated import reports its rows as already known.
+        if ["/v1/alerts/{id}", "/v1/import"].contains(&call.route) || call.route.starts_with("/epcis") {
+            continue;
+        }
+        // Simulate a lost response, or a retry at another node of the member. The ledger still knows the request.
+        clear_cached_responses(&server);
+        let again = server.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
+        assert_eq!((again.status, again.text()), (first.status, first.text()), "{}: found", call.uri);
+        assert_eq!(state(&server).await, after, "{}: found", call.uri);
+    }
+}
+
+fn clear_cached_responses(server: &TestNode) {
+    let rows = server.app.rows.from("answer", &[], usize::MAX).expect("read").into_iter();
+    let gone = rows.map(|(key, _)| Change { table: "answer", key, value: None }).collect();
+    server.app.rows.put(gone).expect("removed");
+}
+
+/// A member's nodes do not share cached responses. A different request with a used key must be executed, not answered
+/// with the first request's result.
+#[tokio::test(flavor = "multi_thread")]
+async fn different_request_with_the_same_key_is_executed() {
+    let server = TestNode::stocked(2).await;
+    // Omit the patient role, which would restrict the token to the patient's own records.
+    let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
+    let token = server.token(&roles, Purpose::Treat);
+    let headers = [("authorization", token.as_str()), ("idempotency-key", "one")];
+    let lot = |lot: &str| json!({ "product": GTIN, "lot": lot, "expiry": calendar::expiry_date() }).to_string();
+    let mut events = BTreeSet::new();
+    for (path, body) in [
+        ("/v1/lots", lot("L8")),
+        ("/v1/lots", lot("L9")),
+        ("/v1/packs/put-away", json!([scan("S00000")]).to_string()),
+        ("/v1/packs/put-away", json!([scan("S00001")]).to_string()),
+        ("/v1/packs/dispense", json!([scan("S00000")]).to_string()),
+        ("/v1/packs/dispense", json!([scan("S00001")]).to_string()),
+    ] {
+        clear_cached_responses(&server);
+        let response = server.call_with("POST", path, &headers, &body).await;
+        assert!(
+            response.status.is_success() && response.status != StatusCode::MULTI_STATUS,
+            "{path} {}",
+            response.text()
+        );
+        events.insert(response.json()["event"].to_string());
+    }
+    assert_eq!(events.len(), 6);
+}
+
+/// The node generates the member's next key, which signs immediately and replaces the old one.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority() {
+    let server = TestNode::stocked(2).await;
+    let authority = server.token(&[Staff::Regulator], Purpose::Hoperat);
+    let admin = server.token(&[Staff::Admin], Purpose::Hoperat);
+    for call in member_requests(&server.node.genesis().chain_id()).into_iter().take(3) {
+        let headers = [("authorization", authority.as_str()), ("content-type", call.media_type)];
+        let response = server.call_bytes("POST", &call.uri, &headers, call.body).await;
+        assert_eq!(response.status, StatusCode::CREATED, "{} {}", call.uri, response.text());
+    }
+    let member = |number: usize| {
+        let call = server.call("GET", "/v1/members", Some(&admin), "");
+        async move { call.await.json()["members"][number - 1].clone() }
+    };
+    let second = member(2).await;
+    assert_eq!((&second["state"], &second["roles"]), (&json!("admitted"), &json!(["wholesaler", "pharmacy"])));
+    let send = |uri: &'static str, token: &str, body: Value| {
+        let (server, token) = (&server, token.to_owned());
+        async move { server.call("POST", uri, Some(&token), &body.to_string()).await }
+    };
+    for (change, state) in [("suspend", "suspended"), ("resume", "admitted")] {
+        let done = send("/v1/members/2", &authority, json!({ "change": change, "reason": 2 })).await;
+        assert_eq!(done.status, StatusCode::CREATED, "{change} {}", done.text());
+        assert_eq!(member(2).await["state"], state);
+    }
+    // Irreversible changes to another member need the validators' approval.
+    for (uri, change) in [
+        ("/v1/members/2", json!({ "change": "exclude" })),
+        ("/v1/members/2/keys", json!({ "change": "revoke", "number": 1 })),
+        ("/v1/members/2/keys", json!({ "change": "compromised", "number": 1, "since_ms": 1 })),
+    ] {
+        let refused = send(uri, &authority, change).await;
+        assert_eq!((refused.status, refused.code().as_str()), (StatusCode::CONFLICT, "rules.governance.approval"));
+    }
+    // Only the member itself can rotate its key.
+    let other = send("/v1/members/2/keys", &admin, json!({ "change": "rotate" })).await;
+    assert_eq!(other.code(), "access.member-other");
+    let rotated = send("/v1/members/1/keys", &admin, json!({ "change": "rotate" })).await;
+    assert_eq!(rotated.status, StatusCode::CREATED, "{}", rotated.text());
+    let keys = member(1).await["keys"].clone();
+    assert_eq!([0, 1, 2].map(|key: usize| keys[key]["revoked_at_ms"].is_u64()), [true, false, false], "{keys}");
+    let nurse = server.token(&[Staff::Nurse], Purpose::Treat);
+    let dispensed = send("/v1/packs/dispense", &nurse, json!([scan("S00000")])).await;
+    assert_eq!(dispensed.status, StatusCode::OK, "{}", dispensed.text());
+    assert_eq!(medproof_node::ledger::keyring::member_keys(&server.node.folder().keys()).expect("read").len(), 2);
+    let marked = json!({ "change": "compromised", "number": 1, "since_ms": server.now_ms() - 1 });
+    assert_eq!(send("/v1/members/1/keys", &admin, marked).await.status, StatusCode::CREATED);
+    assert!(member(1).await["keys"][0]["compromised_since_ms"].is_u64());
+    // The node reports an error if it has no valid member key.
+    assert_eq!(send("/v1/members/1/keys", &admin, json!({ "change": "revoke", "number": 3 })).await.status, 201);
+    let refused = send("/v1/packs/dispense", &nurse, json!([scan("S00001")])).await;
+    assert_eq!((refused.status, refused.code().as_str()), (StatusCode::FORBIDDEN, "node.member.no-key"));
+}
+
+const SSCC: &str = "095040000000000011";

@@ -1,0 +1,88 @@
+//! The command-line options of `cargo xtask app`.
+
+use crate::Result;
+use std::path::PathBuf;
+
+/// The parsed options.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct AppOptions {
+    /// The anchor file. Defaults to the demo's anchor.
+    pub(super) anchor: Option<PathBuf>,
+    /// The URLs of the nodes that the app queries.
+    pub(super) nodes: Vec<String>,
+    /// The signing key store. Defaults to a generated trial key.
+    pub(super) key: Option<PathBuf>,
+    /// The version code. Phones install an update only if it is higher.
+    pub(super) release: Option<u32>,
+    /// The target ABIs. The default covers nearly all phones.
+    pub(super) abis: Vec<String>,
+}
+
+impl AppOptions {
+    pub(super) fn parse(arguments: &[&str]) -> Result<Self> {
+        let mut options = Self::default();
+        for pair in arguments.chunks(2) {
+            let [name, value] = pair else { return Err(format!("`{}` has no value", pair.join(" ")).into()) };
+            match *name {
+                "--anchor" => options.anchor = Some(existing(value)?),
+                "--node" => options.nodes.push(address(value)?),
+                "--key" => options.key = Some(existing(value)?),
+                "--release" => {
+                    options.release = Some(value.parse().map_err(|_| format!("`{value}` is no number of a release"))?)
+                }
+                "--abi" => options.abis.push((*value).to_owned()),
+                _ => return Err(format!("unexpected argument `{name}`").into()),
+            }
+        }
+        if options.anchor.is_some() && options.nodes.is_empty() {
+            return Err("`--node URL` is missing: the app would ask nobody".into());
+        }
+        Ok(options)
+    }
+}
+
+fn existing(path: &str) -> Result<PathBuf> {
+    let path = std::path::absolute(path)?;
+    if path.is_file() { Ok(path) } else { Err(format!("there is no file {}", path.display()).into()) }
+}
+
+/// Validates a node URL. It must have no path, because requests append their own.
+fn address(url: &str) -> Result<String> {
+    let url = url.trim_end_matches('/');
+    let host = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
+    let is_host = |host: &str| {
+        !host.is_empty()
+            && host.chars().all(|character| character.is_ascii_alphanumeric() || ".-:[]".contains(character))
+    };
+    if host.is_some_and(is_host) {
+        Ok(url.to_owned())
+    } else {
+        Err(format!("`{url}` is no address such as https://node.example").into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::AppOptions;
+
+    fn nodes(arguments: &[&str]) -> Option<Vec<String>> {
+        AppOptions::parse(arguments).ok().map(|options| options.nodes)
+    }
+
+    #[test]
+    fn takes_addresses_without_a_path() {
+        assert_eq!(nodes(&[]), Some(vec![]));
+        assert_eq!(nodes(&["--node", "https://a.example/"]), Some(vec!["https://a.example".into()]));
+        let wrong = ["a.example", "ftp://a.example", "https://", "https://a.example/x", "https://a\"b"];
+        assert!(wrong.iter().all(|url| nodes(&["--node", url]).is_none()));
+    }
+
+    #[test]
+    fn rejects_invalid_options() {
+        let manifest = concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml");
+        let wrong: [&[&str]; 5] =
+            [&["--node"], &["--anchor", "absent"], &["--anchor", manifest], &["--release", "x"], &["--nodes", "x"]];
+        assert!(wrong.iter().all(|arguments| AppOptions::parse(arguments).is_err()));
+        assert!(AppOptions::parse(&["--anchor", manifest, "--node", "https://a.example"]).is_ok());
+    }
+}

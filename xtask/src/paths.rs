@@ -1,0 +1,74 @@
+//! Paths of the checkout, the build output and the installed tools.
+
+use crate::Result;
+use std::env;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Returns the root of the checkout.
+pub(crate) fn root() -> PathBuf {
+    // Prefer the run-time value: checkouts that share a target directory may share this binary.
+    let xtask = env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
+    let xtask = PathBuf::from(xtask);
+    xtask.parent().map(Path::to_path_buf).unwrap_or(xtask)
+}
+
+/// Returns cargo's output directory: `CARGO_TARGET_DIR`, or else `target` in the checkout.
+pub(crate) fn target() -> PathBuf {
+    path_from_env("CARGO_TARGET_DIR").unwrap_or_else(|| root().join("target"))
+}
+
+/// Returns the directory of the installed tools: `MEDPROOF_TOOLS`, or else `medproof/tools` in the user's cache.
+pub(crate) fn tools() -> PathBuf {
+    path_from_env("MEDPROOF_TOOLS").unwrap_or_else(|| cache().join("tools"))
+}
+
+/// Returns the directory of a fuzz target's corpus, which persists between runs.
+pub(crate) fn corpus(fuzz_target: &str) -> PathBuf {
+    cache().join("corpus").join(fuzz_target)
+}
+
+/// Returns the directory of the Node tests and their packages.
+pub(crate) fn node_tests() -> PathBuf {
+    root().join("tests/node")
+}
+
+/// Returns the directory of the pages and their packages.
+pub(crate) fn demo_web() -> PathBuf {
+    root().join("demo-web")
+}
+
+/// Returns the directory of the npm package's sample consumers and their packages.
+pub(crate) fn consumers() -> PathBuf {
+    root().join("tests/consumers")
+}
+
+/// Returns the directory of the committed test vectors.
+pub(crate) fn vectors() -> PathBuf {
+    root().join("tests/vectors")
+}
+
+/// Copies a directory's contents recursively.
+pub(crate) fn copy(from: &Path, to: &Path) -> Result {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let target = to.join(entry.file_name());
+        if entry.file_type()?.is_dir() {
+            copy(&entry.path(), &target)?;
+        } else {
+            fs::copy(entry.path(), target)?;
+        }
+    }
+    Ok(())
+}
+
+fn cache() -> PathBuf {
+    let base = path_from_env("XDG_CACHE_HOME").or_else(|| path_from_env("HOME").map(|home| home.join(".cache")));
+    base.unwrap_or_else(env::temp_dir).join("medproof")
+}
+
+fn path_from_env(variable: &str) -> Option<PathBuf> {
+    let value = env::var_os(variable).filter(|value| !value.is_empty())?;
+    std::path::absolute(value).ok()
+}
