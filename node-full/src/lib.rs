@@ -1,16 +1,15 @@
-//! A MedProof node: events in, blocks and proofs out.
+//! The module paths of earlier releases. The node's code is in these crates, each of which uses only those below it:
 //!
-//! ```text
-//! http, demo ─► service ─► ledger ─► api
-//! ```
+//! | crate | contents |
+//! |---|---|
+//! | [`medproof_server`], [`medproof_demo`] | services and the HTTP API, by feature; demonstration data |
+//! | [`medproof_records`] | patients' records and FHIR search |
+//! | [`medproof_ledger`] | pool, chain, index, proofs, PostgreSQL and archive |
+//! | [`medproof_basics`] | errors, messages, configuration, clock, key files and outbound HTTP |
 //!
-//! Each layer uses only the layers to its right. The `medproof` binary is built on top of them.
-//!
-//! `medproof-rules` validates events, `medproof-consensus` agrees on blocks, and `medproof-store` stores them. This
-//! crate connects the three and provides the interfaces for users and programs.
+//! The `medproof` program is built on top of them. See `docs/architecture.md`.
 
-pub mod api;
-pub mod demo;
-pub mod http;
-pub mod ledger;
-pub mod service;
+mod compat;
+
+#[doc(hidden)]
+pub use compat::*;

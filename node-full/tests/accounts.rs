@@ -2,9 +2,9 @@
 
 use crate::test_node::{TestNode, TestResponse};
 use axum::http::StatusCode;
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    service::access::{Purpose, Staff},
 };
 use serde_json::{Value, json};
 

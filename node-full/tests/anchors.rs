@@ -8,12 +8,10 @@ use medproof_core::{
     encoding::Message,
     header::UnixMillis,
 };
-use medproof_node::{
-    ledger::{anchors, node::validator_key},
-    service::{
-        access::{Purpose, Staff},
-        approval::Request,
-    },
+use medproof_ledger::{anchors, node::validator_key};
+use medproof_server::{
+    access::{Purpose, Staff},
+    members::service::approval::Request,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -57,7 +55,7 @@ impl OldChain {
 
     /// Changes the validator's power, which creates a new set and therefore a hand-over.
     async fn hand_over(&self, power: u64) {
-        let key = medproof_node::ledger::keyring::to_hex(&self.0.node.anchor().set().validators()[0].key.0);
+        let key = medproof_basics::keyring::to_hex(&self.0.node.anchor().set().validators()[0].key.0);
         self.approve("/v1/validators", &json!({ "validators": [{ "key": key, "power": power }] })).await;
     }
 

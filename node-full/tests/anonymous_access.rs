@@ -5,6 +5,7 @@
 
 use crate::test_node::{GTIN, TestNode};
 use axum::http::{StatusCode, header};
+use medproof_basics::keyring::to_hex;
 use medproof_core::{
     bucket::Bucket,
     encoding::Message,
@@ -12,10 +13,9 @@ use medproof_core::{
     plain::Client,
     state::Terminal,
 };
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    ledger::keyring::to_hex,
-    service::access::{Purpose, Staff},
 };
 use medproof_tests::scans::clients::dispenser;
 

@@ -6,10 +6,10 @@ use crate::{
     test_node::{GTIN, TestNode, TestResponse},
 };
 use medproof_core::identity::MemberId;
-use medproof_node::{
-    demo::HOSPITAL,
+use medproof_demo::HOSPITAL;
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    service::access::{Purpose, Staff},
 };
 use serde_json::json;
 

@@ -5,16 +5,14 @@
 
 use crate::test_node::{TestNode, TestResponse};
 use axum::http::StatusCode;
+use medproof_basics::error;
 use medproof_core::{header::UnixMillis, identity::MemberId};
-use medproof_node::{
-    api::error,
-    demo::HOSPITAL,
+use medproof_demo::HOSPITAL;
+use medproof_ledger::node::validator_key;
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    ledger::node::validator_key,
-    service::{
-        access::{Purpose, Staff},
-        approval::Request,
-    },
+    members::service::approval::Request,
 };
 use serde_json::{Value, json};
 

@@ -4,16 +4,14 @@ use crate::{
     accounts::post,
     test_node::{GTIN, TestNode},
 };
+use medproof_basics::clock::Clock;
 use medproof_core::identity::MemberId;
-use medproof_node::{
-    demo::HOSPITAL,
+use medproof_demo::HOSPITAL;
+use medproof_server::{
+    access::{Caller, Purpose, Staff},
+    audit::service::verify,
+    auth::service::token::issuer,
     http::limits::Quotas,
-    ledger::clock::Clock,
-    service::{
-        access::{Caller, Purpose, Staff},
-        audit::verify,
-        token::issuer,
-    },
 };
 use serde_json::json;
 

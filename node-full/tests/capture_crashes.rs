@@ -5,12 +5,10 @@ use crate::{
     test_node::{ME, TestNode},
 };
 use futures_util::FutureExt;
-use medproof_node::{
+use medproof_server::{
+    access::{Caller, Purpose, Staff},
+    epcis::service::capture::Captures,
     http::limits::Quotas,
-    service::{
-        access::{Caller, Purpose, Staff},
-        capture::Captures,
-    },
 };
 use serde_json::{Value, json};
 use std::sync::Arc;

@@ -299,8 +299,8 @@ fn older_ledger_is_migrated_and_newer_ledger_is_rejected() {
     place.add_medicine();
     node.stop();
     let ledger = place.data().join("ledger.redb");
-    let folder = medproof_node::ledger::folder::Folder::new(place.data());
-    let key = medproof_node::ledger::node::store_key(&folder).expect("a key");
+    let folder = medproof_basics::folder::Folder::new(place.data());
+    let key = medproof_ledger::node::store_key(&folder).expect("a key");
     medproof_store::downgrade_store(&ledger, &key).expect("an older ledger");
     let (mut refused, mut text) = (place.call(&["run"]), String::new());
     for _ in 0..1_200 {
@@ -598,7 +598,7 @@ fn commands_work_when_the_api_uses_tls() {
     let created = rcgen::generate_simple_self_signed(vec!["hospital.example".into()]).expect("made");
     let (certificate, key) = (place.file("certificate.pem"), place.file("key.pem"));
     fs::write(&certificate, created.cert.pem()).expect("written");
-    medproof_node::ledger::folder::write_private(Path::new(&key), created.key_pair.serialize_pem().as_bytes())
+    medproof_basics::folder::write_private(Path::new(&key), created.key_pair.serialize_pem().as_bytes())
         .expect("written");
     let tls = format!("tls_certificate = \"{certificate}\"\ntls_key = \"{key}\"\n");
     let config = format!("[api]\nlisten = \"0.0.0.0:0\"\n{tls}[consensus]\nlisten = \"127.0.0.1:0\"\n");

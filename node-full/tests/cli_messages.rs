@@ -1,7 +1,8 @@
 //! Command-line output says what happened and names the thing at fault, in English and Chinese.
 
 use crate::cli_fixture::{CliFixture, GTIN};
-use medproof_node::api::{account::Login, json, messages::Language, packs::PackItem};
+use medproof_basics::{json, messages::Language};
+use medproof_server::{auth::types::account::Login, packs::types::PackItem};
 use serde_json::Value;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -234,8 +235,9 @@ fn an_approval_request_is_described_in_words() {
 
 #[test]
 fn every_phrase_in_use_exists_in_both_languages() {
-    let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let phrases: BTreeMap<String, [String; 2]> = serde_json::from_str(include_str!("../src/api/phrases.json")).unwrap();
+    let sources = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let phrases: BTreeMap<String, [String; 2]> =
+        serde_json::from_str(include_str!("../basics/src/phrases.json")).unwrap();
     let placeholders = |text: &str| -> BTreeSet<String> {
         text.split('{').skip(1).map(|rest| rest.split_once('}').unwrap().0.to_owned()).collect()
     };
@@ -245,7 +247,9 @@ fn every_phrase_in_use_exists_in_both_languages() {
         assert!(!chinese.is_ascii(), "{key}");
     }
     let families: BTreeSet<&str> = phrases.keys().filter_map(|key| Some(key.split_once('.')?.0)).collect();
-    let files = ["api", "cli"].into_iter().flat_map(|folder| fs::read_dir(sources.join(folder)).unwrap());
+    let files = ["basics/src", "server/src/api", "src/cli"]
+        .into_iter()
+        .flat_map(|folder| fs::read_dir(sources.join(folder)).unwrap());
     for path in files.map(|entry| entry.unwrap().path()).filter(|path| path.extension().is_some_and(|end| end == "rs"))
     {
         for literal in fs::read_to_string(&path).unwrap().split('"') {

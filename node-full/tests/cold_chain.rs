@@ -10,13 +10,13 @@ use medproof_core::{
     leaf::{Exposure, Leaf, StateCode},
     plain::{Client, Policy, Verdict},
 };
-use medproof_node::{
-    demo::region::gtin,
-    http::limits::Quotas,
-    ledger::index::Index,
-    service::access::{Purpose, Staff},
-};
+use medproof_demo::region::gtin;
+use medproof_ledger::index::Index;
 use medproof_rules::body::number;
+use medproof_server::{
+    access::{Purpose, Staff},
+    http::limits::Quotas,
+};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::time::Duration;

@@ -4,6 +4,7 @@
 
 use axum::{Router, body::Body, extract::ConnectInfo, http::Request};
 use http_body_util::BodyExt;
+use medproof_basics::{config::Config, error::NodeError, folder::Folder};
 use medproof_core::{
     encoding::Message,
     identity::{Lot, MemberId, ProductCode},
@@ -11,24 +12,16 @@ use medproof_core::{
     plain::{Client, Policy},
     state::Path,
 };
-use medproof_node::{
-    api::error::NodeError,
-    demo::{
-        self,
-        outcomes::{outcomes, verdict},
-        year::{Scale, Year},
-    },
-    http::AppState,
-    ledger::{
-        config::Config,
-        folder::Folder,
-        index::{Index, Standing},
-    },
+use medproof_demo::{
+    outcomes::{outcomes, verdict},
+    year::{Scale, Year},
 };
+use medproof_ledger::index::{Index, Standing};
 use medproof_rules::{
     ItemName,
     body::{Act, Body as EventBody, number},
 };
+use medproof_server::http::AppState;
 use medproof_store::View;
 use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
 use tower::ServiceExt;
@@ -97,9 +90,9 @@ async fn every_demo_scan_has_its_expected_verdict() {
     let folder = Folder::new(dir.path().join("data"));
     let mut config = Config::default();
     config.consensus.listen.set_port(0);
-    demo::create(&folder, config.clone()).expect("made");
-    config.member.number = demo::HOSPITAL.0;
-    let node = demo::open(folder, config).expect("opened");
+    medproof_demo::create(&folder, config.clone()).expect("made");
+    config.member.number = medproof_demo::HOSPITAL.0;
+    let node = medproof_demo::open(folder, config).expect("opened");
     let mut consensus = node.start().await.expect("started");
     let scenario = async {
         let year = Year::begin(Arc::clone(&node), Scale::SMALL).await?;

@@ -2,21 +2,19 @@
 
 use crate::test_node::{GTIN, ME, TestNode, TestResponse};
 use axum::http::StatusCode;
+use medproof_basics::code::Code;
 use medproof_core::{
     hash::Digest,
     identity::{PackId, ProductCode, Serial},
 };
-use medproof_node::{
-    api::code::Code,
-    ledger::{genesis_file::Role, index::Index, items, items::Subject, pool::Bundle},
-    service::{
-        access::{Purpose, Staff},
-        dispensing::sync,
-    },
-};
+use medproof_ledger::{genesis_file::Role, index::Index, items, items::Subject, pool::Bundle};
 use medproof_rules::{
     RULES_VERSION,
     body::{Act, Body, Capacity, DispensePartly, ItemsAtSite, Portion, Site},
+};
+use medproof_server::{
+    access::{Purpose, Staff},
+    dispensing::service::sync,
 };
 use serde_json::{Value, json};
 use std::num::NonZeroU16;

@@ -2,23 +2,24 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::capture::{TIME, document, object, suite_files, xml_files};
-use crate::test_node::{GTIN, ME, TestNode};
+use crate::{
+    capture::{TIME, document, object, suite_files, xml_files},
+    test_node::{GTIN, ME, TestNode},
+};
 use axum::http::StatusCode;
+use medproof_basics::rows::Change;
 use medproof_core::{
     identity::{PackId, ProductCode, Serial},
     leaf::{Leaf, State, StateCode},
     log::LeafIndex,
 };
-use medproof_node::{
-    http::limits::Quotas,
-    ledger::{index::Index, rows::Change},
-    service::{
-        access::{Caller, Purpose, Staff},
-        capture::AnchoringProof,
-    },
-};
+use medproof_ledger::index::Index;
 use medproof_rules::body::{Act, Body};
+use medproof_server::{
+    access::{Caller, Purpose, Staff},
+    epcis::service::capture::AnchoringProof,
+    http::limits::Quotas,
+};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::time::Duration;

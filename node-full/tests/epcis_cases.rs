@@ -9,10 +9,10 @@ use medproof_core::{
     identity::{Day, Lot, ProductCode},
     leaf::Leaf,
 };
-use medproof_node::{
+use medproof_ledger::index::Index;
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    ledger::index::Index,
-    service::access::{Purpose, Staff},
 };
 use medproof_tests::suites;
 use serde_json::Value;

@@ -3,8 +3,10 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::capture::{TIME, document, object, suite_files};
-use crate::test_node::TestNode;
+use crate::{
+    capture::{TIME, document, object, suite_files},
+    test_node::TestNode,
+};
 use axum::http::StatusCode;
 use jiff::{Timestamp, ToSpan};
 use medproof_core::{
@@ -15,20 +17,18 @@ use medproof_core::{
     log::LeafIndex,
     state::Path,
 };
-use medproof_node::{
-    demo::{
-        HOSPITAL,
-        region::{self, gln, gtin, sscc},
-        year::{Scale, Year},
-    },
-    http::limits::Quotas,
-    ledger::{genesis_file::Role, index::Index},
-    service::{
-        access::{Purpose, Staff},
-        capture::{AnchoringProof, list_event_keys, load_event},
-    },
+use medproof_demo::{
+    HOSPITAL, region,
+    region::{gln, gtin, sscc},
+    year::{Scale, Year},
 };
+use medproof_ledger::{genesis_file::Role, index::Index};
 use medproof_rules::body::{Act, Body, ProductRegister, number};
+use medproof_server::{
+    access::{Purpose, Staff},
+    epcis::service::capture::{AnchoringProof, list_event_keys, load_event},
+    http::limits::Quotas,
+};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, fs, sync::Arc};

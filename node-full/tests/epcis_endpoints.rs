@@ -5,9 +5,9 @@ use crate::{
     capture::{document, object},
     test_node::{GTIN, TestNode, epcis_check},
 };
-use medproof_node::{
-    http::limits::Quotas,
-    service::access::{Endpoint, Purpose, Staff, TABLE},
+use medproof_server::{
+    access::{Endpoint, Purpose, Staff},
+    http::{ENDPOINTS, limits::Quotas},
 };
 use medproof_tests::{report, suites};
 use serde_json::{Value, json};
@@ -37,7 +37,7 @@ fn docs_list_the_implemented_endpoints() {
         Some(path) => Some(format!("{} {path}", row.verb.name())),
         None => row.path.starts_with("/fhir").then(|| format!("{} {}", row.verb.name(), row.path)),
     };
-    let ours: BTreeSet<String> = TABLE
+    let ours: BTreeSet<String> = ENDPOINTS
         .iter()
         .filter_map(|row| Some(without_parameter_names(&name(row)?)))
         // The anchoring proof is our own extension.

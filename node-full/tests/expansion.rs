@@ -38,7 +38,7 @@ impl CappedNode {
             *command = capped;
             command
         });
-        let run_file = std::fs::read(medproof_node::ledger::folder::Folder::new(place.data()).run_file());
+        let run_file = std::fs::read(medproof_basics::folder::Folder::new(place.data()).run_file());
         let run_file: Value = serde_json::from_slice(&run_file.expect("a run file")).expect("JSON");
         let token = place.json(&["token", "--subject", "tester", "--staff", "machine", "--purpose", "TREAT"]);
         let text = |value: &Value| value.as_str().expect("text").to_owned();

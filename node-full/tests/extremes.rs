@@ -2,9 +2,9 @@
 
 use crate::test_node::{GTIN, TestNode, TestResponse};
 use axum::{body::Body, extract::ConnectInfo, http::Request};
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::{limits::Quotas, openapi},
-    service::access::{Purpose, Staff},
 };
 use serde_json::{Value, json};
 use std::net::SocketAddr;

@@ -4,7 +4,7 @@ use crate::{
     patients::{Ward, patient},
     test_node::TestResponse,
 };
-use medproof_node::service::access::{Purpose, Staff};
+use medproof_server::access::{Purpose, Staff};
 use medproof_tests::{report, suites};
 use serde_json::{Value, json};
 use std::{fs, path::Path};

@@ -5,8 +5,10 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::print_stdout, clippy::indexing_slicing, reason = "tests")]
 
-use crate::goods::amoxicillin;
-use crate::rng::{SeededRng, env_or, report_count};
+use crate::{
+    goods::amoxicillin,
+    rng::{SeededRng, env_or, report_count},
+};
 use axum::{
     Router,
     body::Body,
@@ -14,26 +16,23 @@ use axum::{
     http::{Request, request::Builder},
 };
 use http_body_util::BodyExt;
+use medproof_basics::{clock::Clock, config::Config, error::NodeError, folder::Folder};
 use medproof_consensus::Handle;
 use medproof_core::{
     encoding::Message,
     identity::{Lot, MemberId, PackId, ProductCode, Serial},
     plain::{Client, Policy, Verdict},
 };
-use medproof_node::{
-    api::error::NodeError,
-    http::{AppState, limits::Quotas},
-    ledger::{
-        clock::Clock,
-        config::Config,
-        folder::Folder,
-        genesis_file::Role,
-        index::Index,
-        items::{self, Subject},
-        node::{self, Node, store_key},
-    },
+use medproof_ledger::{
+    genesis_file::Role,
+    index::Index,
+    items,
+    items::Subject,
+    node,
+    node::{Node, store_key},
 };
 use medproof_rules::body::{Act, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_server::http::{AppState, limits::Quotas};
 use medproof_store::fsck;
 use medproof_tests::calendar;
 use serde_json::Value;

@@ -6,13 +6,14 @@ use crate::{
     goods::amoxicillin,
     test_node::{GTIN, ME, TestNode},
 };
+use medproof_basics::{clock::Clock, config::Config, folder::Folder};
 use medproof_core::{encoding::Message, hash::Digest, identity::ProductCode, info::ProductInfo};
-use medproof_node::{
-    http::limits::Quotas,
-    ledger::{clock::Clock, config::Config, folder::Folder, genesis_file::Role, node::Node},
-    service::access::{Purpose, Staff},
-};
+use medproof_ledger::{genesis_file::Role, node::Node};
 use medproof_rules::body::{Act, Body, ProductRegister};
+use medproof_server::{
+    access::{Purpose, Staff},
+    http::limits::Quotas,
+};
 use serde_json::{Value, json};
 use std::sync::Arc;
 

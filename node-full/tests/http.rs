@@ -17,13 +17,13 @@ use medproof_core::{
     log::LeafIndex,
     plain::{Client, Policy},
 };
-use medproof_node::{
-    demo::region::gtin,
-    http::limits::Quotas,
-    ledger::{backup, genesis_file::Role},
-    service::access::{Access, Purpose, Staff, TABLE, Verb},
-};
+use medproof_demo::region::gtin;
+use medproof_ledger::{backup, genesis_file::Role};
 use medproof_rules::body::{Act, AuditAnchor, Body as EventBody};
+use medproof_server::{
+    access::{Access, Purpose, Staff, Verb},
+    http::{ENDPOINTS, limits::Quotas},
+};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, net::SocketAddr};
@@ -32,7 +32,7 @@ use tower::ServiceExt;
 #[tokio::test(flavor = "multi_thread")]
 async fn access_table_is_enforced_for_every_route_and_role() {
     let server = TestNode::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
-    for row in TABLE {
+    for row in ENDPOINTS {
         let path = row.path.replace("{*", "{").replace("{height}", "latest").replace("{kind}", "Patient");
         let path = path.replace(['{', '}'], "");
         for staff in Staff::ALL {
@@ -75,7 +75,7 @@ async fn rejects_member_role_not_listed_for_route() {
     let server = TestNode::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
     // No member has this ID, so it has no role at all.
     let token = server.token_of(medproof_core::identity::MemberId(77), &Staff::ALL, Purpose::Treat);
-    for row in TABLE.iter().filter(|row| matches!(row.access, Access::Staff(_)) && !row.path.contains('{')) {
+    for row in ENDPOINTS.iter().filter(|row| matches!(row.access, Access::Staff(_)) && !row.path.contains('{')) {
         assert_eq!(
             server.call(row.verb.name(), row.path, Some(&token), "").await.code(),
             "access.member-role",
@@ -206,7 +206,7 @@ async fn dispensing_reports_each_item_and_is_idempotent() {
     );
     let log =
         server.call("GET", "/v1/audit", Some(&server.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
-    let verified = medproof_node::service::audit::verify(&log).expect("whole");
+    let verified = medproof_server::audit::service::verify(&log).expect("whole");
     assert!(
         verified.entries.iter().any(|entry| entry.action == "POST /v1/packs/dispense" && entry.actor == "tester@1")
     );
@@ -415,7 +415,7 @@ async fn audit_log_is_anchored_only_when_it_has_new_entries() {
     let body = EventBody::decode(event.head().kind, event.body()).expect("a body");
     let log =
         server.call("GET", "/v1/audit", Some(&server.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
-    let verified = medproof_node::service::audit::verify(&log).expect("whole");
+    let verified = medproof_server::audit::service::verify(&log).expect("whole");
     let Act::AuditAnchor(anchor) = body.act else { panic!("another kind") };
     assert_eq!((anchor.first, anchor.last, anchor.head), (0, verified.count - 1, verified.head));
     assert_eq!(server.app.anchor().await.expect("asked"), None);
@@ -430,7 +430,7 @@ async fn lost_response_is_recovered_from_the_ledger() {
     let body = json!([scan("S00001"), scan("S00000"), scan("absent")]).to_string();
     let first = server.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
     let key = medproof_rules::body::idempotency(ME, &[0; 32], b"lost");
-    let gone = medproof_node::ledger::rows::Change { table: "answer", key: key.0.to_vec(), value: None };
+    let gone = medproof_basics::rows::Change { table: "answer", key: key.0.to_vec(), value: None };
     server.app.rows.put(vec![gone]).expect("removed");
     let again = server.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
     assert_eq!((again.status, &again.json()["event"]), (StatusCode::MULTI_STATUS, &first.json()["event"]));
@@ -498,7 +498,7 @@ fn policy(purpose: &str) -> Policy {
 #[tokio::test(flavor = "multi_thread")]
 async fn each_route_enforces_its_body_limit() {
     let server = TestNode::new(&Quotas::default()).await;
-    for row in TABLE.iter().filter(|row| row.body_limit_bytes > 0) {
+    for row in ENDPOINTS.iter().filter(|row| row.body_limit_bytes > 0) {
         let staff = match row.access {
             Access::Staff(allowed) => allowed,
             _ => &[Staff::Machine],

@@ -5,21 +5,19 @@
 
 use crate::test_node::{GTIN, ME, TestNode, TestResponse};
 use axum::http::StatusCode;
-use medproof_core::{encoding::Message, hash::Digest, header::UnixMillis, identity::MemberId, keys::KeyNumber};
-use medproof_node::{
-    demo::region::gtin,
-    ledger::{
-        genesis_file::Role,
-        keyring::{MemberKey, public_key, to_hex},
-        node::validator_key,
-        rows::Change,
-    },
-    service::{
-        access::{Purpose, Staff, TABLE},
-        approval::Request,
-    },
+use medproof_basics::{
+    keyring::{MemberKey, public_key, to_hex},
+    rows::Change,
 };
+use medproof_core::{encoding::Message, hash::Digest, header::UnixMillis, identity::MemberId, keys::KeyNumber};
+use medproof_demo::region::gtin;
+use medproof_ledger::{genesis_file::Role, node::validator_key};
 use medproof_rules::body::{Act, AuditAnchor, Body};
+use medproof_server::{
+    access::{Purpose, Staff},
+    http::ENDPOINTS,
+    members::service::approval::Request,
+};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, time::Duration};
@@ -294,7 +292,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     calls.extend(member_requests(&server.node.genesis().chain_id()));
     calls.extend(patient_requests(&server, &token).await);
     let covered: BTreeSet<&str> = calls.iter().map(|call| call.route).collect();
-    let rows: BTreeSet<&str> = TABLE.iter().filter(|row| row.is_change()).map(|row| row.path).collect();
+    let rows: BTreeSet<&str> = ENDPOINTS.iter().filter(|row| row.is_change()).map(|row| row.path).collect();
     assert_eq!(covered, rows, "every row that changes something is called");
 
     let (_, alerts) = state(&server).await;
@@ -306,7 +304,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             ("content-type", call.media_type),
             ("if-match", "W/\"1\""),
         ];
-        let verb = TABLE.iter().find(|row| row.path == call.route && row.is_change()).expect("a row").verb.name();
+        let verb = ENDPOINTS.iter().find(|row| row.path == call.route && row.is_change()).expect("a row").verb.name();
         let before = state(&server).await;
         let first = server.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
         assert!(first.status.is_success() && first.status != StatusCode::MULTI_STATUS, "{} {}", call.uri, first.text());
@@ -422,7 +420,7 @@ async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority(
     let nurse = server.token(&[Staff::Nurse], Purpose::Treat);
     let dispensed = send("/v1/packs/dispense", &nurse, json!([scan("S00000")])).await;
     assert_eq!(dispensed.status, StatusCode::OK, "{}", dispensed.text());
-    assert_eq!(medproof_node::ledger::keyring::member_keys(&server.node.folder().keys()).expect("read").len(), 2);
+    assert_eq!(medproof_basics::keyring::member_keys(&server.node.folder().keys()).expect("read").len(), 2);
     let marked = json!({ "change": "compromised", "number": 1, "since_ms": server.now_ms() - 1 });
     assert_eq!(send("/v1/members/1/keys", &admin, marked).await.status, StatusCode::CREATED);
     assert!(member(1).await["keys"][0]["compromised_since_ms"].is_u64());

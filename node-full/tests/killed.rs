@@ -7,6 +7,12 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::print_stdout, reason = "tests")]
 
 use crate::rng::{SeededRng, env_or, report_count};
+use medproof_basics::{
+    clock::Clock,
+    config::Config,
+    folder::Folder,
+    keyring::{from_hex, to_hex},
+};
 use medproof_consensus::SigningState;
 use medproof_core::{
     certificate::VoteKind,
@@ -15,14 +21,11 @@ use medproof_core::{
     identity::{Lot, MemberId, ProductCode, Serial},
     info::ProductInfo,
 };
-use medproof_node::ledger::{
-    clock::Clock,
-    config::Config,
-    folder::Folder,
+use medproof_ledger::{
     genesis_file::Role,
     index::Index,
-    keyring::{from_hex, to_hex},
-    node::{self, Node, store_key},
+    node,
+    node::{Node, store_key},
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use medproof_store::{View, fsck};

@@ -5,9 +5,9 @@
 use crate::test_node::{GTIN, TestNode, TestResponse};
 use axum::http::StatusCode;
 use medproof_lists::{Format, Options, Value as Cell, product_text, read, write, written_day};
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    service::access::{Purpose, Staff},
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};

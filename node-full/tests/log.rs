@@ -5,10 +5,10 @@
 mod goods;
 mod test_node;
 
-use medproof_node::{
+use medproof_basics::{config::Api, keyring::to_hex};
+use medproof_server::{
+    access::{Purpose, Staff},
     http::{limits::Quotas, server},
-    ledger::{config::Api, keyring::to_hex},
-    service::access::{Purpose, Staff},
 };
 use std::{
     io::{self, Write},

@@ -2,9 +2,9 @@
 
 use crate::{accounts::post, test_node::TestNode};
 use futures_util::future::join_all;
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    service::access::{Purpose, Staff},
 };
 use serde_json::{Value, json};
 

@@ -5,7 +5,7 @@
 use crate::test_node::{GTIN, TestNode};
 use axum::http::{StatusCode, header};
 use medproof_core::plain::{Client, Recalled};
-use medproof_node::service::access::{Purpose, Staff};
+use medproof_server::access::{Purpose, Staff};
 use serde_json::json;
 
 #[tokio::test(flavor = "multi_thread")]

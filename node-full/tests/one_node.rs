@@ -3,6 +3,7 @@
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
 use crate::goods::amoxicillin;
+use medproof_basics::{clock::Clock, config::Config, folder::Folder};
 use medproof_core::{
     encoding::Message,
     header::Height,
@@ -10,14 +11,13 @@ use medproof_core::{
     leaf::{Leaf, Parent},
     plain::{Client, Policy, Verdict},
 };
-use medproof_node::ledger::{
-    clock::Clock,
-    config::Config,
-    folder::Folder,
+use medproof_ledger::{
     genesis_file::Role,
     index::{Index, Standing},
-    items::{self, Subject},
-    node::{self, Node},
+    items,
+    items::Subject,
+    node,
+    node::Node,
     proofs,
 };
 use medproof_rules::body::{

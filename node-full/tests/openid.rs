@@ -4,18 +4,15 @@ use crate::{
     accounts::post,
     test_node::{TestNode, TestResponse},
 };
-use axum::{Json, Router, http::StatusCode, http::Uri};
+use axum::{
+    Json, Router,
+    http::{StatusCode, Uri},
+};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use ed25519_dalek::{Signer, SigningKey};
-use medproof_node::{
-    ledger::{
-        clock::Clock,
-        config::Config,
-        folder::Folder,
-        node::{self, Node},
-    },
-    service::access::{Purpose, Staff},
-};
+use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_ledger::{node, node::Node};
+use medproof_server::access::{Purpose, Staff};
 use ring::hmac;
 use serde_json::{Value, json};
 use std::{

@@ -2,7 +2,7 @@
 
 #![allow(clippy::expect_used, reason = "tests")]
 
-use medproof_node::ledger::config::Config;
+use medproof_basics::config::Config;
 use std::collections::BTreeSet;
 
 const ENGLISH: &str = include_str!("../../docs/operate.en.md");

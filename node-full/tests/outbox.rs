@@ -5,13 +5,11 @@
 
 use crate::test_node::{GTIN, ME, TestNode, TestResponse};
 use axum::http::StatusCode;
+use medproof_basics::{error::NodeError, rows::Change};
 use medproof_core::{hash::Digest, header::UnixMillis};
-use medproof_node::{
-    api::error::NodeError,
-    ledger::{genesis_file::Role, rows::Change},
-    service::access::{Purpose, Staff},
-};
+use medproof_ledger::genesis_file::Role;
 use medproof_rules::body::{Act, AuditAnchor, Body, number};
+use medproof_server::access::{Purpose, Staff};
 use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
 

@@ -5,11 +5,11 @@
 
 use crate::test_node::{TestNode, TestResponse};
 use axum::http::StatusCode;
+use medproof_basics::keyring::to_hex;
 use medproof_core::{anchor::Anchor, disclosure::Disclosure, encoding::Message, plain::Client};
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    ledger::keyring::to_hex,
-    service::access::{Purpose, Staff},
 };
 use serde_json::{Value, json};
 use std::{fs, path::Path};

@@ -3,25 +3,23 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use crate::test_node::{ME, TestNode};
+use medproof_basics::{clock::Clock, config::Config, folder::Folder, keyring, keyring::MemberKey};
 use medproof_consensus::{Block, BlockValidity, Chain, NodeName, Origin, Round};
 use medproof_core::{encoding::Message, event::Event, hash::Digest, header::UnixMillis, keys::KeyNumber};
-use medproof_node::ledger::{
+use medproof_ledger::{
     author::Intent,
     block::{join, split},
     chain::signing_set,
-    clock::Clock,
-    config::Config,
-    folder::Folder,
     genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
     index::Index,
-    keyring::{self, MemberKey},
-    node::{self, Node},
+    node,
+    node::Node,
 };
-use medproof_node::service::{approval::Request, in_flight::InFlightEvents};
 use medproof_rules::{
     RULES_VERSION,
     body::{Act, AuditAnchor, Body, RulesVersion, TradeId, TradeStep},
 };
+use medproof_server::{events::service::in_flight::InFlightEvents, members::service::approval::Request};
 use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -174,7 +172,7 @@ async fn an_order_that_was_signed_twice_counts_once() {
             counterparty: medproof_core::identity::MemberId(14),
         };
         let body = Body::new(Digest([1; 32]), Act::Order(step)).with_documents(vec![Digest([trade; 32])]);
-        server.node.submit(server.node.sign(medproof_node::demo::HOSPITAL, Role::Hospital, &body).unwrap())
+        server.node.submit(server.node.sign(medproof_demo::HOSPITAL, Role::Hospital, &body).unwrap())
     };
     let (first, second) = tokio::join!(sent(1), sent(2));
     let codes = [first, second, sent(3).await].map(|sent| sent.err().map(|error| error.code().as_str()));

@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
+use medproof_basics::{clock::Clock, config::Config, error::NodeError, folder::Folder};
 use medproof_consensus::{Handle, Role as VoteRole, SigningState};
 use medproof_core::{
     hash::Digest,
@@ -9,15 +10,10 @@ use medproof_core::{
     identity::{MemberId, ProductCode},
     info::ProductInfo,
 };
-use medproof_node::{
-    api::error::NodeError,
-    ledger::{
-        clock::Clock,
-        config::Config,
-        folder::Folder,
-        genesis_file::Role,
-        node::{self, Node, store_key},
-    },
+use medproof_ledger::{
+    genesis_file::Role,
+    node,
+    node::{Node, store_key},
 };
 use medproof_rules::body::{Act, ProductRegister};
 use medproof_store::{Store, write_newest};
@@ -140,8 +136,8 @@ async fn up_to_date_backup_resumes_the_chain() {
 async fn assert_refuses(data: &Folder, code: &str) {
     let error = run(data).await.map(|_| ()).expect_err("refused");
     assert_eq!(error.code().as_str(), code, "{error:?}");
-    for language in [medproof_node::api::messages::Language::English, medproof_node::api::messages::Language::Chinese] {
-        let message = medproof_node::api::messages::find(code, language).expect("a message");
+    for language in [medproof_basics::messages::Language::English, medproof_basics::messages::Language::Chinese] {
+        let message = medproof_basics::messages::find(code, language).expect("a message");
         assert!(!message.next.is_empty());
     }
 }
@@ -170,7 +166,7 @@ async fn stop(node: Node, consensus: Handle) {
 
 /// Returns the last signed height, and the round and header hash of each vote at that height.
 fn votes(data: &Folder) -> (Height, Vec<(u32, Digest)>) {
-    let genesis = medproof_node::ledger::folder::read(&data.genesis()).expect("a file");
+    let genesis = medproof_basics::folder::read(&data.genesis()).expect("a file");
     let genesis: medproof_core::genesis::Genesis =
         medproof_core::encoding::Message::from_bytes(&genesis).expect("a genesis");
     let [validator] = genesis.set.validators() else { panic!("one validator") };

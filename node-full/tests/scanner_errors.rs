@@ -9,14 +9,14 @@ use medproof_core::{
     plain::{Client, scan_codes},
     scan::{Mode, parse},
 };
-use medproof_node::{
-    demo::{
-        HOSPITAL,
-        year::{Batch, Scale, Year},
-    },
+use medproof_demo::{
+    HOSPITAL,
+    year::{Batch, Scale, Year},
+};
+use medproof_ledger::index::Index;
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    ledger::index::Index,
-    service::access::{Purpose, Staff},
 };
 use medproof_tests::{
     report,

@@ -3,10 +3,8 @@
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
 use crate::{test_node::TestNode, timeouts::node_with};
-use medproof_node::{
-    http::{limits::Quotas, server},
-    ledger::config::{Api, Timeouts},
-};
+use medproof_basics::config::{Api, Timeouts};
+use medproof_server::http::{limits::Quotas, server};
 use std::{fs, net::SocketAddr, os::unix::fs::PermissionsExt, sync::Arc, time::Duration};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},

@@ -11,10 +11,10 @@ use axum::{
 };
 use futures_util::{StreamExt, stream};
 use http_body_util::BodyExt;
-use medproof_node::{
+use medproof_basics::config::Api;
+use medproof_server::{
+    access::{Purpose, Staff},
     http::{limits::Quotas, server},
-    ledger::config::Api,
-    service::access::{Purpose, Staff},
 };
 use serde_json::{Value, json};
 use std::{convert::Infallible, net::SocketAddr, time::Duration};

@@ -1,8 +1,9 @@
 //! The HTTP status of each error code. Clients depend on both, so neither may change.
 
+use medproof_basics::code::Code;
 use medproof_core::scan::ScanError;
 use medproof_epcis::error::Rule;
-use medproof_node::api::{code::Code, problem::Problem};
+use medproof_server::api::problem::Problem;
 
 /// One status and code per line.
 const STATUSES: &str = include_str!("statuses.txt");

@@ -1,9 +1,9 @@
 //! A member's inventory: expiry dates, opened boxes and undoable actions.
 
 use crate::test_node::{GTIN, TestNode};
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    service::access::{Purpose, Staff},
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};

@@ -12,10 +12,10 @@ use axum::{
     routing::post,
 };
 use futures_util::StreamExt;
-use medproof_node::{
+use medproof_basics::{config::Api, rows::Change};
+use medproof_server::{
+    access::{Purpose, Staff},
     http::{limits::Quotas, server},
-    ledger::{config::Api, rows::Change},
-    service::access::{Purpose, Staff},
 };
 use serde_json::{Value, json};
 use std::{
@@ -210,7 +210,7 @@ async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone(
     let shown = member.subscription_with(&subscription, "skippedEvents").await;
     assert_eq!(shown["skippedEvents"]["count"], 1);
     let id = shown["skippedEvents"]["eventIDs"][0].as_str().expect("an ID");
-    let path = format!("/epcis/events/{}", medproof_node::http::path_segment(id));
+    let path = format!("/epcis/events/{}", medproof_server::http::path_segment(id));
     let skipped = member.test_node.call("GET", &path, Some(&member.token), "").await;
     assert!(skipped.status == 200 && skipped.text().contains("/21/HUGE"), "{}", skipped.text());
     delivery_task.abort();

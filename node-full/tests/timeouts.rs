@@ -6,13 +6,13 @@ use crate::{
 };
 use axum::{Router, body::Body, routing::get};
 use futures_util::stream;
-use medproof_node::{
+use medproof_basics::{
+    config::{Api, Config, Seconds, Timeouts},
+    folder::Folder,
+};
+use medproof_server::{
+    access::{Purpose, Staff},
     http::server,
-    ledger::{
-        config::{Api, Config, Seconds, Timeouts},
-        folder::Folder,
-    },
-    service::access::{Purpose, Staff},
 };
 use std::{
     convert::Infallible,
@@ -62,7 +62,7 @@ fn a_timeout_is_from_1_to_255_seconds_and_is_saved_only_if_set() {
     };
     assert_eq!([load(1), load(255)], [Ok([10, 1, 20, 20]), Ok([10, 255, 20, 20])]);
     for seconds in [-1, 0, 256, 15_000] {
-        let error: medproof_node::api::error::NodeError = load(seconds).unwrap_err();
+        let error: medproof_basics::error::NodeError = load(seconds).unwrap_err();
         let message = error.to_string();
         assert!(message.contains("line 2: a timeout is from 1 to 255 seconds"), "{message}");
     }

@@ -3,9 +3,9 @@
 use crate::test_node::TestNode;
 use axum::http::StatusCode;
 use medproof_core::identity::MemberId;
-use medproof_node::{
+use medproof_server::{
+    access::{Purpose, Staff},
     http::limits::Quotas,
-    service::access::{Purpose, Staff},
 };
 use serde_json::{Value, json};
 

@@ -4,27 +4,24 @@
 
 use crate::goods::amoxicillin;
 use ed25519_dalek::SigningKey;
+use medproof_basics::{clock::Clock, config::Config, folder::Folder, keyring, keyring::MemberKey};
 use medproof_consensus::{Handle, NodeName};
 use medproof_core::{
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode, Serial},
     keys::KeyNumber,
 };
-use medproof_node::{
-    http::AppState,
-    ledger::{
-        clock::Clock,
-        config::Config,
-        folder::Folder,
-        genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
-        index::Index,
-        items::{self, Canonical, Subject},
-        keyring::{self, MemberKey},
-        node::{self, Node, SubmitStatus},
-        pool::{Bundle, Outcome},
-    },
+use medproof_ledger::{
+    genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
+    index::Index,
+    items,
+    items::{Canonical, Subject},
+    node,
+    node::{Node, SubmitStatus},
+    pool::{Bundle, Outcome},
 };
 use medproof_rules::body::{Act, Body, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_server::http::AppState;
 use medproof_tests::calendar;
 use std::{
     net::{SocketAddr, TcpListener},

@@ -1,10 +1,8 @@
 //! Verification requests as defined by the GS1 Lightweight Messaging Standard 1.1.
 
 use crate::test_node::{GTIN, TestNode};
-use medproof_node::{
-    ledger::config::{Config, Member},
-    service::access::{Purpose, Staff},
-};
+use medproof_basics::config::{Config, Member};
+use medproof_server::access::{Purpose, Staff};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 

@@ -265,8 +265,9 @@ fn epcis_codes() -> BTreeSet<String> {
 fn node_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full");
     let mut texts = vec![fs::read_to_string(sources.join("rules/src/refusal.rs")).unwrap()];
-    add_texts(&sources.join("src"), &mut texts);
-    add_texts(&sources.join("lists/src"), &mut texts);
+    for folder in [".", "basics", "ledger", "records", "server", "demo", "lists"] {
+        add_texts(&sources.join(folder).join("src"), &mut texts);
+    }
     let is_code = |text: &&str| {
         let is_family = NODE_FAMILIES.iter().any(|family| text.starts_with(family));
         is_family && text.chars().all(is_code_char) && !text.ends_with(['.', '-']) && !NODE_OTHERS.contains(text)

@@ -1,7 +1,7 @@
 //! Architecture rules that the compiler cannot check: code matches on error types rather than their texts, and neither
 //! modules nor layers have dependency cycles.
 
-#![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
+#![allow(clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -11,10 +11,11 @@ use std::{
 
 /// The files that define the text of each error code.
 const TABLES: [&str; 4] =
-    ["src/api/code.rs", "rules/src/refusal.rs", "lists/src/fault.rs", "epcis/src/mapping/wish.rs"];
+    ["basics/src/code.rs", "rules/src/refusal.rs", "lists/src/error.rs", "epcis/src/mapping/intent.rs"];
 
 /// Literals that only look like codes: a file name, and a cause named in a list error.
-const EXCEPTIONS: [(&str, &str); 2] = [("src/service/token.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
+const EXCEPTIONS: [(&str, &str); 2] =
+    [("server/src/auth/service/token/mod.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
 
 #[test]
 fn code_texts_appear_only_in_their_tables() {
@@ -29,8 +30,9 @@ fn code_texts_appear_only_in_their_tables() {
     let prefixes: Vec<String> = texts.iter().filter_map(|text| Some(format!("{}.", text.split_once('.')?.0))).collect();
     texts.extend(prefixes);
     let mut found = Vec::new();
-    for folder in ["src", "rules/src", "lists/src", "epcis/src", "store/src", "consensus/src"] {
-        for file in sources(&node.join(folder)) {
+    let crates = ["", "basics", "consensus", "demo", "epcis", "ledger", "lists", "records", "rules", "server", "store"];
+    for folder in crates {
+        for file in sources(&node.join(folder).join("src")) {
             let name = file.strip_prefix(node).expect("a source").display().to_string();
             let product = production_code(&file);
             let literals = product.split('"').skip(1).step_by(2).filter(|literal| texts.contains(*literal));
@@ -45,9 +47,11 @@ fn code_texts_appear_only_in_their_tables() {
 fn modules_have_no_dependency_cycles() {
     // One cycle is allowed: `facts` uses the proof's keys, and expanding a QR proof needs the rule in `facts` for
     // required leaves.
-    for (root, known) in [("../core/src", &["facts", "proof"][..]), ("../node-full/src", &[])] {
+    for (root, known) in
+        [("../core/src", &["facts", "proof"][..]), ("../node-full/basics/src", &[]), ("../node-full/ledger/src", &[])]
+    {
         let mut needs = dependencies(Path::new(root));
-        assert!(needs.len() > 20, "{root}");
+        assert!(needs.len() > 15, "{root}");
         // A module that depends on none of the remaining modules is not in a cycle.
         while let Some(free) = needs.iter().find(|(_, needed)| needed.iter().all(|name| !needs.contains_key(name))) {
             let free = free.0.clone();
@@ -61,20 +65,16 @@ fn modules_have_no_dependency_cycles() {
     }
 }
 
+/// Cargo enforces the layers between crates. This checks those inside the server.
 #[test]
-fn no_node_layer_uses_a_higher_one() {
-    let root = Path::new("../node-full/src");
-    let below = |layer: &str| LAYERS.iter().find(|(name, _)| *name == layer).map(|(_, below)| *below);
+fn no_server_layer_uses_a_higher_one() {
     let mut wrong = Vec::new();
-    for file in sources(root) {
-        let module = module(root, &file);
-        let Some(layer) = module.first() else { continue };
-        let below = below(layer).unwrap_or_else(|| panic!("{layer} stands on no floor"));
+    for file in sources(Path::new(SERVER)) {
+        let module = module(Path::new(SERVER), &file);
         for path in referenced_paths(&production_code(&file), &module) {
-            let used = path.first().filter(|used| *used != layer && LAYERS.iter().any(|(name, _)| name == used));
-            wrong.extend(
-                used.filter(|used| !below.contains(&&***used)).map(|_| format!("{layer} uses {}", path.join("::"))),
-            );
+            if layer(&path) > layer(&module) && !module.is_empty() {
+                wrong.push(format!("{} uses {}", module.join("::"), path.join("::")));
+            }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
@@ -82,7 +82,8 @@ fn no_node_layer_uses_a_higher_one() {
 
 #[test]
 fn http_code_neither_reads_the_store_nor_builds_actions() {
-    let files = sources(Path::new("../node-full/src/http"));
+    let mut files = sources(Path::new(SERVER));
+    files.retain(|file| layer(&module(Path::new(SERVER), file)) == Layer::Http);
     assert!(files.len() > 40, "{}", files.len());
     let mut found = Vec::new();
     for file in files {
@@ -120,19 +121,23 @@ fn referenced_paths_are_found_in_any_syntax() {
     assert_eq!(found, expected);
 }
 
-/// The node's layers, each with the layers that it may use. The binary, `cli`, is a separate crate and may use all of
-/// them.
-const LAYERS: [(&str, &[&str]); 6] = [
-    ("api", &[]),
-    ("ledger", &["api"]),
-    ("service", &["api", "ledger"]),
-    ("http", &["api", "ledger", "service"]),
-    ("demo", &["api", "ledger", "service"]),
-    ("cli", &[]),
-];
+const SERVER: &str = "../node-full/server/src";
 
-/// The layers whose submodules must also be free of cycles.
-const WITH_MODULES: [&str; 3] = ["api", "ledger", "service"];
+/// The layers of the server, from the lowest to the highest.
+#[derive(PartialEq, PartialOrd)]
+enum Layer {
+    Types,
+    Service,
+    Http,
+}
+
+fn layer(path: &[String]) -> Layer {
+    match path.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["http", ..] | [_, "handlers" | "routes", ..] => Layer::Http,
+        ["api" | "access", ..] | [_, "types", ..] => Layer::Types,
+        _ => Layer::Service,
+    }
+}
 
 /// Returns the names in `source` that give access to the store, the index or ledger actions.
 fn ledger_access(source: &str) -> Vec<&str> {
@@ -153,10 +158,9 @@ fn dependencies(root: &Path) -> BTreeMap<String, BTreeSet<String>> {
     needs
 }
 
-/// Returns the top-level module of a path, or its second-level module in one of the [`WITH_MODULES`] layers.
+/// Returns the top-level module of a path.
 fn outer(path: &[String]) -> String {
-    let has_modules = path.first().is_some_and(|first| WITH_MODULES.contains(&&**first));
-    path.iter().take(if has_modules { 2 } else { 1 }).cloned().collect::<Vec<_>>().join("::")
+    path.first().cloned().unwrap_or_default()
 }
 
 /// Returns the module path of a file.
@@ -222,7 +226,7 @@ fn production_code(file: &Path) -> String {
 fn sources(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("sources").map(|entry| entry.expect("an entry").path());
     let files = entries.flat_map(|path| if path.is_dir() { sources(&path) } else { vec![path] });
-    // The released endpoint table is a view of the route declarations, one floor above.
-    let files = files.filter(|path| !path.ends_with("service/access/compat.rs"));
+    // Deprecated aliases refer to every layer.
+    let files = files.filter(|path| !path.ends_with("compat.rs"));
     files.filter(|path| path.extension().is_some_and(|ending| ending == "rs") && !path.ends_with("tests.rs")).collect()
 }

@@ -7,6 +7,7 @@ use crate::{
     scale::Scale,
     world::{Rng, SITE, World},
 };
+use medproof_basics::keyring;
 use medproof_core::{
     certificate::{Certificate, Signers, precommit_message},
     encoding::{Message, Wire},
@@ -17,7 +18,7 @@ use medproof_core::{
     keys::Signature,
     state::{NodeHash, Path},
 };
-use medproof_node::ledger::{genesis_file::Role, keyring, node::store_key};
+use medproof_ledger::{genesis_file::Role, node::store_key};
 use medproof_rules::{
     Executor, ReadError, State,
     body::{Act, Body, Capacity, EventSalt, Items, ItemsAtSite, Receive, Ship},
@@ -193,7 +194,7 @@ fn next_header(parent: &Header, tail: &LogTail, state_root: NodeHash, time: Unix
 }
 
 fn now() -> UnixMillis {
-    medproof_node::ledger::clock::Clock::wall().now()
+    medproof_basics::clock::Clock::wall().now()
 }
 
 /// The state including blocks that have not been written yet.

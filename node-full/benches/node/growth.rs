@@ -9,16 +9,13 @@ use crate::{
     servers::{PASSWORD, postgres::Postgres, s3::S3},
     world::{Rng, World},
 };
-use medproof_node::{
-    http::{AppState, server::serve},
-    ledger::{
-        clock::Clock,
-        config::{Config, Objects, Quotas, ServerRole},
-        node::Node,
-        postgres::Writer,
-    },
+use medproof_basics::{
+    clock::Clock,
+    config::{Config, Objects, Quotas, ServerRole},
 };
+use medproof_ledger::{node::Node, postgres::Writer};
 use medproof_rules::body::Act;
+use medproof_server::http::{AppState, server::serve};
 use std::{net::SocketAddr, os::unix::fs::MetadataExt, sync::Arc, time::Instant};
 use tokio_postgres::{Client, NoTls};
 

@@ -8,14 +8,12 @@ use crate::{
     servers::s3::S3,
     world::World,
 };
-use medproof_node::{
-    ledger::{
-        clock::Clock,
-        config::{Config, ServerRole},
-        node::Node,
-    },
-    service::replication::objects,
+use medproof_basics::{
+    clock::Clock,
+    config::{Config, ServerRole},
 };
+use medproof_ledger::node::Node;
+use medproof_server::replication::objects;
 
 #[tokio::main]
 pub(crate) async fn measure(scale: &Scale, results: &mut Results) {

@@ -5,20 +5,16 @@ use crate::{
     results::{Results, Target, quantile},
     scale::Scale,
 };
-use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
-use medproof_node::{
-    ledger::{
-        clock::Clock,
-        config::{Config, Records as RecordsConfig},
-        folder::Folder,
-        node::{self, Node},
-        rows::Rows,
-    },
-    service::{
-        access::{Caller, Purpose, Staff},
-        records::{AccessContext, Kind, Records, Resource, Search},
-    },
+use medproof_basics::{
+    clock::Clock,
+    config::{Config, Records as RecordsConfig},
+    folder::Folder,
+    rows::Rows,
 };
+use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
+use medproof_ledger::{node, node::Node};
+use medproof_records::{AccessContext, Kind, Records, Resource, Search};
+use medproof_server::access::{Caller, Purpose, Staff};
 use std::{sync::Arc, time::Instant};
 
 pub(crate) fn measure(scale: &Scale, results: &mut Results) {
@@ -26,7 +22,7 @@ pub(crate) fn measure(scale: &Scale, results: &mut Results) {
     let folder = Folder::new(dir.path().join("data"));
     node::init(&folder, "Hospital", jiff::Timestamp::now()).unwrap();
     let node = Node::open(folder.clone(), Config::default(), Clock::wall()).unwrap();
-    let rows: Arc<dyn Rows> = Arc::<medproof_node::ledger::chain::Ledger>::clone(node.ledger());
+    let rows: Arc<dyn Rows> = Arc::<medproof_ledger::chain::Ledger>::clone(node.ledger());
     let open = || Records::open(&folder, Arc::clone(&rows), RecordsConfig { window_minutes: 0, keep_days: 0 });
     let caller = Caller {
         subject: "bench".into(),

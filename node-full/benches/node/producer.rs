@@ -5,15 +5,14 @@ use crate::{
     servers::stdout_of,
     world::{Rng, SITE, World},
 };
+use medproof_basics::{clock::Clock, config::Config, folder::Folder};
 use medproof_consensus::{Block, Chain, Round};
 use medproof_core::{certificate::Certificate, hash::Digest, identity::MemberId};
-use medproof_node::ledger::{
-    clock::Clock,
-    config::Config,
-    folder::Folder,
+use medproof_ledger::{
     genesis_file::Role,
     index::Index,
-    items::{self, Subject},
+    items,
+    items::Subject,
     node::{Node, validator_key},
     pool::Bundle,
 };

@@ -6,20 +6,15 @@ use crate::{
     results::{Results, Target},
     world::World,
 };
+use medproof_basics::{clock::Clock, folder, folder::Folder};
 use medproof_core::{
     encoding::Message,
     genesis::Genesis,
     plain::{Client, Policy},
 };
-use medproof_node::{
-    ledger::{
-        clock::Clock,
-        folder::{self, Folder},
-    },
-    service::{
-        access::{Caller as Person, Purpose, Staff},
-        token::issuer_in,
-    },
+use medproof_server::{
+    access::{Caller as Person, Purpose, Staff},
+    auth::service::token::issuer_in,
 };
 use std::{
     fs,

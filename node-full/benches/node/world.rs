@@ -1,20 +1,17 @@
 //! The benchmark's members, products and packs, addressed by number.
 
 use crate::scale::Scale;
+use medproof_basics::{folder::Folder, keyring, keyring::MemberKey};
 use medproof_core::{
     hash::{Digest, sha256},
     identity::{Lot, MemberId, PackId, ProductCode, Serial},
     info::ProductInfo,
     keys::KeyNumber,
 };
-use medproof_node::{
-    demo::region,
-    ledger::{
-        folder::Folder,
-        genesis_file::{GenesisFile, MemberEntry, Role},
-        keyring::{self, MemberKey},
-        node,
-    },
+use medproof_demo::region;
+use medproof_ledger::{
+    genesis_file::{GenesisFile, MemberEntry, Role},
+    node,
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister, Site};
 use medproof_tests::calendar;

@@ -6,7 +6,7 @@ use medproof_tests::report;
 
 /// Returns the demo medicines: English name, Chinese name, code and form.
 fn medicines() -> impl Iterator<Item = [&'static str; 4]> {
-    let rows = include_str!("../../src/demo/medicines.csv").lines().skip(1);
+    let rows = include_str!("../../demo/src/medicines.csv").lines().skip(1);
     rows.map(|row| row.splitn(4, ',').collect::<Vec<_>>().try_into().expect("four columns"))
 }
 

@@ -8,10 +8,10 @@ use super::{
     table::table,
 };
 use clap::Subcommand;
-use medproof_node::{
-    api::account::{Account as Known, AccountUpdate, AccountWithCredentials, Accounts, NewAccount},
+use medproof_server::{
+    access::Staff,
+    auth::types::account::{Account as Known, AccountUpdate, AccountWithCredentials, Accounts, NewAccount},
     http::path_segment,
-    service::access::Staff,
 };
 use serde_json::{Value, json};
 

@@ -6,15 +6,14 @@ use super::{
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Args;
-use medproof_core::{anchor::Anchor, encoding::Message};
-use medproof_node::{
-    api::{code::Code, error::NodeError},
-    ledger::{
-        anchors::end,
-        clock::{day_of, format_day},
-        folder,
-    },
+use medproof_basics::{
+    clock::{day_of, format_day},
+    code::Code,
+    error::NodeError,
+    folder,
 };
+use medproof_core::{anchor::Anchor, encoding::Message};
+use medproof_ledger::anchors::end;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 

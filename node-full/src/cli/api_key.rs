@@ -9,12 +9,15 @@ use super::{
     table::table,
 };
 use clap::Subcommand;
+use medproof_basics::clock::format_time;
 use medproof_core::header::UnixMillis;
-use medproof_node::{
-    api::api_key::{self, ApiKeys, CreatedApiKey, KeyEvent, NewApiKey},
+use medproof_server::{
+    access::{Purpose, Staff},
+    auth::types::{
+        api_key,
+        api_key::{ApiKeys, CreatedApiKey, KeyEvent, NewApiKey},
+    },
     http::path_segment,
-    ledger::clock::format_time,
-    service::access::{Purpose, Staff},
 };
 use serde_json::json;
 

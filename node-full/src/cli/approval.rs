@@ -13,21 +13,19 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_core::{encoding::Message, genesis::Genesis, hash::Digest};
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{self, NodeError},
-    },
-    ledger::{
-        clock::{self, Clock},
-        folder::{self, Folder},
-        genesis_file::Role,
-        keyring::{public_key, to_hex},
-        node::validator_key,
-    },
-    service::approval::{ApprovalProgress, DecodedRequest, Request},
+use medproof_basics::{
+    clock,
+    clock::Clock,
+    code::Code,
+    error,
+    error::NodeError,
+    folder,
+    folder::Folder,
+    keyring::{public_key, to_hex},
 };
+use medproof_core::{encoding::Message, genesis::Genesis, hash::Digest};
+use medproof_ledger::{genesis_file::Role, node::validator_key};
+use medproof_server::members::service::approval::{ApprovalProgress, DecodedRequest, Request};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

@@ -5,15 +5,13 @@
 //! that "lock, unlock, lock" ends up locked.
 
 use super::output::OutputMessage;
-use medproof_core::{hash::sha256, header::UnixMillis};
-use medproof_node::{
-    api::error::Result,
-    ledger::{
-        clock::Clock,
-        folder,
-        keyring::{random, to_hex},
-    },
+use medproof_basics::{
+    clock::Clock,
+    error::Result,
+    folder,
+    keyring::{random, to_hex},
 };
+use medproof_core::{hash::sha256, header::UnixMillis};
 use std::{
     fs::{self, File},
     path::{Path, PathBuf},

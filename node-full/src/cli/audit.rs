@@ -6,11 +6,8 @@ use super::{
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Subcommand;
-use medproof_node::{
-    api::error::NodeError,
-    ledger::{folder, keyring::to_hex},
-    service::audit::{VerifyError, verify},
-};
+use medproof_basics::{error::NodeError, folder, keyring::to_hex};
+use medproof_server::audit::service::{VerifyError, verify};
 use serde_json::json;
 use std::path::PathBuf;
 

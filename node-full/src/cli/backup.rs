@@ -9,15 +9,14 @@ use super::{
     run_file::RunFile,
 };
 use clap::Args;
-use medproof_node::{
-    api::{code::Code, error::NodeError},
-    ledger::{
-        config::{self, Config},
-        folder::{Folder, Scratch},
-        node::store_key,
-        objects::{self, Objects},
-    },
+use medproof_basics::{
+    code::Code,
+    config,
+    config::Config,
+    error::NodeError,
+    folder::{Folder, Scratch},
 };
+use medproof_ledger::{node::store_key, objects, objects::Objects};
 use medproof_store::{Manifest, Progress, STORE_VERSION, Section, Store, StoreError};
 use serde_json::{Value, json};
 use std::{

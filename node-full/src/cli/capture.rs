@@ -7,8 +7,8 @@ use super::{
     progress,
 };
 use clap::Args;
+use medproof_basics::folder;
 use medproof_core::event::EventKind;
-use medproof_node::ledger::folder;
 use medproof_rules::kind;
 use serde_json::{Value, json};
 use std::{

@@ -8,6 +8,7 @@ use super::{
     serials::read_json,
 };
 use clap::{Args, ValueEnum};
+use medproof_basics::{clock::Clock, code::Code, error::NodeError, folder, messages, messages::Language};
 use medproof_core::{
     anchor::Anchor,
     encoding::Message,
@@ -15,16 +16,9 @@ use medproof_core::{
     plain::{Client, Policy, Reading, Verdict, message_from_text, scan_codes},
     verdict::codes::READ_AS,
 };
-use medproof_node::{
-    api::{
-        code::Code,
-        error::NodeError,
-        messages::{self, Language},
-        packs::Verdicts,
-    },
-    http::path_segment,
-    ledger::{anchors, clock::Clock, folder},
-    service::{capture::AnchoringProof, outbox},
+use medproof_ledger::anchors;
+use medproof_server::{
+    epcis::service::capture::AnchoringProof, events::service::outbox, http::path_segment, packs::types::Verdicts,
 };
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

@@ -2,7 +2,7 @@
 
 use super::output::{Output, Result};
 use clap::Args;
-use medproof_node::api::{code::Code, error::NodeError, text::printable};
+use medproof_basics::{code::Code, error::NodeError, text::printable};
 use std::{
     fmt,
     io::{self, IsTerminal},

@@ -1,23 +1,21 @@
 //! The network checks of `medproof doctor`: a matching genesis, and a connection to each peer.
 
 use super::{Context, output::Failure, run_file::RunFile, status};
+use medproof_basics::{
+    clock::{Clock, format_time},
+    code::Code,
+    config::Config,
+    error::{NodeError, Result},
+    folder::Folder,
+    keyring::public_key,
+};
 use medproof_consensus::Peer;
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{NodeError, Result},
-        network::{Condition, NetworkHealth},
-    },
-    ledger::{
-        chain,
-        clock::{Clock, format_time},
-        config::Config,
-        folder::Folder,
-        genesis_file::{self, GenesisFile, first_anchor},
-        keyring::public_key,
-        network_file::NetworkFile,
-        node::{peer_name, peers, store_key, validator_key},
-    },
+use medproof_ledger::{
+    chain, genesis_file,
+    genesis_file::{GenesisFile, first_anchor},
+    health::{Condition, NetworkHealth},
+    network_file::NetworkFile,
+    node::{peer_name, peers, store_key, validator_key},
 };
 use medproof_store::{Options, Store};
 use std::{

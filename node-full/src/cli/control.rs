@@ -8,20 +8,12 @@
 //! ```
 
 use super::{backup::view, output::Result, progress, run_file::RunFile};
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{self, NodeError},
-    },
-    ledger::{
-        backup,
-        clock::Clock,
-        config::Config,
-        folder::Folder,
-        node::{Node, store_key},
-    },
-    service::replication,
+use medproof_basics::{clock::Clock, code::Code, config::Config, error, error::NodeError, folder::Folder};
+use medproof_ledger::{
+    backup,
+    node::{Node, store_key},
 };
+use medproof_server::replication;
 use medproof_store::{Options, Store, read_newest};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -9,24 +9,18 @@ use super::{
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
+use medproof_basics::{clock::Clock, code::Code, config::Config, error, error::NodeError, folder};
 use medproof_core::encoding::Message;
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{self, NodeError},
-    },
-    demo::{
-        self,
-        outcomes::outcomes,
-        patients,
-        year::{Scale, Year},
-    },
+use medproof_demo::{
+    outcomes::outcomes,
+    patients,
+    year::{Scale, Year},
+};
+use medproof_ledger::node::Node;
+use medproof_server::{
+    access::{Caller, Purpose, Staff},
+    auth::service::token::issuer_in,
     http::{android_app::AndroidApp, pages::Pages},
-    ledger::{clock::Clock, config::Config, folder, node::Node},
-    service::{
-        access::{Caller, Purpose, Staff},
-        token::issuer_in,
-    },
 };
 use serde_json::{Map, Value, json};
 use std::{
@@ -73,7 +67,7 @@ impl Demo {
         (config.api.tls_certificate, config.api.tls_key) = (None, None);
         let addresses = if self.lan { lan::addresses()? } else { Vec::new() };
         if is_new {
-            demo::create(&context.folder, config.clone())?;
+            medproof_demo::create(&context.folder, config.clone())?;
         }
         let certificate = if self.lan { Some(lan::open(&context.folder, &mut config.api, &addresses)?) } else { None };
         let urls = match &addresses[..] {
@@ -81,11 +75,11 @@ impl Demo {
             addresses => addresses.iter().map(|address| lan::url(address, listen.port())).collect(),
         };
         // Match the saved configuration, which the first run has not loaded.
-        (config.member.number, config.records.window_minutes) = (demo::HOSPITAL.0, 0);
+        (config.member.number, config.records.window_minutes) = (medproof_demo::HOSPITAL.0, 0);
         init_logging(context, &config);
         block_on(async {
             let node = if is_new {
-                demo::open(context.folder.clone(), config)?
+                medproof_demo::open(context.folder.clone(), config)?
             } else {
                 Arc::new(Node::open(context.folder.clone(), config, Clock::wall())?)
             };
@@ -139,7 +133,7 @@ fn write(node: &Node, year: &Year) -> error::Result<()> {
     }
     let demo = json!({
         "nodes": [],
-        "chain_id": medproof_node::ledger::keyring::to_hex(&node.genesis().chain_id().0),
+        "chain_id": medproof_basics::keyring::to_hex(&node.genesis().chain_id().0),
         "tokens": tokens,
         "outcomes": found,
         "ward": patients::loose(year),
@@ -192,7 +186,7 @@ fn print_instructions(context: &Context, node: &Node, urls: &[String], certifica
 
 /// Builds a staff identity at the demo's hospital or regulator.
 fn staff(role: Staff) -> Caller {
-    let member = if role == Staff::Regulator { demo::AUTHORITY } else { demo::HOSPITAL };
+    let member = if role == Staff::Regulator { medproof_demo::AUTHORITY } else { medproof_demo::HOSPITAL };
     Caller { subject: format!("demo-{}", role.name()), member, staff: vec![role], purpose: Some(Purpose::Treat) }
 }
 

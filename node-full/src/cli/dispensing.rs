@@ -6,7 +6,7 @@ use super::{
     table::table,
 };
 use jiff::{Timestamp, tz::TimeZone};
-use medproof_node::api::dispensing::{Dispensing, Dispensings, NewDispensing, UndoDispensing};
+use medproof_server::dispensing::types::{Dispensing, Dispensings, NewDispensing, UndoDispensing};
 use serde_json::json;
 
 /// Dispenses to a patient, and prints the name of the record.

@@ -5,23 +5,21 @@ use super::{
     output::{CommandOutput, OutputMessage, Result},
     run_file::RunFile,
 };
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    config::{Config, ServerRole},
+    error,
+    error::NodeError,
+    folder::Folder,
+    keyring,
+};
 use medproof_consensus::predict_role;
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{self, NodeError},
-    },
-    ledger::{
-        archive::Archive,
-        chain,
-        clock::Clock,
-        config::{Config, ServerRole},
-        consensus_errors,
-        folder::Folder,
-        genesis_file, keyring,
-        node::{store_key, validator_key},
-        postgres::Database,
-    },
+use medproof_ledger::{
+    archive::Archive,
+    chain, consensus_errors, genesis_file,
+    node::{store_key, validator_key},
+    postgres::Database,
 };
 use medproof_store::{Options, Store, read_newest};
 use serde_json::{Value, json};

@@ -6,14 +6,13 @@ use super::{
     output::{CommandOutput, Result},
 };
 use clap::Args;
+use medproof_basics::{code::Code, error::NodeError, text::check_name};
 use medproof_core::identity::MemberId;
-use medproof_node::{
-    api::{code::Code, error::NodeError, member::Role, text::check_name},
-    ledger::{
-        genesis_file::{FirstValidator, MemberEntry},
-        node::founding_keys,
-    },
+use medproof_ledger::{
+    genesis_file::{FirstValidator, MemberEntry},
+    node::founding_keys,
 };
+use medproof_server::members::types::Role;
 use serde::Serialize;
 use serde_json::json;
 

@@ -6,12 +6,9 @@ use super::{
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::{Args, ValueEnum};
+use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_lists::Format;
-use medproof_node::{
-    api::{code::Code, error::NodeError},
-    ledger::folder,
-    service::export,
-};
+use medproof_server::medicines::service::export;
 use serde_json::json;
 use std::path::PathBuf;
 

@@ -8,7 +8,7 @@ use super::{
     serials::Source,
 };
 use clap::Subcommand;
-use medproof_node::api::goods::{NewLot, UnitContents};
+use medproof_server::packs::types::goods::{NewLot, UnitContents};
 
 /// Release lots.
 #[derive(Debug, Subcommand)]

@@ -11,7 +11,7 @@ use clap::{
     Arg, ArgAction, Command, CommandFactory,
     error::{ContextKind, ErrorKind},
 };
-use medproof_node::api::{code::Code, messages::Language};
+use medproof_basics::{code::Code, messages::Language};
 use std::{collections::BTreeMap, env, process::ExitCode, sync::LazyLock};
 
 /// Translates the help of `command` into `language`.

@@ -9,10 +9,14 @@ use super::{
     table::table,
 };
 use clap::Args;
+use medproof_basics::{code::Code, error::NodeError};
 use medproof_lists::{DateOrder, List, Options, day, product_code};
-use medproof_node::{
-    api::{code::Code, error::NodeError, names, problem::Problem},
-    service::import::{self, Count, ListPart, RowOutcome, parts},
+use medproof_server::{
+    api::{names, problem::Problem},
+    medicines::service::{
+        import,
+        import::{Count, ListPart, RowOutcome, parts},
+    },
 };
 use serde_json::{Value, json};
 use std::{

@@ -5,15 +5,11 @@ use super::{
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Args;
+use medproof_basics::{error::NodeError, folder, keyring::to_hex, text::check_name};
 use medproof_core::{anchor::Anchor, encoding::Message};
-use medproof_node::{
-    api::{error::NodeError, text::check_name},
-    ledger::{
-        folder,
-        genesis_file::GenesisFile,
-        keyring::to_hex,
-        node::{init, init_with},
-    },
+use medproof_ledger::{
+    genesis_file::GenesisFile,
+    node::{init, init_with},
 };
 use serde_json::json;
 use std::path::PathBuf;

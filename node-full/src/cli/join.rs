@@ -7,23 +7,15 @@ use super::{
     run::Run,
 };
 use clap::Args;
+use medproof_basics::{code::Code, config::Config, error, error::NodeError, folder::Folder, text::check_name};
 use medproof_consensus::Peer;
 use medproof_core::identity::MemberId;
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{self, NodeError},
-        member::Role,
-        text::check_name,
-    },
-    ledger::{
-        config::Config,
-        folder::Folder,
-        genesis_file::{FirstValidator, GenesisFile, MemberEntry, first_anchor},
-        network_file::{NetworkFile, NodeEntry},
-        node::{founding_keys, peer_name},
-    },
+use medproof_ledger::{
+    genesis_file::{FirstValidator, GenesisFile, MemberEntry, first_anchor},
+    network_file::{NetworkFile, NodeEntry},
+    node::{founding_keys, peer_name},
 };
+use medproof_server::members::types::Role;
 use serde_json::json;
 use std::{
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},

@@ -11,14 +11,13 @@ use super::{
     token::own_member,
 };
 use clap::{Args, Subcommand};
-use medproof_core::{encoding::Message, genesis::Genesis, identity::MemberId, keys::KeyNumber};
-use medproof_node::{
-    api::{error::NodeError, member::KeyUpdate},
-    ledger::{
-        folder,
-        keyring::{self, MemberKey, member_file, member_keys, to_hex},
-    },
+use medproof_basics::{
+    error::NodeError,
+    folder, keyring,
+    keyring::{MemberKey, member_file, member_keys, to_hex},
 };
+use medproof_core::{encoding::Message, genesis::Genesis, identity::MemberId, keys::KeyNumber};
+use medproof_server::members::types::KeyUpdate;
 use serde_json::{Value, json};
 
 /// Manage member keys in the data folder and on the ledger.

@@ -8,19 +8,15 @@ use super::{
     output::OutputMessage,
     token::own_member,
 };
-use medproof_node::{
-    api::{
-        medicine::Medicines,
-        member::{Members, Role},
-        messages::Language,
-    },
-    ledger::{
-        folder,
-        genesis_file::GenesisFile,
-        keyring::{public_key, to_hex},
-        network_file::NetworkFile,
-        node::validator_key,
-    },
+use medproof_basics::{
+    folder,
+    keyring::{public_key, to_hex},
+    messages::Language,
+};
+use medproof_ledger::{genesis_file::GenesisFile, network_file::NetworkFile, node::validator_key};
+use medproof_server::{
+    medicines::types::Medicines,
+    members::types::{Members, Role},
 };
 use serde::{Deserialize, de::DeserializeOwned};
 use std::{cell::OnceCell, collections::BTreeMap};

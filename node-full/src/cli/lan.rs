@@ -3,16 +3,13 @@
 //!
 //! Phones warn once about the self-signed certificate, but pages can still use the camera.
 
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{NodeError, Result},
-    },
-    ledger::{
-        config::Api,
-        folder::{self, Folder},
-        keyring::to_hex,
-    },
+use medproof_basics::{
+    code::Code,
+    config::Api,
+    error::{NodeError, Result},
+    folder,
+    folder::Folder,
+    keyring::to_hex,
 };
 use qrcode::{QrCode, render::unicode::Dense1x2};
 use sha2::{Digest, Sha256};

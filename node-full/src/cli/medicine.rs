@@ -8,11 +8,11 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::api::{
-    error::NodeError,
-    medicine::{Limits, Medicine as Found, MedicineInfo, Medicines, NewMedicine, NewProductAlias},
-};
+use medproof_basics::error::NodeError;
 use medproof_rules::Rule;
+use medproof_server::medicines::types::{
+    Limits, Medicine as Found, MedicineInfo, Medicines, NewMedicine, NewProductAlias,
+};
 
 /// Add and find medicines.
 #[derive(Debug, Subcommand)]

@@ -11,7 +11,7 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::api::member::{MemberUpdate, Members, NewMember, Role};
+use medproof_server::members::types::{MemberUpdate, Members, NewMember, Role};
 
 /// Manage the chain's members.
 #[derive(Debug, Subcommand)]

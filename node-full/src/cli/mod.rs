@@ -71,7 +71,7 @@ mod validator;
 
 use attempt::Attempt;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use medproof_node::{api::messages::Language, ledger::folder::Folder};
+use medproof_basics::{folder::Folder, messages::Language};
 use output::{CommandOutput, Failure, Output};
 use std::{path::PathBuf, process::ExitCode, sync::Arc};
 

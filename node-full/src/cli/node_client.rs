@@ -7,10 +7,11 @@ use super::{
     run_file::RunFile,
     token,
 };
+use medproof_basics::{code::Code, error::NodeError, messages::Language};
 use medproof_core::identity::MemberId;
-use medproof_node::{
-    api::{code::Code, error::NodeError, messages::Language},
-    service::access::{self, Endpoint, Verb},
+use medproof_server::{
+    access::{Endpoint, Verb},
+    http::find_endpoint,
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
@@ -126,7 +127,7 @@ impl NodeClient {
         mut request: RequestBuilder<WithBody>,
         body: &[u8],
     ) -> Result<(Vec<u8>, Option<String>)> {
-        let attempt = self.attempt.as_ref().filter(|_| access::find(Verb::Post, path).is_none_or(Endpoint::is_change));
+        let attempt = self.attempt.as_ref().filter(|_| find_endpoint(Verb::Post, path).is_none_or(Endpoint::is_change));
         if let Some(attempt) = attempt {
             request = request.header("idempotency-key", attempt.key(body)?);
         }

@@ -8,7 +8,8 @@ use super::{
     run_file::RunFile,
 };
 use clap::Subcommand;
-use medproof_node::{ledger::joining::adopt, service::replication};
+use medproof_ledger::joining::adopt;
+use medproof_server::replication;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]

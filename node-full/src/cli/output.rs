@@ -1,9 +1,10 @@
 //! Command output, as catalogue messages or JSON.
 
-use medproof_node::api::{
+use medproof_basics::{
     code::Code,
     error::NodeError,
-    messages::{self, Language},
+    messages,
+    messages::Language,
     phrases,
     text::{printable, printable_json},
 };

@@ -12,10 +12,8 @@ use super::{
     serials::Source,
 };
 use clap::{Args, Subcommand};
-use medproof_node::{
-    api::{code::Code, dispensing::UndoDispensing, error::NodeError, goods::NewPacks},
-    ledger::folder,
-};
+use medproof_basics::{code::Code, error::NodeError, folder};
+use medproof_server::{dispensing::types::UndoDispensing, packs::types::goods::NewPacks};
 use serde_json::{Value, json};
 use std::{num::NonZeroU16, path::PathBuf};
 

@@ -8,7 +8,7 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::api::chain::{CurrentParameters, NewParameters, ParametersView};
+use medproof_server::public::types::chain::{CurrentParameters, NewParameters, ParametersView};
 use std::path::PathBuf;
 
 /// The chain's parameters.

@@ -11,15 +11,14 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use jiff::{Timestamp, tz::TimeZone};
+use medproof_basics::{clock::Clock, code::Code, error::NodeError, folder, keyring::to_hex};
 use medproof_core::{
     disclosure::Disclosure,
     encoding::Message,
     plain::{Client, Problem},
 };
-use medproof_node::{
-    api::{code::Code, dispensing::NewDispensing, error::NodeError},
-    ledger::{anchors, clock::Clock, folder, keyring::to_hex},
-};
+use medproof_ledger::anchors;
+use medproof_server::dispensing::types::NewDispensing;
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,

@@ -3,13 +3,13 @@
 //! Every fact comes from the signed bytes. Names are added for reading only, always next to their number or key.
 
 use super::{Context, labels::Labels, parameters};
+use medproof_basics::{clock::format_time, keyring::to_hex, text::printable_name};
 use medproof_core::validators::Validator;
-use medproof_node::{
-    api::{chain::ParametersView, member::Role, text::printable_name},
-    ledger::{clock::format_time, keyring::to_hex},
-    service::approval::DecodedRequest,
-};
 use medproof_rules::body::{Act, MemberStatusChange};
+use medproof_server::{
+    members::{service::approval::DecodedRequest, types::Role},
+    public::types::chain::ParametersView,
+};
 use std::fmt::Display;
 
 /// Returns one line for each part of the change.

@@ -10,11 +10,11 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand, ValueEnum};
-use medproof_node::api::{
-    medicine::Names,
-    member::{Me, Role},
-    recall::{Impact, NewRestriction, RecordedRestriction, RestrictionAction, Restrictions},
-    stock::StockRow,
+use medproof_server::{
+    inventory::types::stock::StockRow,
+    medicines::types::Names,
+    members::types::{Me, Role},
+    recalls::types::{Impact, NewRestriction, RecordedRestriction, RestrictionAction, Restrictions},
 };
 use serde_json::{Value, json};
 

@@ -7,22 +7,27 @@ use super::{
     run_file::RunFile,
 };
 use clap::Args;
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    config::{Api, Config},
+    error::NodeError,
+    keyring::{public_key, to_hex},
+};
 use medproof_consensus::{Handle, QUIET, QUIET_ALONE, Role};
-use medproof_node::{
-    api::{code::Code, error::NodeError},
+use medproof_ledger::{
+    consensus_errors, genesis_file,
+    joining::adopt,
+    node::{Node, peers, validator_key},
+};
+use medproof_server::{
+    dispensing::service as dispensing,
     http::{
         AppState, Shared,
         server::{RunningServer, serve},
     },
-    ledger::{
-        clock::Clock,
-        config::{Api, Config},
-        consensus_errors, genesis_file,
-        joining::adopt,
-        keyring::{public_key, to_hex},
-        node::{Node, peers, validator_key},
-    },
-    service::{dispensing, network, replication},
+    replication,
+    status::service::network,
 };
 use medproof_store::{HeaderRef, write_newest};
 use serde_json::json;
@@ -226,7 +231,7 @@ pub(super) fn init_logging(context: &Context, config: &Config) {
     let filter = match requested.to_ascii_lowercase().as_str() {
         "info" | "warn" => format!("{requested},{quiet_filter}"),
         "error" => format!("{requested},{}", quiet_filter.replace("=warn", "=error")),
-        _ => requested,
+        _ => with_current_targets(&requested),
     };
     let log = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(filter)).with_writer(std::io::stderr);
     let log = log.with_ansi(std::io::stderr().is_terminal());
@@ -237,11 +242,23 @@ pub(super) fn init_logging(context: &Context, config: &Config) {
     }
 }
 
+/// Applies each directive for `medproof_node`, the only crate of earlier releases, to all of the node's crates.
+fn with_current_targets(filter: &str) -> String {
+    let expand = |directive: &str| {
+        if !directive.starts_with("medproof_node") {
+            return directive.to_owned();
+        }
+        let level = directive.rsplit_once('=').map_or("trace", |(_, level)| level);
+        ["basics", "ledger", "records", "server", "demo"].map(|name| format!("medproof_{name}={level}")).join(",")
+    };
+    filter.split(',').map(expand).collect::<Vec<_>>().join(",")
+}
+
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::{super::output::Output, listening_message};
-    use medproof_node::api::messages::Language;
+    use medproof_basics::messages::Language;
 
     #[test]
     fn unspecified_address_is_not_shown_as_a_url() {
@@ -253,5 +270,15 @@ mod tests {
         for address in ["0.0.0.0:7410", "[::]:7410"] {
             assert_eq!(message(address), "Its interface is on port 7410 of every address of this machine.");
         }
+    }
+
+    #[test]
+    fn log_filters_of_earlier_releases_reach_the_current_crates() {
+        assert_eq!(super::with_current_targets("warn,libp2p=debug"), "warn,libp2p=debug");
+        assert_eq!(
+            super::with_current_targets("warn,medproof_node::ledger=debug"),
+            "warn,medproof_basics=debug,medproof_ledger=debug,medproof_records=debug,medproof_server=debug,\
+             medproof_demo=debug"
+        );
     }
 }

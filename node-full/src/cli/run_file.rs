@@ -1,11 +1,10 @@
 //! `run.json`: the running node's addresses, for other commands on this machine.
 
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{NodeError, Result},
-    },
-    ledger::folder::{self, Folder},
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder,
+    folder::Folder,
 };
 use serde::{Deserialize, Serialize};
 use std::{fs, net::SocketAddr, path::Path};

@@ -2,17 +2,14 @@
 
 use super::{Context, output::INPUT_FILE};
 use clap::Args;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder, json,
+};
 use medproof_core::{hash::sha256, identity::Lot};
 use medproof_lists::{Code as ListCode, Options, product_text};
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{NodeError, Result},
-        json,
-    },
-    ledger::folder,
-    service::import,
-};
+use medproof_server::medicines::service::import;
 use serde::de::DeserializeOwned;
 use std::{
     io::Read,

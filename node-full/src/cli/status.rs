@@ -6,7 +6,7 @@ use super::{
     output::{CommandOutput, Failure, Output, OutputMessage, Result},
     table::align,
 };
-use medproof_node::api::network::{Finding, NetworkHealth, PeerHealth};
+use medproof_ledger::health::{Finding, NetworkHealth, PeerHealth};
 use serde_json::{Value, json};
 
 pub(super) fn perform(context: &Context) -> Result<CommandOutput> {

@@ -1,7 +1,7 @@
 //! Tables with headings and aligned columns.
 
 use super::output::Output;
-use medproof_node::api::text::printable_name;
+use medproof_basics::text::printable_name;
 use unicode_width::UnicodeWidthStr;
 
 /// Lays out `rows` under the headings in the phrase `headings`, which separates them with `|`.

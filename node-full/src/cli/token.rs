@@ -6,14 +6,12 @@ use super::{
     run_file::RunFile,
 };
 use clap::Args;
+use medproof_basics::{clock::Clock, config::Config, error, folder::Folder};
 use medproof_core::identity::MemberId;
-use medproof_node::{
-    api::error,
-    ledger::{clock::Clock, config::Config, folder::Folder, genesis_file},
-    service::{
-        access::{Caller, Purpose, Staff},
-        token::issuer_in,
-    },
+use medproof_ledger::genesis_file;
+use medproof_server::{
+    access::{Caller, Purpose, Staff},
+    auth::service::token::issuer_in,
 };
 use serde_json::json;
 
@@ -42,7 +40,7 @@ pub(crate) struct Token {
 
 impl Token {
     pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
-        medproof_node::api::text::check_name("--subject", &self.subject)?;
+        medproof_basics::text::check_name("--subject", &self.subject)?;
         let member = self.member.map_or_else(|| own_member(&context.folder), |number| Ok(MemberId(number)))?;
         let caller = Caller { subject: self.subject, member, staff: self.staff, purpose: self.purpose };
         let token = issue(&context.folder, &caller, self.hours)?;

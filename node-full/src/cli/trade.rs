@@ -9,12 +9,8 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::api::{
-    self,
-    code::Code,
-    error::NodeError,
-    trade::{Delivery as Found, RecordedStep, Step, TradeStep, Trades},
-};
+use medproof_basics::{code::Code, error::NodeError};
+use medproof_server::trade::types::{Delivery as Found, NewTradeStep, RecordedStep, Step, TradeStep, Trades};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -119,11 +115,8 @@ fn record_step(
     (step, with, follows): (Step, u32, Option<String>),
     document: Value,
 ) -> Result<CommandOutput> {
-    let receipt = node.post(
-        "/v1/orders",
-        &[],
-        &api::trade::NewTradeStep { step, counterparty: with, follows, trade: None, document },
-    )?;
+    let receipt =
+        node.post("/v1/orders", &[], &NewTradeStep { step, counterparty: with, follows, trade: None, document })?;
     let RecordedStep { trade, .. } = typed(&receipt)?;
     let (step, member) = (step_name(context, json!(step).as_str()), Labels::new(context).member(with));
     let mut answer = context.output.recorded("done.order", &[("step", &step), ("member", &member)], receipt);

@@ -11,14 +11,9 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_node::{
-    api::{
-        chain::{NewValidators, SigningSet, ValidatorView},
-        code::Code,
-        error::NodeError,
-    },
-    ledger::{config::Config, folder::Folder, keyring, node},
-};
+use medproof_basics::{code::Code, config::Config, error::NodeError, folder::Folder, keyring};
+use medproof_ledger::node;
+use medproof_server::public::types::chain::{NewValidators, SigningSet, ValidatorView};
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::PathBuf};
 

@@ -11,7 +11,7 @@ use medproof_core::{
     proof::Proof,
     verdict::codes::EXPIRED,
 };
-use medproof_node::ledger::genesis_file::GenesisFile;
+use medproof_ledger::genesis_file::GenesisFile;
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{

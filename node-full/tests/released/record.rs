@@ -6,7 +6,7 @@ use super::{
     commands,
     data::{GTIN, PURPOSES, ReleaseFixture, query, scan, text},
 };
-use medproof_node::http::openapi;
+use medproof_server::http::openapi;
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{

@@ -1,7 +1,7 @@
 //! Checks that every released route, parameter and field is still described and has no new requirements.
 
 use super::{first, interface::Interface, read, releases};
-use medproof_node::http::openapi;
+use medproof_server::http::openapi;
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeSet, slice};
 

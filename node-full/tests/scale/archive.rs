@@ -2,14 +2,10 @@
 
 use super::cluster::create_cluster;
 use crate::testnet::Member;
+use medproof_basics::config::{Objects, Postgres, ServerRole};
 use medproof_core::{log::LeafIndex, state::Path};
-use medproof_node::{
-    ledger::{
-        config::{Objects, Postgres, ServerRole},
-        index::Index,
-    },
-    service::replication,
-};
+use medproof_ledger::index::Index;
+use medproof_server::replication;
 use medproof_store::{StoreError, put_field};
 use std::{fs, path::PathBuf};
 

@@ -5,7 +5,8 @@ use crate::{
     servers::{Server, free_port},
     testnet::{Member, until},
 };
-use medproof_node::ledger::{clock::Clock, config::Config, folder::Folder, node::Node};
+use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_ledger::node::Node;
 use serde_json::json;
 use std::path::Path;
 

@@ -1,13 +1,14 @@
 //! Assertions that PostgreSQL and the bucket hold the same data as a ledger.
 
 use crate::servers::postgres::Postgres;
+use medproof_basics::{clock::format_day, keyring::to_hex};
 use medproof_core::{
     identity::ProductCode,
     leaf::{Leaf, StateCode},
     log::LeafIndex,
     state::Path,
 };
-use medproof_node::ledger::{clock::format_day, index::Index, keyring::to_hex};
+use medproof_ledger::index::Index;
 use medproof_rules::{ItemName, kind};
 use medproof_store::View;
 use std::fs;

@@ -8,14 +8,12 @@ use crate::{
     servers::{postgres::Postgres, s3::S3},
     testnet::until,
 };
-use medproof_core::log::LeafIndex;
-use medproof_node::ledger::{
-    config::{
-        self,
-        ServerRole::{Read, Write},
-    },
-    objects::Objects,
+use medproof_basics::{
+    config,
+    config::ServerRole::{Read, Write},
 };
+use medproof_core::log::LeafIndex;
+use medproof_ledger::objects::Objects;
 use std::{sync::Arc, thread, time::Duration};
 
 #[test]

@@ -5,7 +5,7 @@ use crate::{
     servers::{self, PASSWORD, Server, free_port, postgres::Postgres, program, s3::S3, stdout_of},
     testnet::{Member, PROGRAM, until},
 };
-use medproof_node::ledger::config::{
+use medproof_basics::config::{
     Config,
     ServerRole::{Read, Write},
 };

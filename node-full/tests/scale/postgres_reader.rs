@@ -11,22 +11,21 @@ use crate::{
     servers::{postgres::Postgres, stdout_of},
     test_node::TestNode,
 };
+use medproof_basics::{
+    config::{Config, Quotas, ServerRole},
+    folder::Folder,
+};
 use medproof_consensus::Chain;
 use medproof_core::{header::Height, identity::MemberId};
-use medproof_node::{
-    demo::{
-        self, AUTHORITY, HOSPITAL,
-        year::{Scale, Year},
-    },
-    ledger::{
-        config::{Config, Quotas, ServerRole},
-        folder::Folder,
-        postgres::Writer,
-    },
-    service::{
-        access::{Purpose, Staff, TABLE, Verb},
-        replication,
-    },
+use medproof_demo::{
+    AUTHORITY, HOSPITAL,
+    year::{Scale, Year},
+};
+use medproof_ledger::postgres::Writer;
+use medproof_server::{
+    access::{Purpose, Staff, Verb},
+    http::ENDPOINTS,
+    replication,
 };
 use serde_json::json;
 use std::{process::Command, sync::Arc};
@@ -43,7 +42,7 @@ struct NodeTrio {
 impl NodeTrio {
     async fn after_a_year(postgres: &Postgres) -> Self {
         let (first, mut config) = (tempfile::tempdir().unwrap(), Config::default());
-        demo::create(&Folder::new(first.path().join("data")), config.clone()).unwrap();
+        medproof_demo::create(&Folder::new(first.path().join("data")), config.clone()).unwrap();
         config.consensus.listen.set_port(0);
         config.member.number = HOSPITAL.0;
         config.api.limits =
@@ -52,7 +51,7 @@ impl NodeTrio {
             let temp_dir = tempfile::tempdir().unwrap();
             stdout_of(Command::new("cp").arg("-a").arg(first.path().join("data")).arg(temp_dir.path()));
             let config = Config { postgres: role.map(|role| postgres.settings(role)), ..config.clone() };
-            let node = demo::open(Folder::new(temp_dir.path().join("data")), config).unwrap();
+            let node = medproof_demo::open(Folder::new(temp_dir.path().join("data")), config).unwrap();
             TestNode::without_consensus(temp_dir, node)
         });
         let mut replicator = writer.node.database().unwrap().writer().await.unwrap();
@@ -92,7 +91,8 @@ impl NodeTrio {
     /// Compares the responses of every `/v1` query that is served from the ledger.
     async fn compare(&self) -> usize {
         let mut requests = Vec::new();
-        for path in TABLE.iter().filter(|row| row.verb == Verb::Get && row.path.starts_with("/v1/")).map(|row| row.path)
+        for path in
+            ENDPOINTS.iter().filter(|row| row.verb == Verb::Get && row.path.starts_with("/v1/")).map(|row| row.path)
         {
             match &path[4..] {
                 // Skip node-specific and streaming routes, and buckets, which come only from the state tree.

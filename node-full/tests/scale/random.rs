@@ -2,12 +2,10 @@
 
 use crate::{rng::SeededRng, test_node::TestNode};
 use medproof_core::identity::{MemberId, ProductCode, Sscc};
-use medproof_node::{
-    demo::HOSPITAL,
-    ledger::genesis_file::Role,
-    service::access::{Purpose, Staff},
-};
+use medproof_demo::HOSPITAL;
+use medproof_ledger::genesis_file::Role;
 use medproof_rules::body::{Act, ProductRegister};
+use medproof_server::access::{Purpose, Staff};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

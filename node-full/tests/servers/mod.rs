@@ -118,7 +118,7 @@ pub(crate) fn credentials_dir() -> tempfile::TempDir {
         ("certificate.pem", generated.cert.pem()),
         ("key.pem", generated.key_pair.serialize_pem()),
     ] {
-        medproof_node::ledger::folder::write_private(&dir.path().join(name), text.as_bytes()).unwrap();
+        medproof_basics::folder::write_private(&dir.path().join(name), text.as_bytes()).unwrap();
     }
     dir
 }

@@ -1,7 +1,7 @@
 //! Versity's S3 gateway with the bucket `medproof`, over TLS. It checks signatures and stores each object as a file.
 
 use super::{PASSWORD, Server, credentials_dir, free_port, program};
-use medproof_node::ledger::config::{Objects, ServerRole};
+use medproof_basics::config::{Objects, ServerRole};
 use std::{net::TcpStream, num::NonZeroU32, path::PathBuf, process::Command};
 
 pub(crate) struct S3 {

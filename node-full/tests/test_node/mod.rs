@@ -6,29 +6,26 @@ pub(crate) mod epcis_check;
 mod openapi_check;
 
 use crate::goods::amoxicillin;
-use axum::http::{HeaderMap, StatusCode};
-use axum::{Router, body::Body, extract::ConnectInfo, http::Request};
+use axum::{
+    Router,
+    body::Body,
+    extract::ConnectInfo,
+    http::{HeaderMap, Request, StatusCode},
+};
 use http_body_util::BodyExt;
+use medproof_basics::{clock::Clock, config::Config, folder::Folder};
 use medproof_core::{
     header::UnixMillis,
     identity::{Lot, MemberId, ProductCode, Serial},
 };
-use medproof_node::{
-    demo,
-    http::{self, AppState, limits::Quotas},
-    ledger::{
-        clock::Clock,
-        config::Config,
-        folder::Folder,
-        genesis_file::{self, Role},
-        node::{self, Node},
-    },
-    service::{
-        access::{Caller, Purpose, Staff},
-        token::{Issuer, issuer},
-    },
-};
+use medproof_ledger::{genesis_file, genesis_file::Role, node, node::Node};
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
+use medproof_server::{
+    access::{Caller, Purpose, Staff},
+    auth::service::token::{Issuer, issuer},
+    http,
+    http::{AppState, limits::Quotas},
+};
 use medproof_tests::calendar;
 use serde_json::Value;
 use std::{net::SocketAddr, num::NonZero, sync::Arc};
@@ -117,9 +114,9 @@ impl TestNode {
     pub(crate) async fn region(quotas: &Quotas) -> Self {
         let temp_dir = tempfile::tempdir().expect("a folder");
         let folder = Folder::new(temp_dir.path().join("data"));
-        demo::create(&folder, Config::default()).expect("made");
+        medproof_demo::create(&folder, Config::default()).expect("made");
         let config = config(&folder, quotas);
-        let node = demo::open(folder, config).expect("opened");
+        let node = medproof_demo::open(folder, config).expect("opened");
         Self::started(temp_dir, node).await
     }
 

@@ -3,7 +3,7 @@
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
 use jsonschema::Validator;
-use medproof_node::http::openapi;
+use medproof_server::http::openapi;
 use serde_json::Value;
 use std::{
     collections::HashMap,

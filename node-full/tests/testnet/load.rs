@@ -1,8 +1,9 @@
 //! Steady load on every node of a test network, and a check of all ledgers against the acknowledged requests.
 
 use super::{Member, Testnet, until};
+use medproof_basics::folder::Folder;
 use medproof_core::{hash::Digest, header::Height, log::LeafIndex};
-use medproof_node::ledger::{folder::Folder, index::Index, node::store_key};
+use medproof_ledger::{index::Index, node::store_key};
 use medproof_rules::body::{Body, number};
 use medproof_store::{Options, Store};
 use serde_json::json;

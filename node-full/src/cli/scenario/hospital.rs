@@ -8,8 +8,9 @@ use super::{
     step::Step,
 };
 use medproof_core::{identity::MemberId, leaf::State};
-use medproof_node::{demo::HOSPITAL, service::access::Staff};
+use medproof_demo::HOSPITAL;
 use medproof_rules::{Level, Rule};
+use medproof_server::access::Staff;
 use serde_json::{Value, json};
 use std::path::Path;
 

@@ -19,7 +19,7 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use hospital::HospitalScenario;
-use medproof_node::api::{code::Code, error::NodeError};
+use medproof_basics::{code::Code, error::NodeError};
 use node::ScenarioNode;
 use serde_json::json;
 use std::path::{Path, PathBuf};

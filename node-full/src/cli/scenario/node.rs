@@ -1,23 +1,18 @@
 //! The node for a scenario: a new chain of the demo's members, with its API on a free local port.
 
 use super::super::{node_client::NodeClient, output::Result};
+use medproof_basics::{
+    clock::Clock, code::Code, config::Config, error, error::NodeError, folder::Folder, messages::Language,
+};
 use medproof_consensus::Handle;
 use medproof_core::{anchor::Anchor, identity::MemberId};
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{self, NodeError},
-        messages::Language,
-    },
-    demo,
+use medproof_ledger::node::Node;
+use medproof_server::{
+    access::{Caller, Staff},
+    auth::service::token::{Issuer, issuer},
     http::{
         AppState,
         server::{RunningServer, serve},
-    },
-    ledger::{clock::Clock, config::Config, folder::Folder, node::Node},
-    service::{
-        access::{Caller, Staff},
-        token::{Issuer, issuer},
     },
 };
 use std::{net::Ipv4Addr, path::Path, sync::Arc};
@@ -46,7 +41,7 @@ impl ScenarioNode {
         let mut config = Config::default();
         config.api.listen = (Ipv4Addr::LOCALHOST, 0).into();
         config.consensus.listen = (Ipv4Addr::LOCALHOST, 0).into();
-        demo::create_at(&data, config, jiff::Timestamp::now())?;
+        medproof_demo::create_at(&data, config, jiff::Timestamp::now())?;
         let config = Config::load(&data)?;
         let node = Arc::new(Node::open(data, config, Clock::wall())?);
         let consensus = node.start().await?;

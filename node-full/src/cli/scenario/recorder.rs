@@ -9,13 +9,10 @@ use super::{
     node::Endpoints,
     step::{Step, VerifiedProof},
 };
+use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_core::{encoding::Message, identity::MemberId};
-use medproof_node::{
-    api::{code::Code, error::NodeError},
-    ledger::folder,
-    service::access::Staff,
-};
 use medproof_rules::Rule;
+use medproof_server::access::Staff;
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -76,7 +73,7 @@ impl Recorder {
         let file = format!("{:02}-{name}.mproof", self.steps.len());
         // Proofs are public, so any token will do.
         let bytes =
-            proof(&self.client(medproof_node::demo::HOSPITAL, Staff::Nurse)?, &self.endpoints.anchor, ("code", code))?;
+            proof(&self.client(medproof_demo::HOSPITAL, Staff::Nurse)?, &self.endpoints.anchor, ("code", code))?;
         folder::write_public(&self.proofs.join(&file), &bytes)?;
         let verdict = verdict(&self.endpoints.anchor.to_bytes(), code, &bytes, (purpose, "online"))?;
         if verdict.overall != overall {

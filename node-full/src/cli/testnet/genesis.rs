@@ -1,19 +1,17 @@
 //! The chain of a test network: a demonstration chain with one member for each node. Each member has every role.
 
 use super::process::Process;
-use medproof_core::identity::MemberId;
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{NodeError, Result},
-        member::Role,
-    },
-    ledger::{
-        folder,
-        genesis_file::{FirstValidator, GenesisFile, MemberEntry},
-        node::founding_keys,
-    },
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder,
 };
+use medproof_core::identity::MemberId;
+use medproof_ledger::{
+    genesis_file::{FirstValidator, GenesisFile, MemberEntry},
+    node::founding_keys,
+};
+use medproof_server::members::types::Role;
 use std::path::Path;
 
 /// Creates any missing data folders. Each node's own binary initialises its ledger, so that an older version can open

@@ -14,10 +14,7 @@ use super::{
 };
 use clap::Args;
 use command::NodeCommand;
-use medproof_node::{
-    api::{code::Code, error::NodeError},
-    ledger::folder::Folder,
-};
+use medproof_basics::{code::Code, error::NodeError, folder::Folder};
 use process::Process;
 use rustix::process::Signal;
 use serde_json::json;

@@ -1,12 +1,10 @@
 //! One node of a test network: a child process that logs to its data folder.
 
 use crate::cli::run_file::RunFile;
-use medproof_node::{
-    api::{
-        code::Code,
-        error::{NodeError, Result},
-    },
-    ledger::folder::Folder,
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder::Folder,
 };
 use rustix::process::{Pid, Signal, kill_process};
 use std::{

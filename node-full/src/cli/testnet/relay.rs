@@ -2,10 +2,8 @@
 
 use super::{process::Process, runtime};
 use crate::cli::run_file::RunFile;
-use medproof_node::{
-    api::error::Result,
-    ledger::{config::Config, folder::Folder, node::peer_name},
-};
+use medproof_basics::{config::Config, error::Result, folder::Folder};
+use medproof_ledger::node::peer_name;
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::{
     net::{TcpListener, TcpStream},

@@ -1,0 +1,28 @@
+//! Blocking calls to external servers from synchronous code.
+//!
+//! Their connections use a separate runtime. All of the node's workers may be waiting for a lock that the caller holds,
+//! which would leave none to read the response.
+
+use crate::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use std::{io, sync::LazyLock};
+use tokio::runtime::{Builder, Runtime};
+
+/// Runs `work` on the calling thread.
+pub fn wait<T>(work: impl Future<Output = T>) -> Result<T> {
+    let runtime = runtime()?;
+    Ok(tokio::task::block_in_place(|| runtime.block_on(work)))
+}
+
+/// Runs `work` on a thread that does not delay the node's shutdown.
+pub async fn detached<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+    runtime()?.spawn_blocking(work).await.map_err(|_| NodeError::new(Code::NodeStopped))?
+}
+
+fn runtime() -> Result<&'static Runtime> {
+    static RUNTIME: LazyLock<io::Result<Runtime>> =
+        LazyLock::new(|| Builder::new_multi_thread().worker_threads(1).thread_name("servers").enable_all().build());
+    RUNTIME.as_ref().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))
+}

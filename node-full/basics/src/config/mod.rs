@@ -1,0 +1,320 @@
+//! `config.toml`: the operator's settings. Every field has a default.
+
+mod servers;
+mod timeouts;
+
+pub use servers::{Objects, Postgres, ServerRole};
+pub use timeouts::{Seconds, Timeouts};
+
+use crate::{
+    code::Code,
+    error::{NodeError, Result},
+    folder,
+    folder::Folder,
+};
+use medproof_core::identity::MemberId;
+use serde::{Deserialize, Serialize};
+use std::{net::SocketAddr, path::PathBuf};
+
+/// The configuration of one node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Config {
+    /// The member that the node signs events for.
+    pub member: Member,
+    /// The HTTP API and web pages.
+    pub api: Api,
+    /// The consensus network.
+    pub consensus: Consensus,
+    /// The ledger file.
+    pub store: Store,
+    /// Patients' records.
+    pub records: Records,
+    /// The member's own login service.
+    #[serde(skip_serializing_if = "Login::is_default")]
+    pub login: Login,
+    /// The witnesses that cosign the log's checkpoints.
+    #[serde(rename = "witness", skip_serializing_if = "Vec::is_empty")]
+    pub witnesses: Vec<Witness>,
+    /// The database for reports and queries.
+    pub postgres: Option<Postgres>,
+    /// The object storage for blocks, tiles, snapshots and EPCIS events.
+    pub objects: Option<Objects>,
+}
+
+/// A witness that implements C2SP tlog-witness.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct Witness {
+    /// Its address, without `/add-checkpoint`.
+    pub url: String,
+    /// Its verifier key: `name+hash+base64`.
+    pub key: String,
+}
+
+/// The member that the node signs events for.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Member {
+    /// The member's number on the ledger.
+    pub number: u32,
+    /// The lane of this system, below 16,384; two systems with one key need two lanes.
+    pub lane: u16,
+    /// The site recorded in events: a GLN as a number, or a member-defined number of at least 10^13.
+    pub site: u64,
+}
+
+/// Settings for the HTTP API and web pages.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Api {
+    /// The listen address.
+    pub listen: SocketAddr,
+    /// The certificate chain, PEM. Needed, with the key, for an address that is not loopback.
+    pub tls_certificate: Option<PathBuf>,
+    /// The certificate's private key, PEM.
+    pub tls_key: Option<PathBuf>,
+    /// Whether a reverse proxy terminates TLS for the node.
+    pub behind_proxy: bool,
+    /// A folder with pages to serve.
+    pub web_dir: Option<PathBuf>,
+    /// An Android app to offer on the start page. Defaults to `medproof.apk` in `web_dir`, if it exists.
+    pub android_app: Option<PathBuf>,
+    /// The hosts that members may use for webhooks.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub webhook_hosts: Vec<String>,
+    /// The rate limits.
+    pub limits: Quotas,
+    /// The request timeouts.
+    #[serde(skip_serializing_if = "Timeouts::is_default")]
+    pub timeouts: Timeouts,
+}
+
+/// Rate limits, in requests per minute per caller.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+#[expect(clippy::exhaustive_structs, reason = "a configuration has these fields")]
+pub struct Quotas {
+    /// Pages, headers, health.
+    pub light: u32,
+    /// Proofs and queries.
+    pub query: u32,
+    /// Changes to the ledger.
+    pub change: u32,
+    /// Reports without a token. Refused requests and wrong passwords each have a separate quota of the same size.
+    pub report: u32,
+    /// Unauthenticated lookups of exact keys for products with guessable serials.
+    pub exact: u32,
+}
+
+/// Settings for the consensus network.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Consensus {
+    /// The consensus engine's listen address.
+    pub listen: SocketAddr,
+    /// The other nodes: `name@host:port`.
+    pub peers: Vec<String>,
+}
+
+/// Settings for the ledger file.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Store {
+    /// The page cache size, in MiB.
+    pub cache_mib: u32,
+}
+
+/// Patients' records.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Records {
+    /// The window, in minutes, within which a record's commitment is sent to the ledger at a random time.
+    pub window_minutes: u32,
+    /// The retention period: the number of days after a patient's newest record during which their data cannot be
+    /// erased.
+    pub keep_days: u32,
+}
+
+/// The member's own OpenID Connect provider.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Login {
+    /// The issuer URL.
+    pub openid_issuer: Option<String>,
+    /// This node's client id.
+    pub openid_client: String,
+    /// A file with the client secret, if there is one.
+    pub openid_secret: Option<PathBuf>,
+    /// The claim that holds the account name.
+    pub openid_claim: String,
+    /// The scopes that the node asks for. It always adds `openid`.
+    pub openid_scopes: Vec<String>,
+    /// A PEM file with the CA certificates for the provider. Defaults to the system's.
+    pub openid_authorities: Option<PathBuf>,
+}
+
+impl Login {
+    /// Returns true if nothing was set.
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+impl Member {
+    /// Returns the member's ledger id.
+    pub const fn id(&self) -> MemberId {
+        MemberId(self.number)
+    }
+
+    /// Returns the site as a GLN, if it is one.
+    pub fn gln(&self) -> Option<String> {
+        (self.site < OWN_SITE).then(|| format!("{:013}", self.site))
+    }
+}
+
+impl Config {
+    /// Returns the node's PostgreSQL role, if PostgreSQL is configured.
+    pub fn postgres_role(&self) -> Option<ServerRole> {
+        self.postgres.as_ref().map(|postgres| postgres.role)
+    }
+
+    /// Loads the configuration from the data folder, or the defaults if there is none.
+    pub fn load(folder: &Folder) -> Result<Self> {
+        let path = folder.config();
+        if !path.exists() {
+            return Ok(Self::default());
+        }
+        let config: Self = folder::read_toml(&path)?;
+        // In a reserved lane, this system's counters would collide with those of document events and approved events.
+        if config.member.lane & (DOCUMENT_LANES | APPROVED_LANES) != 0 {
+            return Err(NodeError::new(Code::NodeMemberLane).with("found", config.member.lane));
+        }
+        Ok(config)
+    }
+
+    /// Saves the configuration to the data folder.
+    pub fn save(&self, folder: &Folder) -> Result {
+        let path = folder.config();
+        let text = toml::to_string(self).map_err(|cause| NodeError::invalid_file(&path, cause))?;
+        folder::write_public(&path, text.as_bytes())
+    }
+}
+
+impl Default for Member {
+    fn default() -> Self {
+        Self { number: 1, lane: 0, site: OWN_SITE }
+    }
+}
+
+impl Default for Api {
+    fn default() -> Self {
+        let listen = SocketAddr::from(([127, 0, 0, 1], 7410));
+        Self {
+            listen,
+            tls_certificate: None,
+            tls_key: None,
+            behind_proxy: false,
+            web_dir: None,
+            android_app: None,
+            webhook_hosts: Vec::new(),
+            limits: Quotas::default(),
+            timeouts: Timeouts::default(),
+        }
+    }
+}
+
+impl Default for Quotas {
+    fn default() -> Self {
+        Self { light: 30_000, query: 12_000, change: 6_000, report: 60, exact: 60 }
+    }
+}
+
+impl Default for Consensus {
+    fn default() -> Self {
+        Self { listen: SocketAddr::from(([127, 0, 0, 1], 7411)), peers: Vec::new() }
+    }
+}
+
+impl Default for Store {
+    fn default() -> Self {
+        Self { cache_mib: 64 }
+    }
+}
+
+impl Default for Records {
+    fn default() -> Self {
+        Self { window_minutes: 15, keep_days: 3_650 }
+    }
+}
+
+impl Default for Login {
+    fn default() -> Self {
+        Self {
+            openid_issuer: None,
+            openid_client: "medproof".into(),
+            openid_secret: None,
+            openid_claim: "preferred_username".into(),
+            openid_scopes: vec!["openid".into(), "profile".into()],
+            openid_authorities: None,
+        }
+    }
+}
+
+/// The first site number outside the range of GLNs.
+pub const OWN_SITE: u64 = 10_000_000_000_000;
+
+/// The lane bit reserved for documents. A configured lane must not have it set.
+pub const DOCUMENT_LANES: u16 = 1 << 15;
+
+/// The lane bit reserved for approved events. A configured lane must not have it set.
+pub const APPROVED_LANES: u16 = 1 << 14;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn round_trips_and_reports_unknown_fields() {
+        let place = tempfile::tempdir().expect("a folder");
+        let folder = Folder::new(place.path());
+        assert_eq!(Config::load(&folder), Ok(Config::default()));
+        let config = Config { store: Store { cache_mib: 7 }, ..Config::default() };
+        config.save(&folder).expect("written");
+        assert_eq!(Config::load(&folder), Ok(config));
+        folder::write_public(&folder.config(), b"[api]\nlisen = 1\n").expect("written");
+        let error = Config::load(&folder).expect_err("a typing error");
+        assert_eq!(error.code().as_str(), "node.file.contents");
+        assert!(error.to_string().contains("lisen"));
+    }
+
+    #[test]
+    fn invalid_value_is_reported_with_its_line() {
+        let place = tempfile::tempdir().expect("a folder");
+        let folder = Folder::new(place.path());
+        for (text, line) in [
+            ("store = 1", 1),
+            ("# 配置\r\n[store]\r\n\r\ncache_mib = \"64\"\r\n", 4),
+            ("[api]\nbehind_proxy = true\nlisten = 127.0.0.1:7410\n", 3),
+        ] {
+            folder::write_public(&folder.config(), text.as_bytes()).expect("written");
+            let message = Config::load(&folder).expect_err("a wrong value").to_string();
+            assert!(message.contains(&format!("line {line}: ")), "{message}");
+        }
+    }
+
+    #[test]
+    fn rejects_reserved_lanes() {
+        let place = tempfile::tempdir().expect("a folder");
+        let folder = Folder::new(place.path());
+        for (lane, found) in
+            [(0, None), (16_383, None), (16_384, Some("node.member.lane")), (32_768, Some("node.member.lane"))]
+        {
+            folder::write_public(&folder.config(), format!("[member]\nlane = {lane}\n").as_bytes()).expect("written");
+            let loaded = Config::load(&folder);
+            assert_eq!(loaded.as_ref().err().map(|error| error.code().as_str()), found, "{lane}");
+            assert!(loaded.map_or(true, |config| config.member.lane == lane));
+        }
+    }
+}

@@ -1,0 +1,238 @@
+//! The data folder's layout and file permissions.
+
+use crate::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use std::{
+    fs::{self, File, OpenOptions},
+    io::{self, Write},
+    os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt},
+    path::{Path, PathBuf},
+};
+
+/// The data folder of one node.
+#[derive(Clone, Debug)]
+pub struct Folder(PathBuf);
+
+impl Folder {
+    /// Refers to the folder at `path`, which need not exist.
+    pub fn new(path: impl Into<PathBuf>) -> Self {
+        Self(path.into())
+    }
+
+    /// Returns the folder's path.
+    pub fn path(&self) -> &Path {
+        &self.0
+    }
+
+    /// Returns the path of the configuration file.
+    pub fn config(&self) -> PathBuf {
+        self.0.join("config.toml")
+    }
+
+    /// Returns the path of the genesis file.
+    pub fn genesis(&self) -> PathBuf {
+        self.0.join("genesis.bin")
+    }
+
+    /// Returns the path of the node's copy of the shared network file.
+    pub fn network(&self) -> PathBuf {
+        self.0.join("network.toml")
+    }
+
+    /// Returns the path of the file that records each peer's last reported member.
+    pub fn peers(&self) -> PathBuf {
+        self.0.join("peers.json")
+    }
+
+    /// Returns the path of the anchor to ship with light clients.
+    pub fn anchor(&self) -> PathBuf {
+        self.0.join("anchor.mpanchor")
+    }
+
+    /// Returns the folder of secret keys, which backups never include.
+    pub fn keys(&self) -> PathBuf {
+        self.0.join("keys")
+    }
+
+    /// Returns the folder with the keys of all members of a demo chain.
+    pub fn demo_keys(&self) -> PathBuf {
+        self.0.join("demo-keys")
+    }
+
+    /// Returns the path of the store, which holds blocks, state, indexes and documents.
+    pub fn store(&self) -> PathBuf {
+        self.0.join("ledger.redb")
+    }
+
+    /// Returns the folder with the last signed vote and the engine's log, which backups never include.
+    pub fn signing(&self) -> PathBuf {
+        self.0.join("signing")
+    }
+
+    /// Returns the path of the newest header that this node has seen, which backups never include.
+    pub fn newest(&self) -> PathBuf {
+        self.0.join("newest.header")
+    }
+
+    /// Returns the path of the file with the running node's addresses.
+    pub fn run_file(&self) -> PathBuf {
+        self.0.join("run.json")
+    }
+
+    /// Creates the folder and its subfolders, accessible only to their owner.
+    pub fn create(&self) -> Result {
+        for folder in [self.0.clone(), self.keys(), self.signing()] {
+            let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
+            created.map_err(|cause| NodeError::file(&folder, &cause))?;
+        }
+        Ok(())
+    }
+}
+
+/// A temporary folder on the same disk as the data folder. It is removed on drop, or by the next attempt at the same
+/// task.
+pub struct Scratch {
+    path: PathBuf,
+    _lock: File,
+}
+
+impl Scratch {
+    /// Creates the folder for the task `work`. Fails while another process runs that task.
+    pub fn new(folder: &Folder, work: &str) -> Result<Self> {
+        let path = folder.0.join(format!("{work}.unfinished"));
+        let locked = || -> io::Result<File> {
+            let lock = File::create(path.with_extension("lock"))?;
+            lock.try_lock()?;
+            if path.exists() {
+                fs::remove_dir_all(&path)?;
+            }
+            fs::create_dir(&path).map(|()| lock)
+        };
+        Ok(Self { _lock: locked().map_err(|cause| NodeError::file(&path, &cause))?, path })
+    }
+
+    /// Returns the path of `name` in the folder.
+    pub fn file(&self, name: &str) -> PathBuf {
+        self.path.join(name)
+    }
+}
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.path);
+    }
+}
+
+/// Durably renames `from` over `to`.
+pub fn replace(from: &Path, to: &Path) -> Result {
+    fs::rename(from, to)
+        .and_then(|()| File::open(folder_of(to))?.sync_all())
+        .map_err(|cause| NodeError::file(to, &cause))
+}
+
+/// Atomically writes a file that only its owner can read.
+pub fn write_private(path: &Path, contents: &[u8]) -> Result {
+    write_atomically(path, contents, 0o600)
+}
+
+/// Atomically writes a world-readable file.
+pub fn write_public(path: &Path, contents: &[u8]) -> Result {
+    write_atomically(path, contents, 0o644)
+}
+
+/// Reads a secret file; refuses one that others may read or that another user owns.
+pub fn read_private(path: &Path) -> Result<Vec<u8>> {
+    let metadata = fs::metadata(path).map_err(|cause| NodeError::file(path, &cause))?;
+    let mode = metadata.permissions().mode() & 0o777;
+    if mode & 0o077 != 0 {
+        return Err(NodeError::new(Code::NodeKeyMode).with("path", path.display()).with("mode", format!("{mode:o}")));
+    }
+    if Some(metadata.uid()) != own_user() {
+        return Err(NodeError::new(Code::NodeKeyOwner).with("path", path.display()));
+    }
+    fs::read(path).map_err(|cause| NodeError::file(path, &cause))
+}
+
+/// Reads a file.
+pub fn read(path: &Path) -> Result<Vec<u8>> {
+    fs::read(path).map_err(|cause| NodeError::file(path, &cause))
+}
+
+/// Reads a TOML file. Errors include the line number.
+pub fn read_toml<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
+    let text = String::from_utf8(read(path)?).map_err(|cause| NodeError::invalid_file(path, cause))?;
+    toml::from_str(&text).map_err(|cause| {
+        // An error about the file as a whole, such as a missing field, has no line.
+        let before = cause.span().filter(|span| span.end > 0).and_then(|span| text.get(..span.start));
+        let line = before.map(|before| format!("line {}: ", before.split('\n').count()));
+        NodeError::contents(path, line.unwrap_or_default() + cause.message()).with_source(cause)
+    })
+}
+
+/// Returns the user id of this process.
+fn own_user() -> Option<u32> {
+    fs::metadata("/proc/self").ok().map(|metadata| metadata.uid())
+}
+
+/// Writes an owner-only file unless it exists, and returns true if it did. Of several concurrent writers, exactly one
+/// succeeds.
+pub fn write_once(path: &Path, contents: &[u8]) -> Result<bool> {
+    let written = || {
+        let temporary = write_temporary(path, contents, 0o600)?;
+        let linked = fs::hard_link(&temporary, path);
+        fs::remove_file(&temporary)?;
+        match linked {
+            Err(cause) if cause.kind() == io::ErrorKind::AlreadyExists => return Ok(false),
+            linked => linked?,
+        }
+        File::open(folder_of(path))?.sync_all()?;
+        Ok(true)
+    };
+    written().map_err(|cause| NodeError::file(path, &cause))
+}
+
+fn write_atomically(path: &Path, contents: &[u8], mode: u32) -> Result {
+    replace(&write_temporary(path, contents, mode).map_err(|cause| NodeError::file(path, &cause))?, path)
+}
+
+/// Writes a uniquely named temporary file next to `path`.
+fn write_temporary(path: &Path, contents: &[u8], mode: u32) -> io::Result<PathBuf> {
+    let mut random_bytes = [0; 8];
+    getrandom::fill(&mut random_bytes)?;
+    let mut temporary = path.as_os_str().to_owned();
+    temporary.push(format!(".{:016x}.new", u64::from_be_bytes(random_bytes)));
+    let temporary = PathBuf::from(temporary);
+    let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(&temporary)?;
+    file.write_all(contents).and_then(|()| file.sync_all()).inspect_err(|_| drop(fs::remove_file(&temporary)))?;
+    Ok(temporary)
+}
+
+/// Returns a file's parent folder, or the current directory for a bare name.
+pub fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|folder| *folder != Path::new("")).unwrap_or(Path::new("."))
+}
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bare_name_has_the_current_directory_as_parent() {
+        assert_eq!(folder_of(Path::new("proof")), Path::new("."));
+        assert_eq!(folder_of(Path::new("a/proof")), Path::new("a"));
+        assert_eq!(folder_of(Path::new("/proof")), Path::new("/"));
+    }
+
+    #[test]
+    fn a_secret_that_others_may_read_is_refused() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("secret");
+        write_private(&path, b"x").expect("written");
+        assert_eq!(read_private(&path), Ok(b"x".to_vec()));
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o640)).expect("changed");
+        assert_eq!(read_private(&path).map_err(|error| error.code().as_str()), Err("node.key.mode"));
+    }
+}

@@ -1,0 +1,42 @@
+//! Text forms of product codes and states, as the API and the PostgreSQL tables use them.
+
+use medproof_core::{
+    identity::{ProductCode, Scheme},
+    leaf::{State, StateCode},
+};
+
+/// Parses a GTIN of 12 to 14 digits, or `scheme:code`.
+pub fn parse_product(text: &str) -> Option<ProductCode> {
+    let (scheme, code) = text.split_once(':').unwrap_or(("1", text));
+    match parse_scheme(scheme)? {
+        Scheme::Gtin => ProductCode::from_gtin14(&pad_gtin(code)).ok(),
+        scheme => ProductCode::new(scheme, code).ok(),
+    }
+}
+
+/// Parses the number of a scheme: `1` GTIN, `2` PZN, `3` China, `4` national.
+pub fn parse_scheme(text: &str) -> Option<Scheme> {
+    match text {
+        "1" => Some(Scheme::Gtin),
+        "2" => Some(Scheme::Pzn),
+        "3" => Some(Scheme::China),
+        "4" => Some(Scheme::National),
+        _ => None,
+    }
+}
+
+/// Formats a product code as `scheme:code`.
+pub fn product_text(product: &ProductCode) -> String {
+    format!("{}:{}", product.scheme() as u8, product.code())
+}
+
+/// Returns the stable name of a state, or `newer` for one that this version does not know.
+pub fn state_name(code: StateCode) -> &'static str {
+    code.known().map_or("newer", State::name)
+}
+
+/// Restores the leading zeros that barcodes and spreadsheets drop. Eight digits stay, as they may be another kind of code.
+fn pad_gtin(gtin: &str) -> String {
+    let is_short = matches!(gtin.len(), 12 | 13) && gtin.bytes().all(|byte| byte.is_ascii_digit());
+    if is_short { format!("{gtin:0>14}") } else { gtin.to_owned() }
+}

@@ -1,0 +1,26 @@
+//! Short texts that have no error code: results and questions of commands, table headings, and causes of invalid input.
+//!
+//! `phrases.json` has each phrase in English and Chinese. They are not in the message catalogue, which every client downloads.
+
+use crate::messages::Language;
+use std::{collections::BTreeMap, fmt::Display, sync::LazyLock};
+
+/// Renders the phrase `key`, replacing each `{placeholder}` with its value. An unknown key renders as itself.
+pub fn phrase(key: &str, values: &[(&str, &dyn Display)], language: Language) -> String {
+    let Some([english, chinese]) = PHRASES.get(key) else { return key.to_owned() };
+    let template = if language == Language::Chinese { chinese } else { english };
+    // One pass over the template, so that braces in a value are never expanded.
+    let mut parts = template.split('{');
+    let mut text = parts.next().unwrap_or_default().to_owned();
+    for (name, rest) in parts.filter_map(|part| part.split_once('}')) {
+        text.extend(values.iter().find(|(known, _)| *known == name).map(|(_, value)| value.to_string()));
+        text.push_str(rest);
+    }
+    text
+}
+
+/// Name of the error value that holds the key of the phrase for the error's detail.
+pub const CAUSE_PHRASE: &str = "cause_phrase";
+
+static PHRASES: LazyLock<BTreeMap<String, [String; 2]>> =
+    LazyLock::new(|| serde_json::from_str(include_str!("phrases.json")).unwrap_or_default());

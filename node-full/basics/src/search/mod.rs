@@ -1,0 +1,4 @@
+//! Search terms for names, shared by the medicine search and the patient search.
+
+pub mod initials;
+pub mod spelling;

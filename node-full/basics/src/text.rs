@@ -1,0 +1,124 @@
+//! Keeps control and bidirectional characters out of names, and off terminals.
+//!
+//! The node rejects them in new input. The ledger's rules accept some of them and old chains must still replay, so they
+//! are also replaced on display.
+
+use crate::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::info::{MemberInfo, ProductInfo};
+use medproof_epcis::text::code_point;
+use medproof_rules::body::Act;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+
+pub use medproof_epcis::text::{is_unsafe_in_name, is_unsafe_in_text};
+
+/// Refuses a name with a control or bidirectional character. The refusal names `field`.
+pub fn check_name(field: &str, name: &str) -> Result {
+    name.chars().find(|c| is_unsafe_in_name(*c)).map_or(Ok(()), |c| Err(refusal(field, c)))
+}
+
+/// Replaces every character that is unsafe in a name with U+FFFD.
+pub fn printable_name(name: &str) -> String {
+    name.replace(is_unsafe_in_name, "\u{fffd}")
+}
+
+/// Makes lines of text safe for a terminal, where a lone carriage return would overwrite the line.
+pub fn printable(text: &str) -> String {
+    text.replace("\r\n", "\n").replace(|c| c == '\r' || is_unsafe_in_text(c), "\u{fffd}")
+}
+
+/// Makes compact JSON safe for a terminal without changing its value.
+pub fn printable_json(json: &str) -> String {
+    let mut escaped = String::with_capacity(json.len());
+    for c in json.chars() {
+        if is_unsafe_in_name(c) {
+            escaped.push_str(&format!("\\u{:04x}", u32::from(c)));
+        } else {
+            escaped.push(c);
+        }
+    }
+    escaped
+}
+
+/// Checks the names that an event would put on the ledger.
+pub fn check_act(act: &Act) -> Result {
+    let found = match act {
+        Act::ProductRegister(act) => unsafe_in_product(&act.info),
+        Act::ProductChange(act) => unsafe_in_product(&act.info),
+        Act::MemberAdmit(act) => unsafe_in_member(&act.info),
+        Act::MemberChange(act) => unsafe_in_member(&act.info),
+        _ => None,
+    };
+    found.map_or(Ok(()), |(field, c)| Err(refusal(field, c)))
+}
+
+/// Returns the first field of a product with an unsafe character, and that character.
+pub fn unsafe_in_product(info: &ProductInfo) -> Option<(&'static str, char)> {
+    first_unsafe([
+        ("name_zh", &info.name_zh),
+        ("name_en", &info.name_en),
+        ("holder", &info.holder),
+        ("form", &info.form),
+        ("strength", &info.strength),
+        ("pack_size", &info.pack_size),
+        ("approval_number", &info.approval_number),
+        ("atc", &info.atc),
+    ])
+}
+
+/// Checks every key and string of a JSON document. Malformed JSON is left to the caller's parser.
+///
+/// Strings count as free text unless they are nested under one of the [`NAME_KEYS`].
+pub fn check_json(json: &str) -> Result {
+    find_in_json(json.trim_start(), false, MAX_DEPTH)
+        .map_or(Ok(()), |(path, c)| Err(refusal(path.trim_start_matches('.'), c)))
+}
+
+fn find_in_json(json: &str, is_name: bool, depth: usize) -> Option<(String, char)> {
+    let depth = depth.checked_sub(1)?;
+    match json.as_bytes().first()? {
+        b'"' => {
+            let is_unsafe = if is_name { is_unsafe_in_name } else { is_unsafe_in_text };
+            let text: String = serde_json::from_str(json).ok()?;
+            // Handlers trim a line break that was pasted with a name.
+            text.trim_matches(['\t', '\n', '\r']).chars().find(|c| is_unsafe(*c)).map(|c| (String::new(), c))
+        }
+        b'[' => serde_json::from_str::<Vec<&RawValue>>(json).ok()?.iter().enumerate().find_map(|(index, element)| {
+            find_in_json(element.get(), is_name, depth).map(|(path, c)| (format!("[{index}]{path}"), c))
+        }),
+        b'{' => serde_json::from_str::<BTreeMap<String, &RawValue>>(json).ok()?.iter().find_map(|(key, member)| {
+            let in_key = key.chars().find(|c| is_unsafe_in_name(*c)).map(|c| (String::new(), c));
+            let is_name = is_name || NAME_KEYS.contains(&key.as_str());
+            let (path, c) = in_key.or_else(|| find_in_json(member.get(), is_name, depth))?;
+            Some((format!(".{key}{path}"), c))
+        }),
+        _ => None,
+    }
+}
+
+fn unsafe_in_member(info: &MemberInfo) -> Option<(&'static str, char)> {
+    let domains = info.domains.iter().map(|domain| ("domains", domain));
+    first_unsafe(
+        [("name_zh", &info.name_zh), ("name_en", &info.name_en), ("gln", &info.gln)].into_iter().chain(domains),
+    )
+}
+
+fn first_unsafe<'t>(fields: impl IntoIterator<Item = (&'static str, &'t String)>) -> Option<(&'static str, char)> {
+    fields.into_iter().find_map(|(field, text)| Some((field, text.chars().find(|c| is_unsafe_in_name(*c))?)))
+}
+
+fn refusal(field: &str, c: char) -> NodeError {
+    let field: String = field.chars().take(MAX_FIELD_CHARS).collect();
+    NodeError::new(Code::RequestCharacter).with("name", printable_name(&field)).with("cause", code_point(c))
+}
+
+/// Keys of this API and of FHIR whose strings are shown on one line.
+const NAME_KEYS: [&str; 3] = ["name", "display", "lotNumber"];
+
+/// One level more than any parser of a request accepts.
+const MAX_DEPTH: usize = 130;
+
+const MAX_FIELD_CHARS: usize = 120;

@@ -1,0 +1,100 @@
+//! The year's purchases: each customer's share of a lot, from order to delivery.
+
+use crate::{
+    region::Party,
+    year::{Batch, CASE, SHARE, Year},
+};
+use medproof_basics::{error::Result, keyring};
+use medproof_core::{
+    hash::Digest,
+    identity::{MemberId, Sscc},
+};
+use medproof_ledger::{documents, genesis_file::Role};
+use medproof_rules::body::{Act, Body, TradeId, TradeStep};
+use serde_json::{Value, json};
+
+/// A customer's purchase of a share of a lot.
+pub(crate) struct Purchase<'a> {
+    /// The lot.
+    pub(crate) batch: &'a Batch,
+    /// The buyer.
+    pub(crate) customer: &'a Party,
+    /// The share, in cases.
+    pub(crate) cases: &'a [Sscc],
+    /// The newest step.
+    last: Option<TradeId>,
+}
+
+/// The party that takes a step.
+#[derive(Clone, Copy)]
+pub(crate) enum Side {
+    Buyer,
+    Seller,
+}
+
+impl<'a> Purchase<'a> {
+    /// Creates one purchase per customer and lot, in shipping order.
+    pub(crate) fn all(batches: &[&'a Batch]) -> Vec<Self> {
+        let mut purchases = Vec::new();
+        for batch in batches {
+            let shares = batch.customers.iter().zip(batch.cases.chunks(SHARE));
+            purchases.extend(shares.map(|(customer, cases)| Self { batch, customer, cases, last: None }));
+        }
+        purchases
+    }
+
+    /// Returns true if this is a purchase from `batch`.
+    pub(crate) fn is_of(&self, batch: &Batch) -> bool {
+        std::ptr::eq(self.batch, batch)
+    }
+
+    /// Returns the latest trade step, which the goods are shipped under.
+    pub(crate) const fn trade(&self) -> Option<TradeId> {
+        self.last
+    }
+
+    fn document(&self) -> Value {
+        json!({
+            "product": self.batch.medicine.gtin, "lot": self.batch.lot.as_str(),
+            "cases": self.cases.len(), "packs": self.cases.len() * CASE,
+        })
+    }
+
+    /// Builds the event for the next step.
+    fn step(&mut self, year: &Year, (side, act): (Side, fn(TradeStep) -> Act)) -> Result<(MemberId, Role, Body)> {
+        self.step_with(year, (side, act), &self.document())
+    }
+
+    fn step_with(
+        &mut self,
+        year: &Year,
+        (side, act): (Side, fn(TradeStep) -> Act),
+        document: &Value,
+    ) -> Result<(MemberId, Role, Body)> {
+        let (buyer, seller) = (self.customer.member, self.batch.wholesaler);
+        let (member, role, counterparty) = match side {
+            Side::Buyer => (buyer, self.customer.role, seller),
+            Side::Seller => (seller, Role::Wholesaler, buyer),
+        };
+        let trade = TradeId(keyring::random()?);
+        let follows = self.last.replace(trade);
+        let commitment = documents::store(&**year.node.ledger(), document)?;
+        let body = Body::new(Digest::ZERO, act(TradeStep { trade, follows, counterparty }));
+        Ok((member, role, body.with_documents(vec![commitment])))
+    }
+}
+
+impl Year {
+    /// Records the same step for all purchases concurrently.
+    pub(crate) async fn step(&self, purchases: &mut [Purchase<'_>], side: Side, act: fn(TradeStep) -> Act) -> Result {
+        let events = purchases.iter_mut().map(|purchase| purchase.step(self, (side, act))).collect::<Result<_>>()?;
+        self.submit_events(events).await
+    }
+
+    /// Records a customer's report of a pack with the wrong lot printed on it.
+    pub(crate) async fn misprint(&self, purchase: &mut Purchase<'_>, serial: &str, lot: &str) -> Result {
+        let document = json!({ "missing": [], "over": [], "misaligned": [{ "serial": serial, "lot_printed": lot }] });
+        let event = purchase.step_with(self, (Side::Buyer, Act::Discrepancy), &document)?;
+        self.submit_events(vec![event]).await
+    }
+}

@@ -1,0 +1,435 @@
+//! A year in the region: lots are made, packed, shipped, received and dispensed, with a few incidents.
+
+use crate::{
+    HOSPITAL,
+    purchase::{Purchase, Side},
+    region,
+    region::{Medicine, Party, SeededRng},
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    hash::Digest,
+    header::UnixMillis,
+    identity::{Day, Lot, MemberId, PackId, Sscc},
+    leaf::Parent,
+};
+use medproof_ledger::{genesis_file::Role, index::Index, items, items::Subject, node::Node};
+use medproof_rules::{
+    Rule,
+    body::{
+        Act, Aggregate, Body, Capacity, Dissolve, Items, ItemsAtSite, LotRecallReason, LotRelease, LotRestriction,
+        PackRegister, Packs, ProductRegister, Reading, RecallDepth, RecallReason, Receive, Severity, Ship, Site,
+        Suspicion, SuspicionReason, Temperature, TradeId,
+    },
+};
+use std::{num::NonZero, sync::Arc};
+use tokio::task::JoinSet;
+
+/// The size of the generated data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Scale {
+    /// The number of lots of 1,000 packs. At least 8, because some play a special role.
+    pub lots: usize,
+    /// The number of products.
+    pub products: usize,
+}
+
+impl Scale {
+    /// 100,000 packs of 200 products.
+    pub const FULL: Self = Self { lots: 100, products: 200 };
+    /// A size suitable for tests: 10,000 packs of 20 products.
+    pub const SMALL: Self = Self { lots: 10, products: 20 };
+}
+
+/// A lot of the region with its packs, cases and pallet.
+#[derive(Clone, Debug)]
+pub struct Batch {
+    /// The medicine.
+    pub medicine: Medicine,
+    /// The lot number.
+    pub lot: Lot,
+    /// The expiry date.
+    pub expiry: Day,
+    /// The packs, in the order of the cases.
+    pub packs: Vec<PackId>,
+    /// The cases, 50 packs each.
+    pub cases: Vec<Sscc>,
+    /// The pallet that holds the cases at first.
+    pub pallet: Sscc,
+    maker: MemberId,
+    /// The seller.
+    pub(crate) wholesaler: MemberId,
+    /// Four customers, five cases each.
+    pub(crate) customers: Vec<Party>,
+}
+
+/// The generator for the demo year, and its state so far.
+pub struct Year {
+    pub(crate) node: Arc<Node>,
+    begin_ms: u64,
+    batches: Vec<Batch>,
+    parties: Vec<Party>,
+}
+
+/// The role that a lot plays in the demo.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum LotPlan {
+    /// Sold and partly dispensed.
+    Usual,
+    /// Its pallet stays with the wholesaler.
+    Pallet,
+    /// Its pallet is in transit.
+    InTransit,
+    /// Its pallet got too warm.
+    Warm,
+}
+
+impl Year {
+    /// Registers the products, at the current time of `node`'s clock.
+    pub async fn begin(node: Arc<Node>, scale: Scale) -> Result<Self> {
+        let begin_ms = node.clock().now().0;
+        let parties = region::parties();
+        let medicines = region::medicines(scale.products.max(1))?;
+        let batches = batches(scale.lots.max(MIN_LOTS), &medicines, &parties, begin_ms)?;
+        let year = Self { node, begin_ms, batches, parties };
+        let register = medicines.into_iter().enumerate().map(|(number, medicine)| {
+            let act = ProductRegister { product: medicine.code, info: medicine.info, random_serials: true };
+            (maker(number), Role::Manufacturer, Act::ProductRegister(act))
+        });
+        year.submit_acts(register.collect()).await?;
+        Ok(year)
+    }
+
+    /// Returns the lots.
+    pub fn batches(&self) -> &[Batch] {
+        &self.batches
+    }
+
+    /// Simulates the year, calling `progress` with the finished and total numbers of lots.
+    pub async fn pass(&self, progress: &(dyn Fn(usize, usize) + Sync)) -> Result {
+        let numbered: Vec<(usize, &Batch)> = self.batches.iter().enumerate().collect();
+        let waves = numbered.chunks(WAVE);
+        let days = 300 / waves.len().max(1) as u64;
+        for (wave, batches) in waves.enumerate() {
+            self.wave(10 + wave as u64 * days, batches).await?;
+            progress(wave * WAVE + batches.len(), self.batches.len());
+        }
+        self.recall().await?;
+        self.suspicions().await?;
+        self.node.clock().follow_wall();
+        self.today().await
+    }
+
+    /// Records one event today, so that the newest header is current.
+    async fn today(&self) -> Result {
+        let Some(batch) = self.batches.get(3) else { return Ok(()) };
+        let (Some(customer), Some(pack)) = (batch.customers.first(), batch.packs.get(2 * CASE)) else { return Ok(()) };
+        let items = self.items(vec![Subject::Pack(pack.clone())])?;
+        let act = Act::PutAway(ItemsAtSite { site: site(customer.member), items });
+        self.submit_acts(vec![(customer.member, customer.role, act)]).await
+    }
+
+    async fn wave(&self, day: u64, batches: &[(usize, &Batch)]) -> Result {
+        self.set_day(day);
+        self.make(batches).await?;
+        self.set_day(day + 1);
+        self.pack(batches).await?;
+        self.set_day(day + 2);
+        self.sell_pallets(batches).await?;
+        let sold: Vec<&Batch> = batches
+            .iter()
+            .filter(|(number, _)| self.lot_plan(*number) == LotPlan::Usual)
+            .map(|(_, batch)| *batch)
+            .collect();
+        self.set_day(day + 3);
+        let mut purchases = Purchase::all(&sold);
+        self.step(&mut purchases, Side::Buyer, Act::Order).await?;
+        self.step(&mut purchases, Side::Seller, Act::Confirmation).await?;
+        self.set_day(day + 5);
+        self.step(&mut purchases, Side::Seller, Act::Sale).await?;
+        self.step(&mut purchases, Side::Seller, Act::DespatchAdvice).await?;
+        self.sell_cases(&sold, &purchases).await?;
+        self.step(&mut purchases, Side::Buyer, Act::Delivery).await?;
+        self.report(&mut purchases).await?;
+        self.set_day(day + 8);
+        self.dispense(&sold).await
+    }
+
+    async fn make(&self, batches: &[(usize, &Batch)]) -> Result {
+        let release = |batch: &Batch| {
+            let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
+            (batch.maker, Role::Manufacturer, Act::LotRelease(LotRelease { product, lot, expiry: batch.expiry }))
+        };
+        self.submit_acts(batches.iter().map(|(_, batch)| release(batch)).collect()).await?;
+        let register = |batch: &Batch| {
+            let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
+            let serials = batch.packs.iter().map(|pack| pack.serial.clone()).collect();
+            let quantity = NonZero::<u16>::MIN;
+            (batch.maker, Role::Manufacturer, Act::PackRegister(PackRegister { product, lot, quantity, serials }))
+        };
+        self.submit_acts(batches.iter().map(|(_, batch)| register(batch)).collect()).await
+    }
+
+    async fn pack(&self, batches: &[(usize, &Batch)]) -> Result {
+        let mut acts = Vec::new();
+        for (_, batch) in batches {
+            for (case, packs) in batch.cases.iter().zip(batch.packs.chunks(CASE)) {
+                let items = self.items(packs.iter().cloned().map(Subject::Pack).collect())?;
+                acts.push((batch.maker, Role::Manufacturer, aggregate(*case, items)));
+            }
+        }
+        self.submit_acts(acts).await?;
+        let mut acts = Vec::new();
+        for (_, batch) in batches {
+            let items = self.items(batch.cases.iter().copied().map(Subject::Unit).collect())?;
+            acts.push((batch.maker, Role::Manufacturer, aggregate(batch.pallet, items)));
+        }
+        self.submit_acts(acts).await
+    }
+
+    async fn sell_pallets(&self, batches: &[(usize, &Batch)]) -> Result {
+        let mut acts = Vec::new();
+        for (_, batch) in batches {
+            acts.push((
+                batch.maker,
+                Role::Manufacturer,
+                self.ship(batch.maker, batch.wholesaler, vec![batch.pallet], None)?,
+            ));
+        }
+        self.submit_acts(acts).await?;
+        let mut acts = Vec::new();
+        for (number, batch) in batches {
+            match self.lot_plan(*number) {
+                LotPlan::InTransit => {}
+                LotPlan::Warm => acts.push((batch.wholesaler, Role::Wholesaler, self.warm(batch)?)),
+                LotPlan::Usual | LotPlan::Pallet => {
+                    acts.push((
+                        batch.wholesaler,
+                        Role::Wholesaler,
+                        self.receive(batch.wholesaler, vec![batch.pallet], None)?,
+                    ));
+                }
+            }
+        }
+        self.submit_acts(acts).await
+    }
+
+    async fn sell_cases(&self, batches: &[&Batch], purchases: &[Purchase<'_>]) -> Result {
+        let unpack = batches.iter().map(|batch| Ok((batch.wholesaler, Role::Wholesaler, self.dissolve(batch.pallet)?)));
+        self.submit_acts(unpack.collect::<Result<_>>()?).await?;
+        let ship = purchases.iter().map(|purchase| {
+            let (from, to) = (purchase.batch.wholesaler, purchase.customer.member);
+            Ok((from, Role::Wholesaler, self.ship(from, to, purchase.cases.to_vec(), purchase.trade())?))
+        });
+        self.submit_acts(ship.collect::<Result<_>>()?).await?;
+        let receive = purchases.iter().map(|purchase| {
+            let Party { member, role, .. } = purchase.customer;
+            Ok((*member, *role, self.receive(*member, purchase.cases.to_vec(), purchase.trade())?))
+        });
+        self.submit_acts(receive.collect::<Result<_>>()?).await
+    }
+
+    /// Has the customer that received the misprinted pack report it.
+    async fn report(&self, purchases: &mut [Purchase<'_>]) -> Result {
+        let Some(batch) = self.batches.get(MISPRINTED) else { return Ok(()) };
+        let first = purchases.iter_mut().find(|purchase| purchase.is_of(batch));
+        let (Some(purchase), Some(pack)) = (first, batch.packs.get(crate::outcomes::CLOSED)) else { return Ok(()) };
+        self.misprint(purchase, pack.serial.as_str(), crate::outcomes::OTHER_LOT).await
+    }
+
+    /// Each customer unpacks three of its five cases and dispenses all of one and half of the next.
+    async fn dispense(&self, batches: &[&Batch]) -> Result {
+        let mut unpack = Vec::new();
+        for batch in batches {
+            for (customer, cases) in batch.customers.iter().zip(batch.cases.chunks(SHARE)) {
+                for case in cases.iter().take(3) {
+                    unpack.push((customer.member, customer.role, self.dissolve(*case)?));
+                }
+            }
+        }
+        self.submit_acts(unpack).await?;
+        let mut acts = Vec::new();
+        for batch in batches {
+            for (customer, packs) in batch.customers.iter().zip(batch.packs.chunks(SHARE * CASE)) {
+                for given in packs.get(..CASE + CASE / 2).unwrap_or_default().chunks(25) {
+                    let items = self.items(given.iter().cloned().map(Subject::Pack).collect())?;
+                    let act = Act::Dispense(ItemsAtSite { site: site(customer.member), items });
+                    acts.push((customer.member, customer.role, act));
+                }
+            }
+        }
+        self.submit_acts(acts).await
+    }
+
+    async fn recall(&self) -> Result {
+        self.set_day(340);
+        let Some(batch) = self.batches.first() else { return Ok(()) };
+        let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
+        let measure = LotRestriction { product, lot, severity: Severity::One, depth: RecallDepth::Patients };
+        let recall = LotRecallReason { measure, reason: RecallReason::Contaminated };
+        self.submit_acts(vec![(batch.maker, Role::Manufacturer, Act::LotRecallReason(recall))]).await
+    }
+
+    /// Has pharmacies report ten cloned serials (dispensed a second time elsewhere) and ten invented ones.
+    async fn suspicions(&self) -> Result {
+        self.set_day(350);
+        let Some(batch) = self.batches.get(2) else { return Ok(()) };
+        let pharmacies: Vec<&Party> = self.parties.iter().filter(|party| party.role == Role::Pharmacy).collect();
+        let (mut rng, mut acts) = (SeededRng::new("invented"), Vec::new());
+        for (number, pharmacy) in pharmacies.iter().cycle().take(10).enumerate() {
+            let cloned = batch.packs.get(number).cloned().into_iter().collect();
+            let invented = vec![PackId { product: batch.medicine.code.clone(), serial: rng.serial()? }];
+            for (reason, packs) in
+                [(SuspicionReason::DispensedTwice, cloned), (SuspicionReason::NotRegistered, invented)]
+            {
+                let act = Act::Suspicion(Suspicion { reason, packs: Packs(packs) });
+                acts.push((pharmacy.member, pharmacy.role, act));
+            }
+        }
+        self.submit_acts(acts).await
+    }
+
+    /// Returns a lot's role. The last three lots are special.
+    fn lot_plan(&self, number: usize) -> LotPlan {
+        match self.batches.len() - number {
+            1 => LotPlan::Pallet,
+            2 => LotPlan::InTransit,
+            3 => LotPlan::Warm,
+            _ => LotPlan::Usual,
+        }
+    }
+
+    fn ship(&self, from: MemberId, consignee: MemberId, units: Vec<Sscc>, trade: Option<TradeId>) -> Result<Act> {
+        let items = self.items(units.into_iter().map(Subject::Unit).collect())?;
+        Ok(Act::Ship(Ship { consignee, site: site(from), trade, items }))
+    }
+
+    fn receive(&self, by: MemberId, units: Vec<Sscc>, trade: Option<TradeId>) -> Result<Act> {
+        let items = self.items(units.into_iter().map(Subject::Unit).collect())?;
+        Ok(Act::Receive(Receive { site: site(by), trade, items }))
+    }
+
+    fn dissolve(&self, unit: Sscc) -> Result<Act> {
+        let view = self.node.view();
+        let item = items::unit_item(&Index::new(&view), Capacity::Holder, unit)?;
+        let salt = item.salt.ok_or_else(|| NodeError::new(Rule::UnitAbsent))?;
+        Ok(Act::Dissolve(Dissolve { unit: item.unit, salt }))
+    }
+
+    /// Builds a reading of eleven hours at 15 °C in the lorry.
+    fn warm(&self, batch: &Batch) -> Result<Act> {
+        let end = self.node.clock().now().0;
+        let temperatures = vec![Temperature {
+            start: UnixMillis(end - 11 * 3_600_000),
+            end: UnixMillis(end),
+            lowest_decicelsius: 148,
+            highest_decicelsius: 152,
+        }];
+        Ok(Act::Reading(Reading { items: self.items(vec![Subject::Unit(batch.pallet)])?, temperatures }))
+    }
+
+    fn items(&self, subjects: Vec<Subject>) -> Result<Items> {
+        let view = self.node.view();
+        let named = items::resolve(&Index::new(&view), Capacity::Holder, &subjects)?;
+        named.found.into_iter().collect::<Result<Vec<_>>>()?;
+        Ok(named.items)
+    }
+
+    /// Sets the clock to `day` days after the start.
+    fn set_day(&self, day: u64) {
+        self.node.clock().set(UnixMillis(self.begin_ms + day * DAY_MS));
+    }
+
+    /// Submits independent acts concurrently.
+    async fn submit_acts(&self, acts: Vec<(MemberId, Role, Act)>) -> Result {
+        let events = acts.into_iter().map(|(member, role, act)| (member, role, Body::new(Digest::ZERO, act)));
+        self.submit_events(events.collect()).await
+    }
+
+    /// Submits independent events concurrently.
+    pub(crate) async fn submit_events(&self, events: Vec<(MemberId, Role, Body)>) -> Result {
+        let mut running = JoinSet::new();
+        for (member, role, body) in events {
+            let node = Arc::clone(&self.node);
+            running.spawn(async move { node.act(member, role, &body).await });
+        }
+        while let Some(done) = running.join_next().await {
+            done.map_err(|cause| NodeError::new(Code::NodeStopped).caused_by(cause))??;
+        }
+        Ok(())
+    }
+}
+
+fn batches(count: usize, medicines: &[Medicine], parties: &[Party], begin_ms: u64) -> Result<Vec<Batch>> {
+    let of = |role: Role| parties.iter().filter(move |party| party.role == role).cloned();
+    let wholesalers: Vec<Party> = of(Role::Wholesaler).collect();
+    let customers: Vec<Party> = of(Role::Hospital).chain(of(Role::Pharmacy)).collect();
+    let first_day = (begin_ms / DAY_MS) as u32;
+    let cold = medicines.iter().position(|medicine| medicine.info.limits.is_some());
+    let mut rng = SeededRng::new("serials");
+    let mut batches = Vec::with_capacity(count);
+    for number in 0..count {
+        let medicine = match (count - number, cold) {
+            (3, Some(cold)) => cold,
+            _ => number % medicines.len(),
+        };
+        let Some(chosen) = medicines.get(medicine) else { continue };
+        let serials = (0..PALLET).map(|_| rng.serial()).collect::<Result<Vec<_>>>()?;
+        let first_unit = number as u64 * 100 + 1;
+        batches.push(Batch {
+            packs: serials.into_iter().map(|serial| PackId { product: chosen.code.clone(), serial }).collect(),
+            medicine: chosen.clone(),
+            lot: Lot::new(&format!("D{number:04}")).map_err(|_| NodeError::new(Code::NodeDemoCode))?,
+            // The second lot has expired by the end of the year.
+            expiry: Day(first_day + if number == 1 { 335 } else { 900 }),
+            cases: (0..PALLET / CASE).map(|case| region::sscc(first_unit + case as u64)).collect::<Result<_>>()?,
+            pallet: region::sscc(first_unit + 99)?,
+            maker: maker(medicine),
+            wholesaler: wholesalers.get(number % wholesalers.len()).map_or(MemberId(0), |party| party.member),
+            customers: buyers(&customers, number),
+        });
+    }
+    Ok(batches)
+}
+
+/// Picks a lot's four buyers in rotation. The node's own hospital buys from every third lot.
+fn buyers(customers: &[Party], lot: usize) -> Vec<Party> {
+    let mut buyers: Vec<Party> = customers.iter().cycle().skip(lot * 4).take(4).cloned().collect();
+    let own = customers.iter().find(|party| party.member == HOSPITAL);
+    let is_there = buyers.iter().any(|party| party.member == HOSPITAL);
+    if let (Some(own), Some(first)) = (own.filter(|_| lot.is_multiple_of(3) && !is_there), buyers.first_mut()) {
+        first.clone_from(own);
+    }
+    buyers
+}
+
+/// Returns the manufacturer of a product.
+fn maker(medicine: usize) -> MemberId {
+    MemberId(2 + (medicine % 5) as u32)
+}
+
+/// Returns a member's site number, from a range that no GLN uses.
+fn site(member: MemberId) -> Site {
+    Site(10_000_000_000_000 + u64::from(member.0))
+}
+
+fn aggregate(sscc: Sscc, items: Items) -> Act {
+    Act::Aggregate(Aggregate { unit: Parent { sscc, generation: 1 }, unit_salt: None, items })
+}
+
+const DAY_MS: u64 = 86_400_000;
+/// Packs in a case.
+pub(crate) const CASE: usize = 50;
+/// Packs on a pallet.
+const PALLET: usize = 1_000;
+/// Cases that each customer gets.
+pub(crate) const SHARE: usize = 5;
+/// The index of the lot with one misprinted pack.
+const MISPRINTED: usize = 3;
+/// The number of lots made at a time.
+const WAVE: usize = 10;
+/// Minimum number of lots that the demo needs.
+const MIN_LOTS: usize = 8;

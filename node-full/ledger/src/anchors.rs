@@ -1,0 +1,150 @@
+//! The anchors of a chain. A new client can start from an anchor only during its trusting period, so the first is
+//! followed by newer ones.
+//!
+//! ```text
+//! months   0        6        12       18       24      with a trusting period of a year
+//! first    ├─────────────────┤
+//! second            ├─────────────────┤
+//! third                      ├─────────────────┤
+//! ```
+//!
+//! Each anchor starts at the first header in the second half of its predecessor's period. This depends only on the
+//! ledger, so all nodes derive the same anchors and organisations can compare fingerprints.
+
+use crate::{chain::tip, index::Index};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder,
+    folder::Folder,
+};
+use medproof_core::{
+    anchor::Anchor,
+    encoding::Message,
+    header::{Header, Height, UnixMillis},
+    log::LeafIndex,
+};
+use medproof_rules::body::{Act, Body, number};
+use medproof_store::View;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+/// The currently valid anchors.
+pub struct Anchors {
+    folder: Folder,
+    current: Mutex<CurrentAnchors>,
+}
+
+#[derive(Clone)]
+struct CurrentAnchors {
+    in_use: Anchor,
+    newest: Anchor,
+}
+
+impl Anchors {
+    /// Resumes from the anchor in `folder` if the ledger has its header, and otherwise from the chain's `first` anchor.
+    pub(crate) fn open(folder: &Folder, first: &Anchor, view: &View) -> Self {
+        let is_own = |saved: &Anchor| header(view, saved.header().height()).is_ok_and(|own| own == *saved.header());
+        let in_use = stored(folder).ok().filter(is_own).unwrap_or_else(|| first.clone());
+        Self { folder: folder.clone(), current: Mutex::new(CurrentAnchors { newest: in_use.clone(), in_use }) }
+    }
+
+    /// Returns the oldest anchor that is not about to expire. The node's own pages and commands use it, because it
+    /// accepts the most saved proofs.
+    pub fn in_use(&self) -> Anchor {
+        self.lock().in_use.clone()
+    }
+
+    /// Returns the anchor to ship with an app or a shop's page.
+    pub fn newest(&self) -> Anchor {
+        self.lock().newest.clone()
+    }
+
+    /// Advances the anchors to the newest header's time, and saves the one in use to the data folder.
+    pub fn renew(&self, view: &View) -> Result {
+        let before = self.lock().clone();
+        let in_use = latest(view, before.in_use.clone(), |anchor| end(anchor).0.saturating_sub(margin_ms(anchor)))?;
+        if in_use != before.in_use {
+            let former = self.folder.path().join(format!("anchor-{}.mpanchor", before.in_use.fingerprint()));
+            folder::write_public(&former, &before.in_use.to_bytes())?;
+            folder::write_public(&self.folder.anchor(), &in_use.to_bytes())?;
+            tracing::info!(fingerprint = in_use.fingerprint(), "pages and commands use the next anchor now");
+            self.lock().in_use = in_use;
+        }
+        let newest = latest(view, before.newest, |anchor| middle(anchor).0.saturating_add(margin_ms(anchor)))?;
+        self.lock().newest = newest;
+        Ok(())
+    }
+
+    fn lock(&self) -> MutexGuard<'_, CurrentAnchors> {
+        self.current.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Reads the anchor in use from the data folder.
+pub fn stored(folder: &Folder) -> Result<Anchor> {
+    Anchor::from_bytes(&folder::read(&folder.anchor())?)
+        .map_err(|cause| NodeError::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))
+}
+
+/// Returns the time until which a new client can start from `anchor`.
+pub fn end(anchor: &Anchor) -> UnixMillis {
+    UnixMillis(anchor.header().time().0.saturating_add(anchor.trusting_period_ms()))
+}
+
+fn middle(anchor: &Anchor) -> UnixMillis {
+    UnixMillis(anchor.header().time().0.saturating_add(anchor.trusting_period_ms() / 2))
+}
+
+/// Returns the allowance for clock errors and lagging nodes: about a week per year, and longer than the longest
+/// heartbeat.
+fn margin_ms(anchor: &Anchor) -> u64 {
+    (anchor.trusting_period_ms() / 52).max(2 * HOUR_MS)
+}
+
+/// Advances from `anchor` to the first anchor whose `due_ms` the chain has not reached.
+fn latest(view: &View, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result<Anchor> {
+    let tip = tip(view)?;
+    while tip.height() > anchor.header().height() && tip.time().0 >= due_ms(&anchor) {
+        anchor = next(view, &anchor)?;
+    }
+    Ok(anchor)
+}
+
+/// Derives the successor of `anchor`. The chain must be past the middle of its period.
+fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
+    let (mut low, mut high) = (anchor.header().height().0 + 1, tip(view)?.height().0);
+    while low < high {
+        let half = low.midpoint(high);
+        if header(view, Height(half))?.time() < middle(anchor) { low = half + 1 } else { high = half }
+    }
+    let header = header(view, Height(low))?;
+    let set = view.set(header.next_set_hash())?.ok_or_else(damaged)?;
+    let period_ms = period_ms(view, anchor, &header)?.max(MIN_PERIOD_MS);
+    Anchor::new(anchor.name(), anchor.is_demo(), header, set, period_ms).map_err(|cause| damaged().with_source(cause))
+}
+
+/// Returns the trusting period in force at `header`, which comes after `anchor`.
+fn period_ms(view: &View, anchor: &Anchor, header: &Header) -> Result<u64> {
+    let (index, entries) = (Index::new(view), |header: &Header| header.log().map_or(0, |(size, _)| size.0));
+    let changes = index.of_kinds_since(&[number::PARAMETERS], LeafIndex(entries(anchor.header())), usize::MAX)?;
+    let Some(last) = changes.into_iter().rfind(|leaf_index| leaf_index.0 < entries(header)) else {
+        return Ok(anchor.trusting_period_ms());
+    };
+    match Body::decode(number::PARAMETERS, index.event(last)?.ok_or_else(damaged)?.body()) {
+        Ok(Body { act: Act::Parameters(change), .. }) => Ok(change.parameters.trusting_period_ms),
+        _ => Err(damaged()),
+    }
+}
+
+fn header(view: &View, height: Height) -> Result<Header> {
+    view.header(height)?.ok_or_else(damaged)
+}
+
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeState).with("cause", "the next anchor cannot be made")
+}
+
+const HOUR_MS: u64 = 3_600_000;
+
+/// The rules allow a period of one millisecond, but such an anchor would expire before it could be distributed.
+const MIN_PERIOD_MS: u64 = 24 * HOUR_MS;

@@ -1,0 +1,113 @@
+//! Writing blocks to the archive, and replaying them into a ledger.
+
+use super::{
+    Archive, SENT_TABLE,
+    segment::{self, Span},
+};
+use crate::{
+    chain,
+    chain::{Ledger, tip},
+};
+use medproof_basics::{code::Code, error::Result};
+use medproof_consensus::Block;
+use medproof_core::{certificate::Certificate, header::Height};
+use medproof_store::{Row, Store, View};
+
+impl Archive {
+    /// On a writer, stores the blocks and full tiles that the archive lacks; on a reader, records which blocks it has.
+    /// Returns the last archived height.
+    pub fn catch_up(&self, store: &Store) -> Result<Height> {
+        let newest = tip(&store.view())?.height().0;
+        loop {
+            let view = store.view();
+            let stored = segment::stored(&view)?;
+            let next = if stored < newest { self.next_segment(&view, stored + 1)? } else { None };
+            let Some(span) = next else { return Ok(Height(stored)) };
+            self.record_segment(store, span)?;
+        }
+    }
+
+    /// Executes the archive's blocks that `ledger` lacks.
+    pub fn replay(&self, ledger: &Ledger, progress: &mut dyn FnMut(u64)) -> Result {
+        loop {
+            let first = segment::stored(&ledger.view())? + 1;
+            let Some(blocks) = self.segment(first)? else { return self.require_end(first) };
+            let span = self.verify_segment(&ledger.view(), first, &blocks)?;
+            let own = tip(&ledger.view())?.height();
+            for (block, certificate) in blocks.into_iter().filter(|(block, _)| block.header.height() > own) {
+                ledger.apply(&block, certificate)?;
+                progress(block.header.height().0);
+            }
+            self.record_segment(ledger.store(), span)?;
+        }
+    }
+
+    /// Forgets the last segments if the storage has lost them, so that they are stored again.
+    pub(super) fn forget_lost(&self, store: &Store) -> Result {
+        while let Some(span) = Span::up_to(&store.view(), u64::MAX)? {
+            if self.segment(span.first)?.is_some_and(|blocks| blocks.len() as u64 == span.last + 1 - span.first) {
+                break;
+            }
+            if Height(span.first) < chain::first_local_height(&store.view())? {
+                return Err(self.objects.error(Code::NodeObjectsAbsent, &segment::name(span.first)));
+            }
+            store.replace_rows(&[SENT_TABLE], &[Row { value: None, ..span.row() }])?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn segment(&self, first: u64) -> Result<Option<Vec<(Block, Certificate)>>> {
+        let name = segment::name(first);
+        let read = |bytes: Vec<u8>| {
+            segment::read(&bytes, first).ok_or_else(|| self.objects.error(Code::NodeObjectsSealed, &name))
+        };
+        self.get(&name)?.map(read).transpose()
+    }
+
+    /// Checks a segment's blocks against those that `view` has, and returns its span. Certificates may have different
+    /// signers.
+    pub(super) fn verify_segment(&self, view: &View, first: u64, blocks: &[(Block, Certificate)]) -> Result<Span> {
+        for (block, _) in blocks {
+            let own = chain::decided(view, block.header.height())?;
+            if own.is_some_and(|own| own.block.header != block.header || own.block.body != block.body) {
+                return Err(self.objects.error(Code::NodeObjectsDiffers, &segment::name(first)));
+            }
+        }
+        Ok(Span { first, last: first + blocks.len() as u64 - 1 })
+    }
+
+    /// Stores or reads the segment that starts at `first`. If it already exists, written by another node or before a
+    /// crash, its end is kept.
+    fn next_segment(&self, view: &View, first: u64) -> Result<Option<Span>> {
+        if self.writes() {
+            let (span, bytes) = segment::write(view, first)?;
+            if self.create(&segment::name(first), &bytes)? {
+                return Ok(Some(span));
+            }
+        }
+        let Some(blocks) = self.segment(first)? else { return Ok(None) };
+        let span = self.verify_segment(view, first, &blocks)?;
+        Ok((span.last <= tip(view)?.height().0).then_some(span))
+    }
+
+    fn record_segment(&self, store: &Store, span: Span) -> Result {
+        let view = store.view();
+        if self.writes() {
+            self.store_full_tiles(
+                &view,
+                segment::log_size(&view, span.first - 1)?..segment::log_size(&view, span.last)?,
+            )?;
+        }
+        store.put_rows(&[span.row()])?;
+        Ok(())
+    }
+
+    /// Fails if the missing segment at `first` is a gap and not the end of the archive.
+    fn require_end(&self, first: u64) -> Result {
+        let name = segment::name(first);
+        if !self.objects.list("blocks", &name)?.is_empty() && self.objects.get(&name)?.is_none() {
+            return Err(self.objects.error(Code::NodeObjectsAbsent, &name));
+        }
+        Ok(())
+    }
+}

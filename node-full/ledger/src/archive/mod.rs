@@ -1,0 +1,120 @@
+//! The chain in object storage.
+//!
+//! | name | holds | sealed with |
+//! |---|---|---|
+//! | `archive` | a random id of this archive | `keys/objects.key` |
+//! | `blocks/HEIGHT` | the blocks from that height on; the next object begins where it ends | the same |
+//! | `snapshots/HEIGHT`, `parts/HEIGHT-ID/N` | a snapshot's list of parts, and the parts | the same |
+//! | `epcis/NODE/EVENT` | one EPCIS event | that node's `keys/store.key` |
+//! | `log/tile/…`, `log/checkpoint` | the public log (C2SP tlog-tiles) | nothing |
+//!
+//! Only `log/checkpoint` is ever overwritten.
+
+mod blocks;
+mod offload;
+mod segment;
+mod snapshot;
+mod tiles;
+
+use crate::{
+    lag::Lag,
+    objects::{Objects, Seal},
+};
+use medproof_basics::{code::Code, config, config::ServerRole, error::Result, folder::Folder, keyring};
+use medproof_core::hash::Digest;
+use medproof_store::{Row, Store};
+use std::sync::{Arc, Mutex};
+
+/// The archive of one chain.
+pub struct Archive {
+    /// The object storage.
+    pub objects: Objects,
+    /// The `[objects]` section of the configuration.
+    pub settings: config::Objects,
+    /// The replication lag of the object storage.
+    pub lag: Lag,
+    folder: Folder,
+    chain_id: Digest,
+    /// The most recently fetched segment, cached because most readers go through events in order.
+    fetched: Mutex<Option<Arc<offload::CachedSegment>>>,
+}
+
+impl Archive {
+    /// Validates the settings without contacting the server.
+    pub fn new(settings: &config::Objects, folder: &Folder, chain_id: Digest) -> Result<Self> {
+        let (objects, lag) = (Objects::new(settings)?, Lag::new(NAME, settings.pause()));
+        Ok(Self {
+            objects,
+            settings: settings.clone(),
+            lag,
+            folder: folder.clone(),
+            chain_id,
+            fetched: Mutex::default(),
+        })
+    }
+
+    /// Returns the archive's id if this node can open it. A writer creates the archive if there is none.
+    pub fn id(&self) -> Result<Vec<u8>> {
+        if self.writes() && self.objects.get(ID)?.is_none() {
+            keyring::secret_or_new(&self.folder, KEY)?;
+            self.create(ID, &keyring::random()?)?;
+        }
+        let id = self.require(ID)?;
+        if self.writes() && self.create(ID, &id)? {
+            return Err(self.objects.error(Code::NodeObjectsOverwrites, ID));
+        }
+        Ok(id)
+    }
+
+    /// Fails if there is no archive at the location, for example because it is mistyped.
+    pub fn require_exists(&self) -> Result {
+        self.require(ID).map(drop)
+    }
+
+    /// Checks that the archive state recorded in `store` is still valid. Call this first, and again after every error.
+    pub fn connect(&self, store: &Store) -> Result {
+        let (id, view) = (self.id()?, store.view());
+        if view.row(ID_TABLE, ID.as_bytes())?.as_ref() != Some(&id) {
+            // Events that were moved out exist only in the previous archive.
+            if view.moved_before().0 > 0 {
+                return Err(self.objects.error(Code::NodeObjectsDiffers, ID));
+            }
+            store.replace_rows(
+                &[segment::TABLE, SENT_TABLE],
+                &[Row { table: ID_TABLE, key: ID.into(), value: Some(id) }],
+            )?;
+        }
+        self.forget_lost(store)
+    }
+
+    /// Returns true if this node uploads to the archive.
+    pub fn writes(&self) -> bool {
+        self.settings.role == ServerRole::Write
+    }
+
+    fn get(&self, name: &str) -> Result<Option<Vec<u8>>> {
+        let Some(object) = self.objects.get(name)? else { return Ok(None) };
+        let opened = if self.folder.keys().join(KEY).exists() { self.seal()?.open(name, &object) } else { None };
+        opened.map(Some).ok_or_else(|| self.objects.error(Code::NodeObjectsSealed, name))
+    }
+
+    fn require(&self, name: &str) -> Result<Vec<u8>> {
+        self.get(name)?.ok_or_else(|| self.objects.error(Code::NodeObjectsAbsent, name))
+    }
+
+    fn create(&self, name: &str, bytes: &[u8]) -> Result<bool> {
+        self.objects.create(name, self.seal()?.close(name, bytes)?)
+    }
+
+    fn seal(&self) -> Result<Seal> {
+        Ok(Seal::new(&keyring::read_secret(&self.folder.keys().join(KEY))?, &self.chain_id))
+    }
+}
+
+/// For each member, the number of the last EPCIS event that the node has stored in this archive.
+pub const SENT_TABLE: &str = "archive-epcis";
+
+const ID_TABLE: &str = "archive-id";
+const ID: &str = "archive";
+const KEY: &str = "objects.key";
+const NAME: &str = "objects";

@@ -1,0 +1,108 @@
+//! Snapshots of the ledger at one block, which spare a new node from executing all earlier blocks.
+//!
+//! The validators' certificates cover a snapshot's headers, log and state, and the new node checks them from its own
+//! genesis. No certificate covers the index, so for that the node trusts the holders of `keys/objects.key`. A node's
+//! own rows, such as patients and accounts, are never in a snapshot.
+
+use super::{Archive, ID_TABLE, offload::can_offload, segment};
+use crate::{chain::tip, index::tables, reindex};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder,
+    folder::Scratch,
+    keyring,
+};
+use medproof_core::{header::Height, log::LeafIndex};
+use medproof_store::{Options, STORE_VERSION, Store, StoreError, StoreKey, StoreVersion, named_table};
+use serde::{Deserialize, Serialize};
+
+/// The list of a snapshot's parts. It is written last, so a snapshot exists only once it is complete.
+#[derive(Deserialize, Serialize)]
+struct Manifest {
+    /// The version of the store whose tables the parts hold.
+    version: u16,
+    /// Pack events before this log index are stored only in the archive's blocks.
+    moved_before: u64,
+    /// The table and the object of each part.
+    parts: Vec<(String, String)>,
+}
+
+impl Archive {
+    /// Stores a snapshot of the newest block, unless one exists, and returns its height.
+    pub fn snapshot(&self, store: &Store, progress: &mut dyn FnMut(u64)) -> Result<Height> {
+        self.connect(store)?;
+        self.catch_up(store)?;
+        let view = store.view();
+        let height = tip(&view)?.height();
+        let name = format!("{FOLDER}/{:020}", height.0);
+        if self.get(&name)?.is_some() {
+            return Ok(height);
+        }
+        // Use a random suffix, because two attempts at one height can differ in their certificates and segment lists.
+        let prefix = format!("parts/{:020}-{}", height.0, keyring::readable(10)?);
+        let (moved_before, mut parts) = (segment::log_size(&view, segment::stored(&view)?)?, Vec::new());
+        let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !can_offload(event);
+        view.export(&shared_tables(), stays, |table, part| {
+            let name = format!("{prefix}/{:08}", parts.len());
+            self.create(&name, &part)?;
+            parts.push((table.to_owned(), name));
+            progress(parts.len() as u64);
+            Ok::<_, NodeError>(())
+        })?;
+        self.create(
+            &name,
+            serde_json::json!(Manifest { version: STORE_VERSION.0, moved_before, parts }).to_string().as_bytes(),
+        )?;
+        Ok(height)
+    }
+
+    /// Restores the newest snapshot into a closed ledger that has no blocks, and returns its height. Leaves any other
+    /// ledger unchanged.
+    pub fn begin_from_snapshot(&self, key: &StoreKey, wants_items: bool) -> Result<Option<Height>> {
+        // Hold the old store open until the end, so that no node can start on it in the meantime.
+        let old = Store::open(&self.folder.store(), key, &Options::default())?;
+        let genesis = tip(&old.view())?.clone();
+        let newest = self.objects.list(FOLDER, "")?.pop();
+        let Some(name) = newest.filter(|_| genesis.height() == Height(0)) else { return Ok(None) };
+        let scratch = Scratch::new(&self.folder, "snapshot")?;
+        let path = scratch.file("ledger");
+        self.import(&name, &Store::create(&path, key, &Options::default())?, wants_items)?;
+        let new = Store::open(&path, key, &Options::default()).map_err(|cause| match cause {
+            StoreError::Damaged { .. } => self.objects.error(Code::NodeObjectsDiffers, &name),
+            cause => cause.into(),
+        })?;
+        if new.view().header(Height(0))? != Some(genesis) || !new.check(&mut |_| {}).is_clean() {
+            return Err(self.objects.error(Code::NodeObjectsDiffers, &name));
+        }
+        new.copy_rows(&old.view(), |table| !shared_tables().contains(&table))?;
+        folder::replace(&path, &self.folder.store())?;
+        Ok(Some(tip(&new.view())?.height()))
+    }
+
+    fn import(&self, name: &str, store: &Store, wants_items: bool) -> Result {
+        let manifest: Manifest = serde_json::from_slice(&self.require(name)?)
+            .map_err(|_| self.objects.error(Code::NodeObjectsSealed, name))?;
+        if manifest.version > STORE_VERSION.0 {
+            return Err(StoreError::NewerVersion { found: StoreVersion(manifest.version), known: STORE_VERSION }.into());
+        }
+        for (table, part) in &manifest.parts {
+            match named_table(table) {
+                // Reject private tables, so that a snapshot's author cannot inject accounts into this node.
+                Some(named) if !shared_tables().contains(&named) => {
+                    return Err(self.objects.error(Code::NodeObjectsDiffers, name));
+                }
+                Some(named) if !wants_items && tables::ITEM_TABLES.contains(&named) => {}
+                _ => store.import(table, &self.require(part)?)?,
+            }
+        }
+        store.move_events(&[], LeafIndex(manifest.moved_before))?;
+        if wants_items { Ok(()) } else { reindex::drop_items(store) }
+    }
+}
+
+fn shared_tables() -> Vec<&'static str> {
+    [&tables::ITEM_TABLES[..], &tables::EVENT_TABLES, &[tables::WITHOUT_ITEMS, segment::TABLE, ID_TABLE]].concat()
+}
+
+const FOLDER: &str = "snapshots";

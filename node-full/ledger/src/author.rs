@@ -1,0 +1,285 @@
+//! Signs events for the members whose keys the node holds, assigning each a counter and a fresh salt.
+
+pub use medproof_basics::config::{APPROVED_LANES, DOCUMENT_LANES};
+
+use crate::genesis_file::Role;
+use medproof_basics::{
+    clock::{Clock, day_of},
+    code::Code,
+    error::{NodeError, Result},
+    keyring::{MemberKey, random},
+};
+use medproof_core::{
+    event::{Event, EventHead, EventKind, MemberRole, body_hash},
+    hash::Digest,
+    header::UnixMillis,
+    identity::MemberId,
+    keys::KeyNumber,
+    leaf::{Counter, Leaf, Paths},
+    state::Path,
+};
+use std::{
+    collections::{BTreeSet, HashMap},
+    sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard},
+};
+
+/// The signer of members' events.
+#[derive(Debug)]
+pub struct Author {
+    chain_id: Digest,
+    lane: u16,
+    clock: Clock,
+    keys: RwLock<Vec<MemberKey>>,
+    numbers: Mutex<HashMap<(MemberId, KeyNumber), LaneCounters>>,
+}
+
+/// The counter allocation state of one lane.
+#[derive(Debug, Default)]
+struct LaneCounters {
+    highest: u64,
+    /// Counters released after a refusal. They are reused first, so that the refused event can never be committed.
+    free: BTreeSet<u64>,
+}
+
+/// An event's member, role and kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Intent {
+    /// The acting member.
+    pub member: MemberId,
+    /// The role that it acts in.
+    pub role: Role,
+    /// The event kind.
+    pub kind: EventKind,
+}
+
+/// The key, lane and counter that ensure an event is applied only once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "mirrors the fields of the event head")]
+pub struct EventSequence {
+    /// The number of the member's key.
+    pub key: KeyNumber,
+    /// The key's lane.
+    pub lane: u16,
+    /// The counter within the lane.
+    pub counter: u64,
+}
+
+impl EventSequence {
+    /// Reads the key, lane and counter from an event's head.
+    pub const fn of(head: &EventHead) -> Self {
+        Self { key: head.key_number, lane: head.lane, counter: head.counter }
+    }
+}
+
+impl Author {
+    /// Creates an author that signs with `keys`, using `lane` of each.
+    pub fn new(chain_id: Digest, lane: u16, clock: Clock, keys: Vec<MemberKey>) -> Self {
+        Self { chain_id, lane, clock, keys: RwLock::new(keys), numbers: Mutex::default() }
+    }
+
+    /// Returns the members that it can sign for.
+    pub fn members(&self) -> BTreeSet<MemberId> {
+        self.keys().iter().map(|key| key.member).collect()
+    }
+
+    /// Adds a key, which is used once the ledger knows it.
+    pub fn add(&self, key: MemberKey) {
+        let mut keys = self.keys.write().unwrap_or_else(PoisonError::into_inner);
+        keys.retain(|known| (known.member, known.number) != (key.member, key.number));
+        keys.push(key);
+        keys.sort_by_key(|key| (key.member, key.number));
+    }
+
+    /// Returns the newest key of `member` that is registered, unrevoked and already valid. `leaf` reads the ledger.
+    pub fn key(&self, member: MemberId, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<MemberKey> {
+        let (paths, now) = (Paths::new(&self.chain_id), self.clock.now());
+        let mut first_to_come = None;
+        for key in self.keys().iter().rev().filter(|key| key.member == member) {
+            if let Some(Leaf::Key(known)) = leaf(&paths.key(member, key.number))?
+                && known.key == key.public()
+                && known.revoked_at.is_none()
+            {
+                if known.valid_from <= now {
+                    return Ok(key.clone());
+                }
+                first_to_come = Some(key.clone());
+            }
+        }
+        // A newly registered key is valid from its block's time, which may be ahead of this clock.
+        first_to_come.ok_or_else(|| NodeError::new(Code::NodeMemberNoKey).with("member", member.0))
+    }
+
+    /// Signs an event with `body`; `leaf` reads the newest state.
+    pub fn sign(&self, intent: Intent, body: Vec<u8>, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<Event> {
+        let key = self.key(intent.member, leaf)?;
+        let counter = self.take(&key, leaf)?;
+        self.sign_with(&key, EventSequence { key: key.number, lane: self.lane, counter }, None, intent, body)
+    }
+
+    /// Signs the next event in the lane reserved for documents, using the counter that `leaf` reports. Callers must
+    /// take turns, since this assumes exclusive use of the lane.
+    pub fn sign_next(
+        &self,
+        intent: Intent,
+        body: Vec<u8>,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<Event> {
+        let key = self.key(intent.member, leaf)?;
+        let at = self.next_in(&key, self.lane | DOCUMENT_LANES, leaf)?;
+        self.sign_with(&key, at, None, intent, body)
+    }
+
+    /// Returns the next key, lane and counter in the lane reserved for approved events, according to `leaf`.
+    pub fn next_to_approve(
+        &self,
+        member: MemberId,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<EventSequence> {
+        self.next_in(&self.key(member, leaf)?, self.lane | APPROVED_LANES, leaf)
+    }
+
+    /// Signs an event with a key, lane, counter and expiry time that were fixed earlier.
+    pub fn sign_at(&self, at: EventSequence, not_after: UnixMillis, intent: Intent, body: Vec<u8>) -> Result<Event> {
+        let key = self.keys().iter().find(|key| (key.member, key.number) == (intent.member, at.key)).cloned();
+        let key = key.ok_or_else(|| NodeError::new(Code::NodeMemberNoKey).with("member", intent.member.0))?;
+        self.sign_with(&key, at, Some(not_after), intent, body)
+    }
+
+    fn next_in(
+        &self,
+        key: &MemberKey,
+        lane: u16,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<EventSequence> {
+        let counter = match leaf(&Paths::new(&self.chain_id).counter(key.member, key.number, lane))? {
+            Some(Leaf::Counter(counter)) => counter.highest + 1,
+            _ => 1,
+        };
+        Ok(EventSequence { key: key.number, lane, counter })
+    }
+
+    fn sign_with(
+        &self,
+        key: &MemberKey,
+        at: EventSequence,
+        not_after: Option<UnixMillis>,
+        intent: Intent,
+        body: Vec<u8>,
+    ) -> Result<Event> {
+        let now = self.clock.now();
+        let head = EventHead {
+            chain_id: self.chain_id,
+            member: key.member,
+            key_number: key.number,
+            lane: at.lane,
+            counter: at.counter,
+            time: now,
+            not_after: not_after.unwrap_or(UnixMillis(now.0 + LIFETIME_MS)),
+            salt: random()?,
+            kind: intent.kind,
+            day: day_of(now),
+            role: MemberRole(intent.role as u8),
+            body_hash: body_hash(&body),
+        };
+        let signature = key.sign(&head.signed_message());
+        Event::new(head, body, signature)
+            .map_err(|cause| NodeError::new(Code::NodeEvent).with("cause", cause.code()).with_source(cause))
+    }
+
+    /// Releases the counter of an event that was refused or never sent, so that the next event reuses it.
+    pub fn release_counter(&self, head: &EventHead) {
+        if let Some(numbers) = self.lock().get_mut(&(head.member, head.key_number))
+            && head.lane == self.lane
+            && head.counter <= numbers.highest
+        {
+            numbers.free.insert(head.counter);
+        }
+    }
+
+    fn take(&self, key: &MemberKey, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<u64> {
+        let path = Paths::new(&self.chain_id).counter(key.member, key.number, self.lane);
+        let counter = match leaf(&path)? {
+            Some(Leaf::Counter(counter)) => counter,
+            _ => Counter { highest: 0, used: [0; 32] },
+        };
+        let mut lanes = self.lock();
+        let numbers = lanes.entry((key.member, key.number)).or_default();
+        numbers.highest = numbers.highest.max(counter.highest);
+        numbers.free.retain(|number| is_free(&counter, *number));
+        Ok(numbers.free.pop_first().unwrap_or_else(|| {
+            numbers.highest += 1;
+            numbers.highest
+        }))
+    }
+
+    fn keys(&self) -> RwLockReadGuard<'_, Vec<MemberKey>> {
+        self.keys.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<(MemberId, KeyNumber), LaneCounters>> {
+        self.numbers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Returns true if an event with this counter can still be committed.
+fn is_free(counter: &Counter, number: u64) -> bool {
+    let Some(below) = counter.highest.checked_sub(number) else { return true };
+    let place = usize::try_from(below / 8).ok().and_then(|from_last| counter.used.len().checked_sub(from_last + 1));
+    let bits = place.and_then(|place| counter.used.get(place));
+    bits.is_some_and(|bits| bits >> (below % 8) & 1 == 0)
+}
+
+/// Maximum time that a signed event may wait for a block.
+const LIFETIME_MS: u64 = DAY_MS;
+
+const DAY_MS: u64 = 86_400_000;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use medproof_core::leaf::Key;
+
+    #[test]
+    fn key_is_used_from_its_validity_until_revoked() {
+        let member = MemberId(1);
+        let keys = [1, 2].map(|number| MemberKey::new(member, KeyNumber(number), &[number as u8; 32]));
+        let author = Author::new(Digest::ZERO, 0, Clock::injected(UnixMillis(1_000)), keys.to_vec());
+        let signs = |valid_from: [u64; 2], revoked_at: [Option<u64>; 2]| {
+            let leaf = |path: &Path| {
+                let at = keys.iter().position(|key| Paths::new(&Digest::ZERO).key(member, key.number) == *path);
+                let known = |at: usize| {
+                    let (valid_from, revoked_at) = (*valid_from.get(at)?, *revoked_at.get(at)?);
+                    let (valid_from, revoked_at) = (UnixMillis(valid_from), revoked_at.map(UnixMillis));
+                    Some(Leaf::Key(Key {
+                        key: keys.get(at)?.public(),
+                        valid_from,
+                        revoked_at,
+                        compromised_since: None,
+                    }))
+                };
+                Ok(at.and_then(known))
+            };
+            author.key(member, &leaf).map(|key| key.number.0).map_err(|error| error.code().as_str())
+        };
+        assert_eq!(signs([1, 1_000], [None, None]), Ok(2));
+        assert_eq!(signs([1, 1_001], [None, None]), Ok(1), "the second one counts from later on");
+        // Rotated by a block whose time is ahead of this clock.
+        assert_eq!(signs([1, 1_001], [Some(1_001), None]), Ok(2));
+        assert_eq!(signs([1, 1], [None, Some(2)]), Ok(1));
+        assert_eq!(signs([1, 1], [Some(2), Some(2)]), Err("node.member.no-key"));
+    }
+
+    #[test]
+    fn a_number_is_free_until_it_is_used_or_out_of_the_window() {
+        let mut used = [0; 32];
+        let [first, .., last] = &mut used;
+        // Highest and highest − 2; highest − 255.
+        (*last, *first) = (0b101, 0b1000_0000);
+        let counter = Counter { highest: 1_000, used };
+        for (number, expected) in [(1_001, true), (1_000, false), (999, true), (998, false), (997, true)] {
+            assert_eq!(is_free(&counter, number), expected, "{number}");
+        }
+        assert!(!is_free(&counter, 745) && is_free(&counter, 746));
+        assert!(!is_free(&counter, 744) && !is_free(&counter, 1));
+    }
+}

@@ -1,0 +1,54 @@
+//! Ledger backups, and the time of the last one, so that operators can see when the next is due.
+
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    error::{NodeError, Result},
+    folder::folder_of,
+    rows::Rows,
+};
+use medproof_core::header::UnixMillis;
+use medproof_store::{Manifest, Row, Store, StoreKey};
+use rustix::fs::Access;
+use std::path::Path;
+
+/// Copies the ledger to the new folder `to`, and records the time.
+pub fn create(
+    store: &Store,
+    to: &Path,
+    key: &StoreKey,
+    clock: &Clock,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Manifest> {
+    require_writable_parent(to)?;
+    let manifest = store.backup_to(to, key, progress)?;
+    // The backup is complete even if its time cannot be recorded.
+    if let Err(error) = record_time(store, clock.now()) {
+        tracing::warn!(code = error.code().as_str(), "the time of the backup was not kept");
+    }
+    Ok(manifest)
+}
+
+/// Fails with a clear error if the parent of `to` is missing or not writable. The store's error would blame the ledger
+/// or the disk.
+fn require_writable_parent(to: &Path) -> Result {
+    let parent = folder_of(to);
+    rustix::fs::access(parent.join("."), Access::WRITE_OK).map_err(|cause| {
+        NodeError::new(Code::CliBackupFailed).with("cause", format!("{}: {cause}", parent.display())).with_source(cause)
+    })
+}
+
+/// Records that a backup finished at `time`. The backup itself lacks this record, so a restored node does not count it.
+pub fn record_time(store: &Store, time: UnixMillis) -> Result {
+    store.put_rows(&[Row { table: TABLE, key: KEY.to_vec(), value: Some(time.0.to_be_bytes().to_vec()) }])?;
+    Ok(())
+}
+
+/// Returns the time of the last backup, if any.
+pub fn last(rows: &dyn Rows) -> Result<Option<UnixMillis>> {
+    let bytes = rows.get(TABLE, KEY)?;
+    Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| UnixMillis(u64::from_be_bytes(bytes))))
+}
+
+const TABLE: &str = "copies";
+const KEY: &[u8] = b"last";

@@ -1,0 +1,223 @@
+//! A block before it is decided: built from the pool, or executed from another validator's proposal.
+
+use super::signing_set;
+use crate::{
+    block,
+    pool::Bundle,
+    state::{ViewState, chain_id, tip},
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    encoding::Wire,
+    event::Event,
+    hash::Digest,
+    header::{Header, HeaderFields, Height, UnixMillis},
+    leaf::{Leaf, Paths},
+    state::Path,
+};
+use medproof_rules::{
+    AppliedEvent, Changes, ExecutionError as Refused, Executor, ReadError, Rule,
+    body::{Act, Body},
+};
+use medproof_store::{LogTail, StagedChanges, Store, StoreError, View};
+use std::time::{Duration, Instant};
+
+/// A block with everything needed to commit it.
+#[derive(Debug)]
+pub struct Candidate {
+    pub(crate) header: Header,
+    pub(crate) body: Vec<u8>,
+    pub(crate) events: Vec<Event>,
+    pub(crate) applied: Vec<AppliedEvent>,
+    pub(crate) staged: StagedChanges,
+    /// Bundles that the rules refused when the block was built.
+    pub(crate) refused: Vec<RefusedBundle>,
+}
+
+/// A bundle's name, the index of the event that the rules refused, and the reason.
+pub(crate) type RefusedBundle = (Digest, usize, NodeError);
+
+/// The result of executing events.
+struct Executed {
+    events: Vec<Event>,
+    applied: Vec<AppliedEvent>,
+    refused: Vec<RefusedBundle>,
+    changes: Changes,
+}
+
+impl Candidate {
+    /// Builds the next block from the bundles that the rules accept at `time`. It includes only as many as the other
+    /// validators can execute before the round times out.
+    pub(crate) fn build(store: &Store, view: &View, bundles: &[Bundle], time: UnixMillis) -> Result<Self> {
+        let executed = execute(view, bundles, time, &Limits::of(view)?)?;
+        Self::seal(store, view, executed, time)
+    }
+
+    /// Dry-runs a bundle on `view` at `time` and returns any refusal. With several validators, a bundle that is too
+    /// slow to execute is also refused.
+    pub(crate) fn refused(view: &View, bundle: &Bundle, time: UnixMillis) -> Result<Vec<RefusedBundle>> {
+        execute(view, std::slice::from_ref(bundle), time, &Limits::of(view)?).map(|executed| executed.refused)
+    }
+
+    /// Executes another validator's block. Returns `None` if the result does not match its header.
+    pub(crate) fn execute(store: &Store, view: &View, header: &Header, body: &[u8]) -> Result<Option<Self>> {
+        let Ok(events) = block::split(body) else { return Ok(None) };
+        let executed = execute(view, &[Bundle::new(events)], header.time(), &Limits::NONE)?;
+        if !executed.refused.is_empty() {
+            return Ok(None);
+        }
+        let candidate = Self::seal(store, view, executed, header.time())?;
+        Ok((candidate.header == *header).then_some(candidate))
+    }
+
+    /// Returns the rules version that a block sets, if that version is the only reason why the rules refuse it. The
+    /// rules check the validators' approval first, so a single node cannot forge this.
+    pub(crate) fn approved_rules(view: &View, header: &Header, body: &[u8]) -> Result<Option<u32>> {
+        let bundle = Bundle::new(block::split(body).unwrap_or_default());
+        let refused = execute(view, std::slice::from_ref(&bundle), header.time(), &Limits::NONE)?.refused.pop();
+        let refused = refused.filter(|(.., error)| error.code() == Code::Rule(Rule::GovernanceVersion));
+        let event = refused.and_then(|(_, place, _)| bundle.events().get(place));
+        Ok(match event.map(|event| Body::decode(event.head().kind, event.body())) {
+            Some(Ok(Body { act: Act::RulesVersion(fields), .. })) => Some(fields.version),
+            _ => None,
+        })
+    }
+
+    fn seal(store: &Store, view: &View, executed: Executed, time: UnixMillis) -> Result<Self> {
+        let parent = tip(view)?;
+        let staged = store.stage(view, &executed.changes.leaves)?;
+        let log = appended(view, &executed.applied)?;
+        let paths = Paths::new(parent.chain_id());
+        let leaf = |path: Path| match executed.changes.leaves.get(&path) {
+            Some(value) => Ok(value.clone()),
+            None => view.leaf(&path).map_err(NodeError::from),
+        };
+        let fields = HeaderFields {
+            chain_id: *parent.chain_id(),
+            height: Height(parent.height().0 + 1),
+            time,
+            set_hash: *parent.next_set_hash(),
+            next_set_hash: match decoded(leaf(paths.validators())?) {
+                Some(Leaf::Validators(hash)) => hash,
+                _ => return Err(NodeError::new(Code::NodeState).with("leaf", "validators")),
+            },
+            parent_hash: parent.hash(),
+            log_size: log.size(),
+            log_root: log.root(),
+            state_root: staged.state_root(),
+            rules_version: match decoded(leaf(paths.rules())?) {
+                Some(Leaf::Rules(version)) => version,
+                _ => return Err(NodeError::new(Code::NodeState).with("leaf", "rules")),
+            },
+        };
+        Ok(Self {
+            header: Header::from(&fields),
+            body: block::join(&executed.events),
+            events: executed.events,
+            applied: executed.applied,
+            staged,
+            refused: executed.refused,
+        })
+    }
+}
+
+/// Limits on a block that this node builds.
+struct Limits {
+    /// The deadline for starting any bundle but the first.
+    start_deadline: Option<Instant>,
+    /// The deadline for finishing a bundle. A slower one would always be too old for the other validators, and would
+    /// block everything queued after it.
+    finish_deadline: Option<Instant>,
+    /// The number of leaves after which no bundle but the first is started.
+    leaves: usize,
+}
+
+impl Limits {
+    /// No limits, for other validators' blocks: their validity must not depend on this node's speed.
+    const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX };
+
+    fn of(view: &View) -> Result<Self> {
+        let now = Instant::now();
+        if is_alone(view)? {
+            return Ok(Self { start_deadline: Some(now + SOLO_TIME_BUDGET), ..Self::NONE });
+        }
+        Ok(Self {
+            start_deadline: Some(now + TIME_BUDGET),
+            finish_deadline: Some(now + MAX_BUNDLE_TIME),
+            leaves: MAX_BLOCK_LEAVES,
+        })
+    }
+
+    /// Returns true if no further bundle may start, given that `leaves` have been read or written.
+    fn are_reached(&self, leaves: usize) -> bool {
+        leaves > self.leaves || is_over(self.start_deadline)
+    }
+}
+
+/// Returns true if there is only one validator, so that no other node waits for its blocks.
+pub fn is_alone(view: &View) -> Result<bool> {
+    Ok(signing_set(view)?.validators().len() == 1)
+}
+
+fn is_over(deadline: Option<Instant>) -> bool {
+    deadline.is_some_and(|deadline| Instant::now() > deadline)
+}
+
+/// Executes bundles in order. A refused bundle changes nothing and does not affect the others.
+fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -> Result<Executed> {
+    let state = ViewState(view);
+    let mut executor = Executor::new(*chain_id(view), &state, time);
+    let (mut events, mut applied, mut refused) = (Vec::new(), Vec::new(), Vec::new());
+    for (number, bundle) in bundles.iter().enumerate() {
+        if number > 0 && limits.are_reached(executor.touched()) {
+            break;
+        }
+        match executor.apply_all_while(bundle.events(), || !is_over(limits.finish_deadline)) {
+            Ok(None) if number == 0 => refused.push((*bundle.name(), 0, NodeError::new(Code::NodeCaptureBlock))),
+            // It can still be the first bundle of the next block.
+            Ok(None) => break,
+            Ok(Some(effects)) => {
+                applied.extend(effects);
+                events.extend_from_slice(bundle.events());
+            }
+            Err((place, Refused::Refused(refusal))) => refused.push((*bundle.name(), place, refusal.into())),
+            Err((_, Refused::Read(cause))) => return Err(read_error(&cause)),
+        }
+    }
+    Ok(Executed { events, applied, refused, changes: executor.finish() })
+}
+
+/// Converts a state read error, preserving the store's own error if there is one.
+fn read_error(cause: &ReadError) -> NodeError {
+    let store = match cause {
+        ReadError::Store(cause) => cause.downcast_ref::<StoreError>(),
+        _ => None,
+    };
+    store.map_or_else(|| NodeError::new(Code::NodeStore).with("cause", cause), |cause| cause.clone().into())
+}
+
+/// Returns the log with a block's entries appended.
+fn appended(view: &View, applied: &[AppliedEvent]) -> Result<LogTail> {
+    let entries: Vec<Vec<u8>> = applied.iter().map(|applied| applied.entry.to_wire()).collect();
+    Ok(view.log_tail()?.append(entries.iter().map(Vec::as_slice))?)
+}
+
+fn decoded(value: Option<Vec<u8>>) -> Option<Leaf> {
+    Leaf::from_value(&value?).ok()
+}
+
+/// The execution time budget for a block with a single validator.
+const SOLO_TIME_BUDGET: Duration = Duration::from_secs(2);
+
+/// The budget with several validators. They wait three seconds for a block, including transfer and execution, and
+/// hashing takes several times as long as the rules.
+const TIME_BUDGET: Duration = Duration::from_millis(400);
+
+/// Maximum execution time of a single bundle with several validators.
+const MAX_BUNDLE_TIME: Duration = Duration::from_secs(2);
+
+/// The number of leaves that fills a block with several validators: about a second of hashing.
+pub const MAX_BLOCK_LEAVES: usize = 30_000;

@@ -1,0 +1,287 @@
+//! This node's chain: its store, its pool of pending events and its interface to consensus.
+//!
+//! ```text
+//! author ─► pool ─► ready ─► propose ─► consensus ─► decided ─► store, in one transaction ─► tip
+//! ```
+
+mod application;
+mod candidate;
+mod deduplication;
+mod own_rows;
+
+pub use crate::state::{ViewState, chain_id, tip};
+pub(crate) use application::{decided, first_local_height};
+pub use candidate::{Candidate, MAX_BLOCK_LEAVES, is_alone};
+
+use crate::{
+    block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
+    index::project::Projection,
+    peers::Peers,
+    pool::{Bundle, Pool, Receipt},
+    postgres::feed,
+};
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    config::ServerRole,
+    error::{NodeError, Result},
+};
+use medproof_consensus::{Block, ChainStatus, NextHeight, Round};
+use medproof_core::{
+    certificate::Certificate,
+    encoding::{Message, Wire},
+    genesis::Genesis,
+    hash::Digest,
+    header::{Header, Height, UnixMillis},
+    leaf::{Leaf, Parameters, Paths},
+    log::LeafIndex,
+    validators::ValidatorSet,
+};
+use medproof_rules::{Effect, RULES_VERSION};
+use medproof_store::{LoggedEvent, NewBlock, Row, Store, View};
+use std::{
+    collections::HashMap,
+    sync::{Mutex, MutexGuard, PoisonError},
+};
+use tokio::sync::watch;
+
+/// The chain of this node.
+pub struct Ledger {
+    store: Store,
+    chain_id: Digest,
+    clock: Clock,
+    postgres: Option<ServerRole>,
+    pool: Pool,
+    peers: Mutex<Peers>,
+    /// The executed blocks for the next height, by header hash.
+    candidates: Mutex<HashMap<Digest, Candidate>>,
+    /// The newest header.
+    tip: watch::Sender<Header>,
+}
+
+impl Ledger {
+    /// Opens the chain in `store`. The PostgreSQL role determines which rows are stored with each block.
+    pub fn new(store: Store, clock: Clock, postgres: Option<ServerRole>) -> Result<Self> {
+        let header = tip(&store.view())?.clone();
+        let (chain_id, tip) = (*header.chain_id(), watch::Sender::new(header));
+        Ok(Self {
+            store,
+            chain_id,
+            clock,
+            postgres,
+            pool: Pool::default(),
+            peers: Mutex::default(),
+            candidates: Mutex::default(),
+            tip,
+        })
+    }
+
+    /// Returns a view of the committed state.
+    pub fn view(&self) -> View {
+        self.store.view()
+    }
+
+    /// Returns the store.
+    pub const fn store(&self) -> &Store {
+        &self.store
+    }
+
+    /// Returns the pool of pending events.
+    pub const fn pool(&self) -> &Pool {
+        &self.pool
+    }
+
+    /// Returns the other nodes' latest reports.
+    pub fn peers(&self) -> MutexGuard<'_, Peers> {
+        self.peers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns the chain id.
+    pub const fn chain_id(&self) -> &Digest {
+        &self.chain_id
+    }
+
+    /// Subscribes to the newest header.
+    pub fn tip(&self) -> watch::Receiver<Header> {
+        self.tip.subscribe()
+    }
+
+    /// Returns the chain's parameters.
+    pub fn parameters(&self, view: &View) -> Result<Parameters> {
+        let value = view.leaf(&Paths::new(&self.chain_id).parameters())?;
+        match value.map(|value| Leaf::from_value(&value)) {
+            Some(Ok(Leaf::Parameters(parameters))) => Ok(parameters),
+            _ => Err(NodeError::new(Code::NodeState).with("leaf", "parameters")),
+        }
+    }
+
+    /// Returns the rules version for the next block.
+    pub fn rules_version(&self, view: &View) -> Result<u32> {
+        let value = view.leaf(&Paths::new(&self.chain_id).rules())?;
+        match value.map(|value| Leaf::from_value(&value)) {
+            Some(Ok(Leaf::Rules(version))) => Ok(version),
+            _ => Err(NodeError::new(Code::NodeState).with("leaf", "rules")),
+        }
+    }
+
+    /// Builds a block from the pool. If it would be empty, the senders of refused events are notified at once.
+    ///
+    /// With several validators, the size limit halves in each further `round`. Oversized bundles are skipped and the
+    /// block eventually becomes empty, so the chain advances even if the validators are too slow for a full block.
+    fn build(&self, round: Round) -> Result<Candidate> {
+        let view = self.view();
+        let halves = if is_alone(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
+        let bundles = self.pool.first(MAX_PROPOSED_BYTES >> halves, MAX_BLOCK_EVENTS >> halves);
+        let bundles = deduplication::deduplicate(&view, &self.pool, bundles)?;
+        let parent = tip(&view)?.time();
+        let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
+        let mut candidate = Candidate::build(&self.store, &view, &bundles, time)?;
+        if halves > 0 {
+            // The refused bundles may depend on ones that were skipped.
+            candidate.refused.clear();
+        }
+        if candidate.events.is_empty() {
+            for (name, position, refusal) in std::mem::take(&mut candidate.refused) {
+                self.pool.refuse(&name, position, refusal);
+            }
+        }
+        Ok(candidate)
+    }
+
+    /// Returns true if there are several validators and the rules accept the oldest pending bundle. That is enough to
+    /// start a height, so only the proposer has to build a block.
+    fn has_work_for_several(&self) -> Result<bool> {
+        let Some(oldest) = self.pool.first(MAX_PROPOSED_BYTES, 1).pop() else { return Ok(false) };
+        Ok(!is_alone(&self.view())? && self.refusal(&oldest)?.is_none())
+    }
+
+    /// Checks a bundle against the newest state, and returns the index of the refused event and the reason. A later
+    /// block may change the result.
+    pub fn refusal(&self, bundle: &Bundle) -> Result<Option<(usize, NodeError)>> {
+        let view = self.view();
+        if let Some(error) = deduplication::refusal(&view, bundle)? {
+            return Ok(Some((0, error)));
+        }
+        let time = UnixMillis(self.clock.now().0.max(tip(&view)?.time().0 + 1));
+        let refused = Candidate::refused(&view, bundle, time)?.pop();
+        Ok(refused.map(|(_, position, refusal)| (position, refusal)))
+    }
+
+    /// Rechecks a bundle, and notifies its waiters if the newest state refuses it.
+    pub fn reconsider(&self, bundle: &Bundle) -> Result {
+        if let Some((position, refusal)) = self.refusal(bundle)? {
+            self.pool.refuse(bundle.name(), position, refusal);
+        }
+        Ok(())
+    }
+
+    /// Caches an executed block until the height is decided, evicting the oldest when full. An evicted block is
+    /// executed again if it is decided.
+    fn cache_candidate(&self, candidate: Candidate) {
+        let mut known = self.lock();
+        let oldest = known.iter().min_by_key(|(_, known)| known.header.time()).map(|(hash, _)| *hash);
+        if let Some(oldest) = oldest.filter(|_| known.len() >= MAX_CANDIDATES) {
+            known.remove(&oldest);
+        }
+        known.insert(candidate.header.hash(), candidate);
+    }
+
+    /// Writes a decided block and its derived rows, and notifies the waiters.
+    fn commit(&self, candidate: Candidate, certificate: Certificate) -> Result<ValidatorSet> {
+        let view = self.view();
+        let first = view.log_size().0;
+        let is_reader = self.postgres == Some(ServerRole::Read);
+        let mut projection = if is_reader { Projection::without_items(&view) } else { Projection::new(&view) };
+        let mut next_set = None;
+        for ((position, event), applied) in (first..).zip(&candidate.events).zip(&candidate.applied) {
+            projection.add(LeafIndex(position), event, applied)?;
+            for effect in &applied.effects {
+                if let Effect::Validators(set) = effect {
+                    next_set = Some(set.clone());
+                }
+            }
+        }
+        let mut rows = projection.into_rows();
+        if self.postgres == Some(ServerRole::Write) && !rows.is_empty() {
+            rows.push(feed::row(&view, candidate.header.height(), &candidate.staged, &rows)?);
+        }
+        let logged = candidate.events.iter().zip(&candidate.applied);
+        let view = self.store.commit(&NewBlock {
+            header: candidate.header.clone(),
+            certificate: Some(certificate),
+            next_set,
+            events: logged
+                .map(|(event, applied)| LoggedEvent { event: event.to_bytes(), entry: applied.entry.to_wire() })
+                .collect(),
+            staged: candidate.staged,
+            rows,
+        })?;
+        self.lock().clear();
+        let (height, time) = (candidate.header.height(), candidate.header.time());
+        self.tip.send_replace(candidate.header);
+        for (position, event) in (first..).zip(&candidate.events) {
+            let id = event.head().id();
+            self.pool.accept(Receipt { id, height, time, index: LeafIndex(position) });
+        }
+        for (name, position, refusal) in candidate.refused {
+            self.pool.refuse(&name, position, refusal);
+        }
+        signing_set(&view)
+    }
+
+    /// Executes and writes the next block, if its header and certificate are valid.
+    pub fn apply(&self, block: &Block, certificate: Certificate) -> Result<ValidatorSet> {
+        let Some(candidate) = self.executed(&block.header, &block.body)? else {
+            Candidate::approved_rules(&self.view(), &block.header, &block.body)?.map_or(Ok(()), require_known_rules)?;
+            return Err(NodeError::new(Code::NodeBlock).with("height", block.header.height().0));
+        };
+        self.commit(candidate, certificate)
+    }
+
+    /// Returns the executed block, from the cache if possible. Returns `None` if the result does not match its header.
+    fn executed(&self, header: &Header, body: &[u8]) -> Result<Option<Candidate>> {
+        if let Some(known) = self.lock().remove(&header.hash()) {
+            return Ok(Some(known));
+        }
+        Candidate::execute(&self.store, &self.view(), header, body)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<Digest, Candidate>> {
+        self.candidates.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Commits the genesis block with its initial leaves and `rows`.
+pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<Row>) -> Result<View> {
+    let leaves = genesis.leaves().into_iter().map(|(path, leaf)| (path, Some(leaf.to_value()))).collect();
+    let staged = store.stage(&store.view(), &leaves)?;
+    let header = Header::from(&genesis.header(staged.state_root()));
+    let next_set = Some(genesis.set.clone());
+    let block = NewBlock { header, certificate: None, next_set, events: Vec::new(), staged, rows };
+    Ok(store.commit(&block)?)
+}
+
+/// Fails on a rules version newer than this program's, because the old rules would reject valid blocks.
+pub(crate) fn require_known_rules(version: u32) -> Result {
+    if version > RULES_VERSION {
+        return Err(NodeError::new(Code::NodeRulesNewer).with("found", version).with("known", RULES_VERSION));
+    }
+    Ok(())
+}
+
+/// Returns the validator set that signs the next block.
+pub fn signing_set(view: &View) -> Result<ValidatorSet> {
+    let set = view.set(tip(view)?.next_set_hash())?;
+    set.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "validators"))
+}
+
+/// Returns the chain's progress, for checking a validator that is not running.
+pub fn standing(view: &View) -> Result<ChainStatus> {
+    let tip = tip(view)?;
+    let next = NextHeight { height: Height(tip.height().0 + 1), set: signing_set(view)? };
+    let undecided = view.undecided(next.height)?.iter().map(|undecided| undecided.header_hash).collect();
+    Ok(ChainStatus { chain_id: *tip.chain_id(), next, kept: undecided })
+}
+
+/// Maximum number of cached blocks per height. Each may hold hundreds of thousands of leaves.
+const MAX_CANDIDATES: usize = 8;

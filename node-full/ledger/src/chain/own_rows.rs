@@ -1,0 +1,38 @@
+//! Stores the node's own rows in the ledger file.
+
+use super::Ledger;
+use medproof_basics::{
+    error::Result,
+    rows::{Change, Pair, Rows},
+};
+use medproof_store::RowRange;
+use std::ops::Bound;
+
+impl Rows for Ledger {
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], max: usize) -> Result<Vec<Pair>> {
+        Ok(self
+            .view()
+            .rows(table, &RowRange { from: Bound::Included(key.to_vec()), ..RowRange::prefix(prefix, max) })?)
+    }
+
+    fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(self.view().row(table, key)?)
+    }
+
+    fn from(&self, table: &'static str, key: &[u8], max: usize) -> Result<Vec<Pair>> {
+        let range = RowRange { from: Bound::Included(key.to_vec()), to: Bound::Unbounded, reverse: false, limit: max };
+        Ok(self.view().rows(table, &range)?)
+    }
+
+    fn last(&self, table: &'static str, end: Option<&[u8]>, max: usize) -> Result<Vec<Pair>> {
+        let to = end.map_or(Bound::Unbounded, |end| Bound::Excluded(end.to_vec()));
+        let range = RowRange { from: Bound::Unbounded, to, reverse: true, limit: max };
+        Ok(self.view().rows(table, &range)?)
+    }
+
+    fn put(&self, changes: Vec<Change>) -> Result {
+        let rows = changes.into_iter().map(|Change { table, key, value }| medproof_store::Row { table, key, value });
+        self.store().put_rows(&rows.collect::<Vec<_>>())?;
+        Ok(())
+    }
+}

@@ -1,0 +1,52 @@
+//! Trade documents, stored by the node with the salt that opens their ledger commitment.
+
+use medproof_basics::{
+    error::Result,
+    keyring,
+    rows::{Change, Rows},
+};
+use medproof_core::hash::Digest;
+use medproof_rules::body;
+use serde_json::Value;
+
+/// Stores a document and returns its commitment.
+pub fn store(rows: &dyn Rows, document: &Value) -> Result<Digest> {
+    let (salt, text): ([u8; 32], _) = (keyring::random()?, document.to_string());
+    let commitment = body::document(&salt, text.as_bytes());
+    let value = [&salt[..], text.as_bytes()].concat();
+    rows.put(vec![Change { table: TABLE, key: commitment.0.to_vec(), value: Some(value) }])?;
+    Ok(commitment)
+}
+
+/// Returns the document for a commitment, if this node has it.
+pub fn find(rows: &dyn Rows, commitment: &Digest) -> Result<Option<Value>> {
+    let row = rows.get(TABLE, &commitment.0)?;
+    Ok(row.as_deref().and_then(|row| row.get(SALT_BYTES..)).and_then(|text| serde_json::from_slice(text).ok()))
+}
+
+/// Removes a document whose event was refused.
+pub fn remove(rows: &dyn Rows, commitment: &Digest) -> Result {
+    rows.put(vec![Change { table: TABLE, key: commitment.0.to_vec(), value: None }])
+}
+
+/// Salt and document, by commitment.
+const TABLE: &str = "trade-document";
+
+const SALT_BYTES: usize = 32;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use medproof_basics::rows::MemoryRows;
+
+    #[test]
+    fn documents_are_stored_and_removed_and_commitments_are_unique() {
+        let (rows, document) = (MemoryRows::default(), serde_json::json!({ "packs": 500 }));
+        let [first, second] = [(); 2].map(|()| store(&rows, &document).expect("kept"));
+        assert_ne!(first, second);
+        assert_eq!(find(&rows, &first), Ok(Some(document.clone())));
+        remove(&rows, &first).expect("gone");
+        assert_eq!((find(&rows, &first), find(&rows, &second)), (Ok(None), Ok(Some(document))));
+    }
+}

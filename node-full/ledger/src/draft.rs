@@ -1,0 +1,118 @@
+//! Sequences of events that build on each other and are signed before any of them is in a block.
+//!
+//! ```text
+//! state on disk ─► executor ─► leaves as they will be ─┬─► the next event, signed ─► executor …
+//!                              rows as they will be ───┘
+//! ```
+//!
+//! A draft predicts the rules' result if no other event intervenes. The block is still executed from scratch.
+
+use crate::{
+    author::Intent,
+    block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
+    chain::{ViewState, chain_id, tip},
+    genesis_file::Role,
+    index::{Index, Overlay, project::Projection},
+    node::Node,
+    pool::Bundle,
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{event::Event, header::UnixMillis, identity::MemberId, leaf::Leaf, log::LeafIndex, state::Path};
+use medproof_rules::{AppliedEvent, ExecutionError as Refused, Executor, body::Body};
+use medproof_store::View;
+use std::{cell::RefCell, mem};
+
+/// Events of one member, signed on top of a state.
+pub struct Draft<'a> {
+    node: &'a Node,
+    view: &'a View,
+    member: MemberId,
+    executor: RefCell<Executor<'a>>,
+    rows: RefCell<Rows<'a>>,
+    events: Vec<Event>,
+    len_bytes: usize,
+}
+
+/// The draft's index rows. They are computed lazily, because most documents never need them.
+struct Rows<'a> {
+    projection: Projection<'a>,
+    next: LeafIndex,
+    waiting: Vec<(Event, AppliedEvent)>,
+}
+
+impl<'a> Draft<'a> {
+    /// Starts a draft on `view`, reading leaves through `state`.
+    pub fn new(node: &'a Node, view: &'a View, state: &'a ViewState<'a>, member: MemberId) -> Result<Self> {
+        let now = UnixMillis(node.clock().now().0.max(tip(view)?.time().0 + 1));
+        let rows = Rows { projection: Projection::new(view), next: LeafIndex(view.log_size().0), waiting: Vec::new() };
+        Ok(Self {
+            node,
+            view,
+            member,
+            executor: RefCell::new(Executor::new(*chain_id(view), state, now)),
+            rows: RefCell::new(rows),
+            events: Vec::new(),
+            len_bytes: 0,
+        })
+    }
+
+    /// Returns the index with the draft's events applied.
+    pub fn index(&self) -> Index<'_> {
+        Index::with_overlay(self.view, self)
+    }
+
+    /// Signs and appends an event, and returns its position. If the rules refuse it, the draft is unchanged.
+    pub fn add(&mut self, role: Role, body: &Body) -> Result<usize> {
+        let intent = Intent { member: self.member, role, kind: body.kind() };
+        let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| Overlay::leaf(self, path))?;
+        let applied = match self.executor.get_mut().apply(&event) {
+            Ok(applied) => applied,
+            Err(Refused::Refused(refusal)) => return Err(NodeError::new(refusal.rule)),
+            Err(Refused::Read(cause)) => return Err(NodeError::new(Code::NodeStore).caused_by(cause)),
+        };
+        self.len_bytes += event.body().len() + ENVELOPE_BYTES;
+        self.rows.get_mut().waiting.push((event.clone(), applied));
+        self.events.push(event);
+        Ok(self.events.len() - 1)
+    }
+
+    /// Returns true if `more_events` events with `more_bytes` of bodies still fit in the block.
+    pub const fn has_room(&self, more_events: usize, more_bytes: usize) -> bool {
+        let events = self.events.len() + more_events;
+        events <= MAX_BLOCK_EVENTS && self.len_bytes + more_bytes + more_events * ENVELOPE_BYTES <= MAX_PROPOSED_BYTES
+    }
+
+    /// Returns the number of leaves that the events have read or written so far.
+    pub fn touched(&self) -> usize {
+        self.executor.borrow().touched()
+    }
+
+    /// Converts the draft to a bundle, whose events enter a block together.
+    pub fn into_bundle(self) -> Bundle {
+        Bundle::new(self.events)
+    }
+}
+
+impl Overlay for Draft<'_> {
+    fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
+        let mut executor = self.executor.borrow_mut();
+        let leaf = executor.leaf(path).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
+        Ok(leaf.cloned())
+    }
+
+    fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        let mut rows = self.rows.borrow_mut();
+        for (event, applied) in mem::take(&mut rows.waiting) {
+            let place = rows.next;
+            rows.projection.add(place, &event, &applied)?;
+            rows.next = LeafIndex(place.0 + 1);
+        }
+        rows.projection.get(table, key)
+    }
+}
+
+/// The space that an event takes in a block apart from its body: lengths, prelude, head and signature.
+const ENVELOPE_BYTES: usize = 256;

@@ -1,0 +1,25 @@
+//! The index of data that is not in the ledger's leaves: names, holders, custody steps and stock.
+//!
+//! All of it is derived from the events in the log, and is written in the same transaction as their block. A node that
+//! reads from PostgreSQL finds the item tables there.
+
+pub mod project;
+mod read;
+pub(crate) mod tables;
+
+pub use read::{Index, Stock, Whereabouts};
+pub(crate) use read::{Overlay, stock_row};
+pub use tables::{ItemRow, Opening, Standing};
+
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::encoding::DecodeError;
+
+/// Converts a row's decode error into an index error that names the table.
+pub(crate) fn decoded<T>(table: &'static str, value: std::result::Result<T, DecodeError>) -> Result<T> {
+    value.map_err(|cause| {
+        NodeError::new(Code::NodeIndex).with("table", table).with("cause", cause.code()).with_source(cause)
+    })
+}

@@ -1,0 +1,421 @@
+//! Derives a block's index changes from the effects of its events.
+
+use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
+use crate::state::chain_id;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    encoding::{Reader, Wire},
+    event::Event,
+    hash::Digest,
+    identity::{Lot, MemberId, ProductCode},
+    leaf::{self, Leaf, Parent, Paths, Place, Prior, UnitPlace},
+    log::LeafIndex,
+    state::Path,
+};
+use medproof_rules::{
+    AppliedEvent, Effect, ItemName, PackEffect, UnitEffect,
+    body::{Act, TradeId, TradeStep},
+};
+use medproof_store::{Row, View};
+use std::collections::BTreeMap;
+
+/// The rows that a block writes, layered over the existing ones.
+pub(crate) struct Projection<'a> {
+    view: &'a View,
+    paths: Paths<'a>,
+    rows: BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>,
+    /// The unit leaves after the events added so far.
+    units: BTreeMap<Path, leaf::Unit>,
+    has_items: bool,
+}
+
+/// An item's holder and standing.
+type Holding = (MemberId, Standing);
+
+/// An item's parent unit, and its standing according to its own leaf.
+#[derive(Clone, Copy)]
+struct Placement {
+    parent: Option<Parent>,
+    standing: Standing,
+}
+
+impl Placement {
+    /// Returns the unit whose contents include this item. An item that has left circulation counts in none.
+    fn counted_in(self) -> Option<Parent> {
+        self.parent.filter(|_| self.standing != Standing::Out)
+    }
+}
+
+impl<'a> Projection<'a> {
+    pub(crate) fn new(view: &'a View) -> Self {
+        let paths = Paths::new(chain_id(view));
+        Self { view, paths, rows: BTreeMap::new(), units: BTreeMap::new(), has_items: true }
+    }
+
+    /// Creates a projection that neither reads nor writes [`tables::ITEM_TABLES`].
+    pub(crate) fn without_items(view: &'a View) -> Self {
+        Self { has_items: false, ..Self::new(view) }
+    }
+
+    /// Adds the changes of `event`, which is at `index` in the log.
+    pub(crate) fn add(&mut self, index: LeafIndex, event: &Event, applied: &AppliedEvent) -> Result {
+        let head = event.head();
+        let position = index.0.to_be_bytes();
+        self.put(tables::SALT, &position, head.salt.to_vec());
+        self.put(tables::EVENT, &head.id().0, position.to_vec());
+        let kind = tables::pair_key(&head.kind.0.to_be_bytes(), &position);
+        self.put(tables::KIND, &kind, head.member.0.to_be_bytes().to_vec());
+        if applied.body.idempotency != Digest::ZERO {
+            let call = tables::request_key(head.member, &applied.body.idempotency);
+            if self.view.row(tables::IDEMPOTENCY, &call)?.is_none() {
+                self.rows.entry((tables::IDEMPOTENCY, call)).or_insert_with(|| Some(position.to_vec()));
+            }
+        }
+        if let Some(TradeId(trade)) = trade_of(&applied.body.act) {
+            self.put(tables::TRADE, &tables::pair_key(&trade, &position), Vec::new());
+        }
+        self.effects(index, head.member, &applied.effects)
+    }
+
+    /// Returns the rows to write.
+    pub(crate) fn into_rows(self) -> Vec<Row> {
+        self.rows.into_iter().map(|((table, key), value)| Row { table, key, value }).collect()
+    }
+
+    /// Applies an event's effects in three passes: previous holders, item rows, then contents and stock. The order
+    /// matters because an item's holder may depend on a unit that the same event changed.
+    fn effects(&mut self, index: LeafIndex, sender: MemberId, effects: &[Effect]) -> Result {
+        if !self.has_items {
+            let mut others = effects.iter().filter(|effect| !matches!(effect, Effect::Pack(_) | Effect::Unit(_)));
+            return others.try_for_each(|effect| self.effect(index, sender, effect));
+        }
+        let before = effects.iter().map(|effect| self.before(effect)).collect::<Result<Vec<_>>>()?;
+        effects.iter().try_for_each(|effect| self.effect(index, sender, effect))?;
+        let is_unit = |effect: &Effect| matches!(effect, Effect::Unit(_));
+        for units in [true, false] {
+            for (effect, before) in effects.iter().zip(&before).filter(|(effect, _)| is_unit(effect) == units) {
+                self.moved(effect, *before)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns an item's holding before the event.
+    fn before(&mut self, effect: &Effect) -> Result<Option<Holding>> {
+        match effect {
+            Effect::Pack(PackEffect { path, before: Some(before), .. }) => Ok(Some(self.pack_holding(path, before)?)),
+            Effect::Unit(UnitEffect { path, before: Some(before), .. }) => Ok(Some(self.unit_holding(path, before)?)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Updates contents and stock for an item that moved.
+    fn moved(&mut self, effect: &Effect, before: Option<Holding>) -> Result {
+        match effect {
+            Effect::Pack(pack) => self.pack_moved(pack, before),
+            Effect::Unit(unit) => self.unit_moved(unit, before),
+            _ => Ok(()),
+        }
+    }
+
+    fn effect(&mut self, index: LeafIndex, sender: MemberId, effect: &Effect) -> Result {
+        match effect {
+            Effect::Member { member, info: Some(info), .. } => {
+                self.put(tables::MEMBER, &member.0.to_be_bytes(), info.to_wire());
+            }
+            Effect::Product { product, info: Some(info), .. } => {
+                self.put(tables::PRODUCT, &product.to_wire(), info.to_wire());
+            }
+            Effect::Product { product, info: None, .. } => {
+                // Rewrite the row unchanged, because its copy in PostgreSQL includes the state.
+                let key = product.to_wire();
+                self.rows.insert((tables::PRODUCT, key.clone()), self.get(tables::PRODUCT, &key)?);
+            }
+            Effect::ProductAlias { alias, canonical } => {
+                self.put(tables::ALIAS, &tables::pair_key(&canonical.to_wire(), &alias.to_wire()), Vec::new());
+            }
+            Effect::Lot { product, after, .. } => {
+                self.put(tables::LOT, &tables::lot_key(product, &after.lot), Vec::new());
+            }
+            Effect::Pack(pack) => self.pack(index, sender, pack)?,
+            Effect::Unit(unit) => self.unit(index, sender, unit)?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn pack(&mut self, index: LeafIndex, sender: MemberId, effect: &PackEffect) -> Result {
+        let held = effect.held.map(|held| Opening { member: held.member, index });
+        let row = ItemRow {
+            name: ItemName::Pack(effect.pack.clone()),
+            lot: Some(effect.lot.clone()),
+            held,
+            undo: effect.undo.map(|_| Opening { member: sender, index }),
+        };
+        let old = self.item(&effect.path, row, has_undo(effect.after.prior))?;
+        self.steps(&effect.path, index, effect.after.events, &effect.steps);
+        if let (None, Some(ItemRow { lot: Some(lot), held: Some(held), .. })) = (&effect.before, old) {
+            // The pack had been deregistered: drop its first registration from the stock, and the second step of its
+            // old custody chain.
+            self.change_stock(&effect.pack.product, &lot, (held.member, Standing::Out), 1, false)?;
+            self.rows.insert((tables::STEP, tables::step_key(&effect.path, 1)), None);
+        }
+        Ok(())
+    }
+
+    fn pack_moved(&mut self, effect: &PackEffect, before: Option<Holding>) -> Result {
+        let one = [LotCount { product: effect.pack.product.clone(), lot: effect.lot.clone(), count: 1 }];
+        let placement = |pack: &leaf::Pack| Placement { parent: pack_parent(pack), standing: pack_standing(pack) };
+        self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &one)?;
+        let after = self.pack_holding(&effect.path, &effect.after)?;
+        self.restock(before, after, &one)
+    }
+
+    fn unit(&mut self, index: LeafIndex, sender: MemberId, effect: &UnitEffect) -> Result {
+        let row = ItemRow {
+            name: ItemName::Unit(effect.unit),
+            lot: None,
+            held: effect.held.map(|held| Opening { member: held.member, index }),
+            undo: effect.undo.map(|_| Opening { member: sender, index }),
+        };
+        self.item(&effect.path, row, has_undo(effect.after.prior))?;
+        self.steps(&effect.path, index, effect.after.events, &effect.steps);
+        self.units.insert(effect.path, effect.after.clone());
+        Ok(())
+    }
+
+    fn unit_moved(&mut self, effect: &UnitEffect, before: Option<Holding>) -> Result {
+        let contents = self.contents(&effect.path)?;
+        let placement = |unit: &leaf::Unit| Placement { parent: unit_parent(unit), standing: unit_standing(unit) };
+        self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &contents)?;
+        // The items put into a new unit are counted by their own effects.
+        let Some(before) = before else { return Ok(()) };
+        let after = self.unit_holding(&effect.path, &effect.after)?;
+        self.restock(Some(before), after, &contents)
+    }
+
+    /// Writes an item's row, preserving its holder unless the event changed it. Returns the previous row.
+    fn item(&mut self, path: &Path, mut row: ItemRow, has_undo: bool) -> Result<Option<ItemRow>> {
+        let old = self.item_row(path)?;
+        if let Some(before) = &old {
+            row.held = row.held.or(before.held);
+            row.undo = row.undo.or(before.undo).filter(|_| has_undo);
+        }
+        self.put(tables::ITEM, path.as_bytes(), row.to_wire());
+        Ok(old)
+    }
+
+    fn steps(&mut self, path: &Path, index: LeafIndex, events_after: u32, steps: &[medproof_core::custody::Step]) {
+        let first = events_after.saturating_sub(steps.len() as u32);
+        for (position, step) in (first..).zip(steps) {
+            self.put(tables::STEP, &tables::step_key(path, position), StepRow::new(index, step).to_wire());
+        }
+    }
+
+    /// Updates units' children and contents when an item enters or leaves a unit, or leaves circulation in place.
+    fn move_inside(&mut self, child: &Path, from: Option<Placement>, to: Placement, counts: &[LotCount]) -> Result {
+        let (was_in, is_in) = (from.and_then(|placement| placement.parent), to.parent);
+        if was_in != is_in {
+            for (parent, is_in) in [(was_in, false), (is_in, true)] {
+                let Some(parent) = parent else { continue };
+                let key = tables::pair_key(self.paths.unit(parent).as_bytes(), child.as_bytes());
+                self.rows.insert((tables::INSIDE, key), is_in.then(Vec::new));
+            }
+        }
+        let (was_counted, is_counted) = (from.and_then(Placement::counted_in), to.counted_in());
+        if was_counted != is_counted {
+            for (parent, is_increase) in [(was_counted, false), (is_counted, true)] {
+                if let Some(parent) = parent {
+                    self.change_contents_upward(parent, counts, is_increase)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds to or subtracts from the contents of a unit and of each ancestor in which it counts.
+    fn change_contents_upward(&mut self, first: Parent, counts: &[LotCount], is_increase: bool) -> Result {
+        let mut next = Some(first);
+        while let Some(parent) = next {
+            let path = self.paths.unit(parent);
+            let mut contents = self.contents(&path)?;
+            counts.iter().for_each(|change| change_count(&mut contents, change, is_increase));
+            let bytes: Vec<u8> = contents.iter().flat_map(Wire::to_wire).collect();
+            self.put(tables::CONTENTS, path.as_bytes(), bytes);
+            let unit = self.unit_leaf(&path)?;
+            next = Placement { parent: unit_parent(&unit), standing: unit_standing(&unit) }.counted_in();
+        }
+        Ok(())
+    }
+
+    fn restock(&mut self, before: Option<Holding>, after: Holding, counts: &[LotCount]) -> Result {
+        if before == Some(after) {
+            return Ok(());
+        }
+        for (holding, is_increase) in [(before, false), (Some(after), true)] {
+            let Some((member, standing)) = holding else { continue };
+            for LotCount { product, lot, count } in counts {
+                self.change_stock(product, lot, (member, standing), *count, is_increase)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn change_stock(
+        &mut self,
+        product: &ProductCode,
+        lot: &Lot,
+        (member, standing): Holding,
+        count: u32,
+        is_increase: bool,
+    ) -> Result {
+        let key = tables::stock_key(product, lot, member, standing);
+        let old = self.get(tables::STOCK, &key)?.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?)));
+        let (old, count) = (old.unwrap_or(0), u64::from(count));
+        let new = if is_increase { old.saturating_add(count) } else { old.saturating_sub(count) };
+        self.rows.insert((tables::STOCK, key), (new > 0).then(|| new.to_be_bytes().to_vec()));
+        Ok(())
+    }
+
+    fn pack_holding(&mut self, path: &Path, pack: &leaf::Pack) -> Result<Holding> {
+        self.holding(path, pack_parent(pack), pack_standing(pack))
+    }
+
+    fn unit_holding(&mut self, path: &Path, unit: &leaf::Unit) -> Result<Holding> {
+        self.holding(path, unit_parent(unit), unit_standing(unit))
+    }
+
+    /// Returns an item's holder, which is that of its outermost unit, and the highest standing of the item and its
+    /// ancestors.
+    fn holding(&mut self, path: &Path, parent: Option<Parent>, own: Standing) -> Result<Holding> {
+        let (mut path, mut parent, mut standing) = (*path, parent, own);
+        while let Some(above) = parent {
+            path = self.paths.unit(above);
+            let unit = self.unit_leaf(&path)?;
+            standing = standing.max(unit_standing(&unit));
+            parent = unit_parent(&unit);
+        }
+        Ok((self.own_holder(&path)?, standing))
+    }
+
+    fn own_holder(&self, path: &Path) -> Result<MemberId> {
+        let row = self.item_row(path)?;
+        row.and_then(|row| row.held)
+            .map(|held| held.member)
+            .ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))
+    }
+
+    fn unit_leaf(&mut self, path: &Path) -> Result<leaf::Unit> {
+        if let Some(unit) = self.units.get(path) {
+            return Ok(unit.clone());
+        }
+        let value = self.view.leaf(path)?;
+        match value.map(|value| Leaf::from_value(&value)) {
+            Some(Ok(Leaf::Unit(unit))) => {
+                self.units.insert(*path, unit.clone());
+                Ok(unit)
+            }
+            _ => Err(NodeError::new(Code::NodeState).with("leaf", "unit")),
+        }
+    }
+
+    fn contents(&self, path: &Path) -> Result<Vec<LotCount>> {
+        let Some(bytes) = self.get(tables::CONTENTS, path.as_bytes())? else { return Ok(Vec::new()) };
+        let mut reader = Reader::new(&bytes);
+        let mut contents = Vec::new();
+        while !reader.rest().is_empty() {
+            contents.push(super::decoded(tables::CONTENTS, LotCount::get(&mut reader))?);
+        }
+        Ok(contents)
+    }
+
+    fn item_row(&self, path: &Path) -> Result<Option<ItemRow>> {
+        let bytes = self.get(tables::ITEM, path.as_bytes())?;
+        bytes.map(|bytes| super::decoded(tables::ITEM, ItemRow::from_wire(&bytes))).transpose()
+    }
+
+    /// Returns a row with the changes so far applied.
+    pub(crate) fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        match self.rows.get(&(table, key.to_vec())) {
+            Some(value) => Ok(value.clone()),
+            None => Ok(self.view.row(table, key)?),
+        }
+    }
+
+    fn put(&mut self, table: &'static str, key: &[u8], value: Vec<u8>) {
+        self.rows.insert((table, key.to_vec()), Some(value));
+    }
+}
+
+/// Returns the act's trade step, if it is one.
+pub(crate) const fn trade_step(act: &Act) -> Option<&TradeStep> {
+    match act {
+        Act::Order(step)
+        | Act::Confirmation(step)
+        | Act::Sale(step)
+        | Act::DespatchAdvice(step)
+        | Act::Delivery(step)
+        | Act::Discrepancy(step) => Some(step),
+        _ => None,
+    }
+}
+
+/// Returns the id of the trade step that an act is or belongs to.
+fn trade_of(act: &Act) -> Option<TradeId> {
+    match act {
+        Act::Ship(fields) => fields.trade,
+        Act::Return(fields) => fields.trade,
+        Act::Receive(fields) => fields.trade,
+        _ => trade_step(act).map(|step| step.trade),
+    }
+}
+
+/// Returns true if the last change can still be undone.
+const fn has_undo(prior: Option<Prior>) -> bool {
+    matches!(prior, Some(Prior::Undo { .. }))
+}
+
+/// Returns a pack's standing according to its own leaf.
+pub fn pack_standing(pack: &leaf::Pack) -> Standing {
+    Standing::of(pack.state, held_under(pack.prior))
+}
+
+/// Returns a unit's standing according to its own leaf.
+pub fn unit_standing(unit: &leaf::Unit) -> Standing {
+    Standing::of(unit.state, held_under(unit.prior))
+}
+
+const fn held_under(prior: Option<Prior>) -> Option<leaf::StateCode> {
+    match prior {
+        Some(Prior::Held { state, .. }) => Some(state),
+        _ => None,
+    }
+}
+
+pub(crate) const fn pack_parent(pack: &leaf::Pack) -> Option<Parent> {
+    match pack.place {
+        Place::Inside(parent) => Some(parent),
+        Place::Holder(_) => None,
+    }
+}
+
+pub(crate) const fn unit_parent(unit: &leaf::Unit) -> Option<Parent> {
+    match unit.place {
+        UnitPlace::Inside(parent) => Some(parent),
+        UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => None,
+    }
+}
+
+fn change_count(contents: &mut Vec<LotCount>, change: &LotCount, is_increase: bool) {
+    let known = contents.iter_mut().find(|known| known.product == change.product && known.lot == change.lot);
+    match known {
+        Some(known) if is_increase => known.count = known.count.saturating_add(change.count),
+        Some(known) => known.count = known.count.saturating_sub(change.count),
+        None if is_increase => contents.push(change.clone()),
+        None => {}
+    }
+    contents.retain(|known| known.count > 0);
+}

@@ -1,0 +1,411 @@
+//! Index queries at one height.
+
+use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
+use crate::state::chain_id;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    custody::Chain,
+    encoding::{Message, Reader, Wire},
+    event::{Event, EventKind, LogEntry},
+    hash::Digest,
+    identity::{Lot, MemberId, PackId, ProductCode},
+    info::{MemberInfo, ProductInfo},
+    leaf::{self, Leaf, Parent, Paths, Place, UnitPlace},
+    log::LeafIndex,
+    state::Path,
+};
+use medproof_rules::{ItemName, body::EventSalt};
+use medproof_store::{KeyValue, RowRange, View};
+use std::ops::Bound;
+
+/// The index at one height, or with a draft on top of it.
+#[derive(Clone, Copy)]
+pub struct Index<'a> {
+    view: &'a View,
+    paths: Paths<'a>,
+    overlay: Option<&'a dyn Overlay>,
+}
+
+/// An overlay of leaves and rows from events that are not in a block yet.
+pub(crate) trait Overlay {
+    /// Returns the leaf at `path`.
+    fn leaf(&self, path: &Path) -> Result<Option<Leaf>>;
+
+    /// Returns the row at `key` of `table`.
+    fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
+}
+
+/// An item's location and holder, with the salt that opens its holder commitment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Whereabouts {
+    /// The holder.
+    pub member: MemberId,
+    /// The salt of the event that made the member its holder.
+    pub salt: EventSalt,
+    /// The undissolved unit that contains it.
+    pub inside: Option<Parent>,
+}
+
+/// One member's packs of one lot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stock {
+    /// The product.
+    pub product: ProductCode,
+    /// The lot.
+    pub lot: Lot,
+    /// The member.
+    pub member: MemberId,
+    /// The packs' status.
+    pub standing: Standing,
+    /// Number of packs.
+    pub packs: u64,
+}
+
+impl<'a> Index<'a> {
+    /// Opens the index at `view`.
+    pub fn new(view: &'a View) -> Self {
+        Self { view, paths: Paths::new(chain_id(view)), overlay: None }
+    }
+
+    /// Opens the index with `above` layered over `view`. Listings, such as a unit's children, come from `view` alone.
+    pub(crate) fn with_overlay(view: &'a View, overlay: &'a dyn Overlay) -> Self {
+        Self { overlay: Some(overlay), ..Self::new(view) }
+    }
+
+    /// Returns the underlying view.
+    pub const fn view(&self) -> &'a View {
+        self.view
+    }
+
+    /// Returns the chain's leaf path builder.
+    pub const fn paths(&self) -> Paths<'a> {
+        self.paths
+    }
+
+    /// Returns the leaf at `path`.
+    pub fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
+        if let Some(overlay) = self.overlay {
+            return overlay.leaf(path);
+        }
+        let Some(value) = self.view.leaf(path)? else { return Ok(None) };
+        Leaf::from_value(&value).map(Some).map_err(|_| NodeError::new(Code::NodeState).with("leaf", "unread"))
+    }
+
+    /// Returns a product's canonical code and leaf, resolving an alias if necessary.
+    pub fn product(&self, code: &ProductCode) -> Result<Option<(ProductCode, leaf::Product)>> {
+        match self.leaf(&self.paths.product(code))? {
+            Some(Leaf::Product(product)) => Ok(Some((code.clone(), product))),
+            Some(Leaf::ProductAlias(canonical)) => match self.leaf(&self.paths.product(&canonical))? {
+                Some(Leaf::Product(product)) => Ok(Some((canonical, product))),
+                _ => Ok(None),
+            },
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the canonical identity of a registered pack. Tries its own leaf, a pack alias, and then the canonical
+    /// code of its product.
+    pub fn canonical_pack(&self, pack: &PackId) -> Result<Option<PackId>> {
+        match self.leaf(&self.paths.pack(pack))? {
+            Some(Leaf::Pack(_) | Leaf::RetiredPack(_)) => return Ok(Some(pack.clone())),
+            Some(Leaf::PackAlias(canonical)) => return Ok(Some(canonical)),
+            _ => {}
+        }
+        let Some((product, _)) = self.product(&pack.product)? else { return Ok(None) };
+        let same = PackId { product, serial: pack.serial.clone() };
+        match self.leaf(&self.paths.pack(&same))? {
+            Some(Leaf::Pack(_) | Leaf::RetiredPack(_)) if same != *pack => Ok(Some(same)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the units left in a registered pack, given by its canonical identity.
+    pub fn quantity_left(&self, pack: &PackId) -> Result<Option<u16>> {
+        Ok(if let Some(Leaf::Pack(leaf)) = self.leaf(&self.paths.pack(pack))? {
+            Some(leaf.quantity_left)
+        } else {
+            None
+        })
+    }
+
+    /// Returns the current generation of an SSCC.
+    pub fn unit(&self, sscc: medproof_core::identity::Sscc) -> Result<Option<Parent>> {
+        match self.leaf(&self.paths.unit_head(sscc))? {
+            Some(Leaf::UnitHead(generation)) => Ok(Some(Parent { sscc, generation })),
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the index row of the item at `path`.
+    pub fn item(&self, path: &Path) -> Result<Option<ItemRow>> {
+        let bytes = self.row(tables::ITEM, path.as_bytes())?;
+        bytes.map(|bytes| super::decoded(tables::ITEM, ItemRow::from_wire(&bytes))).transpose()
+    }
+
+    /// Returns the location and holder of the pack at `path`.
+    pub fn pack_whereabouts(&self, path: &Path, pack: &leaf::Pack) -> Result<Whereabouts> {
+        match pack.place {
+            Place::Holder(_) => self.opened(path, None),
+            Place::Inside(parent) => self.whereabouts_via_parent(parent),
+        }
+    }
+
+    /// Returns the location and holder of the unit at `path`.
+    pub fn unit_whereabouts(&self, path: &Path, unit: &leaf::Unit) -> Result<Whereabouts> {
+        match unit.place {
+            UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => self.opened(path, None),
+            UnitPlace::Inside(parent) => self.whereabouts_via_parent(parent),
+        }
+    }
+
+    /// Returns the path of the unit that the item at `path` was last packed into, unless it has been taken out.
+    pub fn packed_in(&self, path: &Path) -> Result<Option<Path>> {
+        Ok(match self.leaf(path)? {
+            Some(
+                Leaf::Pack(leaf::Pack { place: Place::Inside(unit), .. })
+                | Leaf::Unit(leaf::Unit { place: UnitPlace::Inside(unit), .. }),
+            ) => Some(self.paths.unit(unit)),
+            _ => None,
+        })
+    }
+
+    /// Returns the salt of the event at `index`.
+    pub fn salt(&self, index: LeafIndex) -> Result<EventSalt> {
+        let bytes = self.row(tables::SALT, &index.0.to_be_bytes())?;
+        let salt = bytes.and_then(|bytes| bytes.try_into().ok()).map(EventSalt);
+        salt.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::SALT))
+    }
+
+    /// Returns the member and salt that open an item's undo commitment.
+    pub fn undo(&self, path: &Path) -> Result<Option<(MemberId, EventSalt)>> {
+        let undo = self.item(path)?.and_then(|row| row.undo);
+        undo.map(|undo| Ok((undo.member, self.salt(undo.index)?))).transpose()
+    }
+
+    /// Returns the items directly in a unit.
+    pub fn children(&self, unit: Parent) -> Result<Vec<ItemRow>> {
+        let prefix = *self.paths.unit(unit).as_bytes();
+        let mut children = Vec::new();
+        for (key, _) in self.rows(tables::INSIDE, &prefix)? {
+            let path: Option<[u8; 32]> = key.get(prefix.len()..).and_then(|path| path.try_into().ok());
+            let row = path.map(|path| self.item(&Path::new(path))).transpose()?.flatten();
+            children.push(row.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::INSIDE))?);
+        }
+        Ok(children)
+    }
+
+    /// Returns the packs in a unit, at any depth.
+    pub fn packs_in(&self, unit: Parent) -> Result<Vec<PackId>> {
+        let (mut packs, mut units) = (Vec::new(), vec![unit]);
+        while let Some(unit) = units.pop() {
+            for child in self.children(unit)? {
+                match child.name {
+                    ItemName::Pack(pack) => packs.push(pack),
+                    ItemName::Unit(unit) => units.push(unit),
+                }
+            }
+        }
+        Ok(packs)
+    }
+
+    /// Returns the number of packs per lot in a unit, at any depth.
+    pub fn contents(&self, unit: Parent) -> Result<Vec<(ProductCode, Lot, u32)>> {
+        let path = self.paths.unit(unit);
+        let bytes = self.row(tables::CONTENTS, path.as_bytes())?.unwrap_or_default();
+        let (mut reader, mut contents) = (Reader::new(&bytes), Vec::new());
+        while !reader.rest().is_empty() {
+            let LotCount { product, lot, count } = super::decoded(tables::CONTENTS, LotCount::get(&mut reader))?;
+            contents.push((product, lot, count));
+        }
+        Ok(contents)
+    }
+
+    /// Returns the custody chain of the item at `path`, which ends at its leaf's count and running hash.
+    pub fn chain(&self, path: &Path) -> Result<Chain> {
+        self.custody(path).map(|steps| Chain(steps.into_iter().map(|(_, step)| step).collect()))
+    }
+
+    /// Returns the custody steps of the item at `path`, each with its event's log index.
+    pub fn custody(&self, path: &Path) -> Result<Vec<(LeafIndex, medproof_core::custody::Step)>> {
+        let mut steps = Vec::new();
+        for (_, value) in self.rows(tables::STEP, path.as_bytes())? {
+            let row = super::decoded(tables::STEP, StepRow::from_wire(&value))?;
+            let entry = self.view.entry(row.index)?;
+            let entry = entry.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::STEP))?;
+            let entry = super::decoded("entries", LogEntry::from_wire(&entry))?;
+            steps.push((row.index, row.step(entry)));
+        }
+        Ok(steps)
+    }
+
+    /// Returns a product's details by its canonical code.
+    pub fn product_info(&self, product: &ProductCode) -> Result<Option<ProductInfo>> {
+        let bytes = self.row(tables::PRODUCT, &product.to_wire())?;
+        bytes.map(|bytes| super::decoded(tables::PRODUCT, ProductInfo::from_wire(&bytes))).transpose()
+    }
+
+    /// Returns all products with their canonical codes.
+    pub fn products(&self) -> Result<Vec<(ProductCode, ProductInfo)>> {
+        let mut products = Vec::new();
+        for (key, value) in self.rows(tables::PRODUCT, &[])? {
+            let product = super::decoded(tables::PRODUCT, ProductCode::from_wire(&key))?;
+            products.push((product, super::decoded(tables::PRODUCT, ProductInfo::from_wire(&value))?));
+        }
+        Ok(products)
+    }
+
+    /// Returns a product's alternative codes.
+    pub fn aliases(&self, product: &ProductCode) -> Result<Vec<ProductCode>> {
+        let prefix = product.to_wire();
+        let rows = self.rows(tables::ALIAS, &prefix)?;
+        let alias = |key: &[u8]| ProductCode::from_wire(key.get(prefix.len()..).unwrap_or_default());
+        rows.iter().map(|(key, _)| super::decoded(tables::ALIAS, alias(key))).collect()
+    }
+
+    /// Returns the leaves of a product's lots.
+    pub fn lots(&self, product: &ProductCode) -> Result<Vec<leaf::Lot>> {
+        let prefix = product.to_wire();
+        let mut lots = Vec::new();
+        for (key, _) in self.rows(tables::LOT, &prefix)? {
+            let lot = super::decoded(tables::LOT, Lot::from_wire(key.get(prefix.len()..).unwrap_or_default()))?;
+            if let Some(Leaf::Lot(leaf)) = self.leaf(&self.paths.lot(product, &lot))? {
+                lots.push(leaf);
+            }
+        }
+        Ok(lots)
+    }
+
+    /// Returns pack counts by member, for one lot, one product or everything.
+    pub fn stock(&self, product: Option<&ProductCode>, lot: Option<&Lot>) -> Result<Vec<Stock>> {
+        let mut prefix = product.map(Wire::to_wire).unwrap_or_default();
+        if let (Some(lot), Some(_)) = (lot, product) {
+            lot.put(&mut prefix);
+        }
+        let rows = self.rows(tables::STOCK, &prefix)?;
+        rows.iter().map(|(key, value)| stock_row(key, value)).collect()
+    }
+
+    /// Returns a member's details.
+    pub fn member(&self, member: MemberId) -> Result<Option<MemberInfo>> {
+        let bytes = self.row(tables::MEMBER, &member.0.to_be_bytes())?;
+        bytes.map(|bytes| super::decoded(tables::MEMBER, MemberInfo::from_wire(&bytes))).transpose()
+    }
+
+    /// Returns all members whose details the node has.
+    pub fn members(&self) -> Result<Vec<(MemberId, MemberInfo)>> {
+        let mut members = Vec::new();
+        for (key, value) in self.rows(tables::MEMBER, &[])? {
+            let member = super::decoded(tables::MEMBER, Reader::new(&key).u32())?;
+            members.push((MemberId(member), super::decoded(tables::MEMBER, MemberInfo::from_wire(&value))?));
+        }
+        Ok(members)
+    }
+
+    /// Returns the event at a log index.
+    pub fn event(&self, index: LeafIndex) -> Result<Option<Event>> {
+        let Some(placed) = self.view.event(index)? else { return Ok(None) };
+        super::decoded("events", Event::from_bytes(&placed.event)).map(Some)
+    }
+
+    /// Returns the log index of the event with this id.
+    pub fn event_index(&self, id: &Digest) -> Result<Option<LeafIndex>> {
+        let bytes = self.row(tables::EVENT, &id.0)?;
+        Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))
+    }
+
+    /// Returns the log index of the first event of `member` that carries this request digest. Returns `None` for a
+    /// request without an idempotency key.
+    pub fn find_by_request(&self, member: MemberId, call: &Digest) -> Result<Option<LeafIndex>> {
+        let bytes = self.row(tables::IDEMPOTENCY, &tables::request_key(member, call))?;
+        Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))
+    }
+
+    /// Returns the log indexes of all events of one kind, oldest first.
+    pub fn of_kind(&self, kind: EventKind) -> Result<Vec<LeafIndex>> {
+        self.log_indexes(tables::KIND, &kind.0.to_be_bytes())
+    }
+
+    /// Returns the log indexes of up to `limit` events of these kinds, starting at `first`, oldest first.
+    pub fn of_kinds_since(&self, kinds: &[EventKind], first: LeafIndex, limit: usize) -> Result<Vec<LeafIndex>> {
+        let mut positions = Vec::new();
+        for prefix in kinds.iter().map(|kind| kind.0.to_be_bytes()) {
+            let from = Bound::Included(tables::pair_key(&prefix, &first.0.to_be_bytes()));
+            let range = RowRange { from, ..RowRange::prefix(&prefix, limit) };
+            positions.extend(parse_log_indexes(tables::KIND, &prefix, &self.view.rows(tables::KIND, &range)?)?);
+        }
+        positions.sort_by_key(|position| position.0);
+        positions.truncate(limit);
+        Ok(positions)
+    }
+
+    /// Returns the log indexes of the newest `limit` events of one kind, newest first.
+    pub fn newest_of_kind(&self, kind: EventKind, limit: usize) -> Result<Vec<LeafIndex>> {
+        let prefix = kind.0.to_be_bytes();
+        let newest = RowRange { reverse: true, ..RowRange::prefix(&prefix, limit) };
+        parse_log_indexes(tables::KIND, &prefix, &self.view.rows(tables::KIND, &newest)?)
+    }
+
+    /// Returns the log indexes of a trade step and of the movements that refer to it, oldest first.
+    pub fn of_trade(&self, trade: &[u8; 32]) -> Result<Vec<LeafIndex>> {
+        self.log_indexes(tables::TRADE, trade)
+    }
+
+    fn log_indexes(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<LeafIndex>> {
+        parse_log_indexes(table, prefix, &self.rows(table, prefix)?)
+    }
+
+    fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        match self.overlay {
+            Some(overlay) => overlay.row(table, key),
+            None => Ok(self.view.row(table, key)?),
+        }
+    }
+
+    fn rows(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<KeyValue>> {
+        Ok(self.view.rows_under(table, prefix)?)
+    }
+
+    fn whereabouts_via_parent(&self, parent: Parent) -> Result<Whereabouts> {
+        let mut next = parent;
+        loop {
+            let path = self.paths.unit(next);
+            let Some(Leaf::Unit(unit)) = self.leaf(&path)? else {
+                return Err(NodeError::new(Code::NodeState).with("leaf", "unit"));
+            };
+            match unit.place {
+                UnitPlace::Inside(above) => next = above,
+                UnitPlace::Holder(_) => return self.opened(&path, Some(parent)),
+                UnitPlace::Dissolved(_) => return self.opened(&path, None),
+            }
+        }
+    }
+
+    fn opened(&self, path: &Path, inside: Option<Parent>) -> Result<Whereabouts> {
+        let held: Option<Opening> = self.item(path)?.and_then(|row| row.held);
+        let held = held.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))?;
+        Ok(Whereabouts { member: held.member, salt: self.salt(held.index)?, inside })
+    }
+}
+
+/// Parses the log indexes at the end of these rows' keys.
+fn parse_log_indexes(table: &'static str, prefix: &[u8], rows: &[KeyValue]) -> Result<Vec<LeafIndex>> {
+    let position = |key: &[u8]| Reader::new(key.get(prefix.len()..).unwrap_or_default()).u64();
+    rows.iter().map(|(key, _)| super::decoded(table, position(key)).map(LeafIndex)).collect()
+}
+
+pub(crate) fn stock_row(key: &[u8], value: &[u8]) -> Result<Stock> {
+    let mut reader = Reader::new(key);
+    let mut read = || {
+        let (product, lot) = (ProductCode::get(&mut reader)?, Lot::get(&mut reader)?);
+        Ok((product, lot, MemberId(reader.u32()?), Standing::from_number(reader.u8()?)))
+    };
+    let (product, lot, member, standing) = super::decoded(tables::STOCK, read())?;
+    let packs = value.try_into().ok().map(u64::from_be_bytes);
+    match (standing, packs) {
+        (Some(standing), Some(packs)) => Ok(Stock { product, lot, member, standing, packs }),
+        _ => Err(NodeError::new(Code::NodeIndex).with("table", tables::STOCK)),
+    }
+}

@@ -1,0 +1,40 @@
+//! Sets up a data folder for the chain in a network file.
+
+use crate::{
+    network_file::NetworkFile,
+    node::{init_with, peer_name, validator_key},
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder::Folder,
+    keyring::{member_keys, public_key, to_hex},
+};
+use std::path::Path;
+
+/// Initialises `data` with the chain in the network file at `path`, unless it already is, and saves a copy of the file
+/// for its peer list.
+pub fn adopt(data: &Folder, path: &Path) -> Result {
+    let (file, error) = (NetworkFile::load(path)?, |code| NodeError::new(code).with("path", path.display()));
+    if file.missing() > 0 {
+        return Err(error(Code::CliJoinIncomplete).with("count", file.missing()));
+    }
+    file.require_chain_of(data, path)?;
+    if !data.genesis().exists() {
+        if !data.keys().exists() || !has_own_keys(data, &file)? {
+            return Err(error(Code::CliJoinAbsent));
+        }
+        init_with(data, file.genesis.clone())?;
+    }
+    file.save(&data.network())
+}
+
+/// Returns true if the file lists this node and still has the keys that it added as a founder. Other members have
+/// edited the file since.
+fn has_own_keys(data: &Folder, file: &NetworkFile) -> Result<bool> {
+    let (keys, genesis) = (member_keys(&data.keys())?, &file.genesis);
+    let is_listed = file.node(peer_name(data)?).is_some();
+    let Ok(validator) = validator_key(data).map(|own| to_hex(&public_key(&own.key).0)) else { return Ok(is_listed) };
+    let is_member = keys.iter().any(|key| genesis.members.iter().any(|member| member.key == to_hex(&key.public().0)));
+    Ok(is_listed && (keys.is_empty() || is_member && genesis.validators.iter().any(|first| first.key == validator)))
+}

@@ -1,0 +1,59 @@
+//! Replication lag of an external server, for the log, `status` and the metrics.
+
+use medproof_basics::error::{NodeError, Result};
+use medproof_core::header::Height;
+use std::{
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+
+/// The result of the latest replication round with one server.
+pub struct Lag {
+    /// Its section in the configuration.
+    pub name: &'static str,
+    interval: Duration,
+    last: Mutex<Round>,
+}
+
+struct Round {
+    at: Instant,
+    height: Height,
+    error: Option<NodeError>,
+}
+
+impl Lag {
+    /// Creates a tracker for a server with `interval` between rounds.
+    pub(crate) fn new(name: &'static str, interval: Duration) -> Self {
+        Self { name, interval, last: Mutex::new(Round { at: Instant::now(), height: Height(0), error: None }) }
+    }
+
+    /// Records the server's height or an error. A persistent error is logged only once.
+    pub fn record(&self, result: &Result<Height>) {
+        let mut last = self.last();
+        match result {
+            Ok(height) => *last = Round { at: Instant::now(), height: *height, error: None },
+            Err(error) => {
+                if last.error.replace(error.clone()).is_none_or(|before| before.code() != error.code()) {
+                    tracing::warn!(server = self.name, fault = %error, "the node will try again");
+                }
+            }
+        }
+    }
+
+    /// Returns the last height that the server is known to have.
+    pub fn height(&self) -> Height {
+        self.last().height
+    }
+
+    /// Returns true if the last round failed or the current one is overdue.
+    pub fn is_late(&self) -> bool {
+        let last = self.last();
+        last.error.is_some() || last.at.elapsed() > self.interval + ROUND_TIMEOUT
+    }
+
+    fn last(&self) -> MutexGuard<'_, Round> {
+        self.last.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+const ROUND_TIMEOUT: Duration = Duration::from_secs(10);

@@ -1,0 +1,91 @@
+//! `network.toml`, which the members share: their chain's genesis and each node's address. It contains no secrets.
+
+use crate::{consensus_errors, genesis_file::GenesisFile};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder,
+    folder::Folder,
+};
+use medproof_consensus::{NodeName, Peer};
+use serde::{Deserialize, Serialize};
+use std::path::Path;
+
+/// A chain and its nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct NetworkFile {
+    /// The expected number of founders. No node starts until all have joined, or it would start a different chain.
+    pub founders: u16,
+    /// The chain's genesis.
+    pub genesis: GenesisFile,
+    /// The founders' nodes, and later ones.
+    #[serde(rename = "node")]
+    pub nodes: Vec<NodeEntry>,
+}
+
+/// One node.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct NodeEntry {
+    /// `name@host:port`.
+    pub peer: String,
+    /// The number of its member.
+    pub member: Option<u32>,
+    /// A founder's validator key, hexadecimal.
+    pub validator: Option<String>,
+}
+
+impl NetworkFile {
+    /// Reads the file.
+    pub fn load(path: &Path) -> Result<Self> {
+        let file: Self = folder::read_toml(path)?;
+        file.nodes.iter().try_for_each(|node| node.peer().map(|_| ()))?;
+        Ok(file)
+    }
+
+    /// Loads the copy in a data folder, if there is one.
+    pub fn load_from_folder(folder: &Folder) -> Result<Option<Self>> {
+        folder.network().exists().then(|| Self::load(&folder.network())).transpose()
+    }
+
+    /// Writes the file.
+    pub fn save(&self, path: &Path) -> Result {
+        folder::write_public(
+            path,
+            toml::to_string(self).map_err(|cause| NodeError::invalid_file(path, cause))?.as_bytes(),
+        )
+    }
+
+    /// Returns the number of founders that have yet to join.
+    pub fn missing(&self) -> usize {
+        usize::from(self.founders).saturating_sub(self.genesis.validators.len())
+    }
+
+    /// Returns the entry of the node `name`.
+    pub fn node(&self, name: NodeName) -> Option<&NodeEntry> {
+        self.nodes.iter().find(|node| node.name() == Some(name))
+    }
+
+    /// Fails if `folder` already has a different chain. `path` is this file's path, for the error.
+    pub fn require_chain_of(&self, folder: &Folder, path: &Path) -> Result {
+        if folder.genesis().exists()
+            && crate::genesis_file::stored(folder)?.chain_id() != self.genesis.genesis()?.chain_id()
+        {
+            return Err(NodeError::new(Code::CliJoinOtherChain).with("path", path.display()));
+        }
+        Ok(())
+    }
+}
+
+impl NodeEntry {
+    /// Parses the node's name and address.
+    pub fn peer(&self) -> Result<Peer> {
+        self.peer.parse().map_err(consensus_errors::from_error)
+    }
+
+    /// Returns the node's name.
+    pub fn name(&self) -> Option<NodeName> {
+        self.peer().ok()?.name()
+    }
+}

@@ -1,0 +1,603 @@
+//! A node with its data folder, chain and keys.
+
+use crate::{
+    anchors::Anchors,
+    archive::Archive,
+    author::{Author, Intent},
+    block, chain,
+    chain::Ledger,
+    consensus_errors, genesis_file,
+    genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role, first_anchor},
+    index::{Index, tables},
+    lag::Lag,
+    network_file::NetworkFile,
+    pool::{Bundle, Outcome, Receipt},
+    postgres::Database,
+    reindex,
+};
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    config::{Config, ServerRole},
+    error::{NodeError, Result},
+    folder,
+    folder::Folder,
+    keyring,
+    keyring::MemberKey,
+};
+use medproof_consensus::{
+    ChainStatus, Error, Handle, Link, NodeName, Peer, Role as ConsensusRole, SigningError, ValidatorKey, enrol,
+    predict_role,
+};
+use medproof_core::{
+    anchor::Anchor,
+    encoding::{Message, Wire},
+    event::Event,
+    genesis::Genesis,
+    hash::Digest,
+    header::Height,
+    identity::MemberId,
+    info::MemberInfo,
+    keys::{KeyNumber, PublicKey},
+    leaf::Leaf,
+};
+use medproof_rules::{
+    Rule,
+    body::{Act, Body},
+};
+use medproof_store::{HeaderRef, Options, Remote, Row, Store, StoreKey, View, read_newest};
+use std::{
+    fs,
+    path::Path,
+    sync::{Arc, Mutex, PoisonError},
+    time::{Duration, Instant},
+};
+use tokio::{task::block_in_place, time::timeout};
+
+/// An open node, whose chain can be queried. [`Self::start`] joins consensus.
+pub struct Node {
+    folder: Folder,
+    config: Config,
+    genesis: Genesis,
+    anchor: Anchor,
+    anchors: Anchors,
+    clock: Clock,
+    ledger: Arc<Ledger>,
+    author: Author,
+    peers: Vec<Peer>,
+    database: Option<Arc<Database>>,
+    archive: Option<Arc<Archive>>,
+    /// None until the node is started.
+    link: Mutex<Option<Link>>,
+}
+
+/// Creates the data folder of a new chain with one member, and this node as its only validator.
+pub fn init(folder: &Folder, name: &str, time: jiff::Timestamp) -> Result {
+    require_new(folder)?;
+    let (key, _) = founding_keys(folder, MemberId(1))?;
+    let mut file = GenesisFile::new(name, time);
+    file.members.push(MemberEntry::new(&key, &Role::ALL, name));
+    init_with(folder, file)
+}
+
+/// Returns the first key of `member` and the node's public validator key in hexadecimal, generating them if needed.
+pub fn founding_keys(folder: &Folder, member: MemberId) -> Result<(MemberKey, String)> {
+    require_new(folder)?;
+    folder.create()?;
+    let name = keyring::member_file(Path::new(""), member, KeyNumber(1)).display().to_string();
+    let key = MemberKey::new(member, KeyNumber(1), &keyring::secret_or_new(folder, &name)?);
+    let validator = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, VALIDATOR_KEY)?);
+    Ok((key, keyring::to_hex(&keyring::public_key(&validator).0)))
+}
+
+fn require_new(folder: &Folder) -> Result {
+    if folder.genesis().exists() {
+        return Err(NodeError::new(Code::NodeInitExists).with("path", folder.path().display()));
+    }
+    Ok(())
+}
+
+/// Creates the data folder for the genesis in `file`. If the file lists no validators, this node becomes the only one.
+pub fn init_with(folder: &Folder, mut file: GenesisFile) -> Result {
+    require_new(folder)?;
+    folder.create()?;
+    let validator = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, VALIDATOR_KEY)?);
+    keyring::secret_or_new(folder, STORE_KEY)?;
+    keyring::secret_or_new(folder, NODE_KEY)?;
+    if file.validators.is_empty() {
+        let key = keyring::to_hex(&keyring::public_key(&validator).0);
+        file.validators.push(FirstValidator { key, power: 1 });
+    }
+    let genesis = file.genesis()?;
+    let members = file.members.iter().map(|entry| (MemberId(entry.number), entry.info()));
+    let rows = members.map(|(member, info)| member_row(member, &info)).collect();
+    let key = store_key(folder)?;
+    remove_unfinished(folder, &key)?;
+    chain::begin(&Store::create(&folder.store(), &key, &Options::default())?, &genesis, rows)?;
+    folder::write_public(&folder.path().join("genesis.toml"), file.to_toml()?.as_bytes())?;
+    folder::write_public(&folder.anchor(), &first_anchor(&genesis)?.to_bytes())?;
+    if !folder.config().exists() {
+        let mut config = Config::default();
+        // Sign for the founding member whose key is in this folder.
+        let is_founder = |key: &&MemberKey| file.members.iter().any(|entry| entry.number == key.member.0);
+        if let Some(key) = keyring::member_keys(&folder.keys())?.iter().find(is_founder) {
+            config.member.number = key.member.0;
+        }
+        config.save(folder)?;
+    }
+    // Write the genesis last, because it marks the folder as complete.
+    folder::write_public(&folder.genesis(), &genesis.to_bytes())
+}
+
+/// Removes the ledger left by an interrupted `init`, so that it can be rerun. A ledger with any blocks after genesis is
+/// left alone.
+fn remove_unfinished(folder: &Folder, key: &StoreKey) -> Result {
+    if !folder.store().exists() {
+        return Ok(());
+    }
+    let begun = Store::open(&folder.store(), key, &Options::default())?.view().mark().map(|mark| mark.height);
+    if begun.is_some_and(|height| height > Height(0)) {
+        return Ok(());
+    }
+    fs::remove_file(folder.store()).map_err(|cause| NodeError::file(&folder.store(), &cause))
+}
+
+/// The state of a submitted event when the wait for it ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "an event is either committed or pending")]
+pub enum SubmitStatus {
+    /// The event is in a block on disk.
+    Accepted(Receipt),
+    /// The event is still pending.
+    Waiting(Event),
+}
+
+impl Node {
+    /// Opens the node in `folder`.
+    pub fn open(folder: Folder, config: Config, clock: Clock) -> Result<Self> {
+        let newest = read_newest(&folder.newest())?;
+        Self::open_at(folder, config, clock, newest)
+    }
+
+    /// Opens the node, requiring its ledger to contain the header `newest`. Only code that is catching a ledger up may
+    /// pass `None`.
+    pub fn open_at(folder: Folder, config: Config, clock: Clock, newest: Option<HeaderRef>) -> Result<Self> {
+        let genesis = genesis_file::stored(&folder)?;
+        let options = Options { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
+        let store = Store::open(&folder.store(), &store_key(&folder)?, &options)?;
+        let (role, chain_id) = (config.postgres_role(), genesis.chain_id());
+        let database =
+            config.postgres.as_ref().map(|settings| Database::new(settings, chain_id)).transpose()?.map(Arc::new);
+        let archive = config
+            .objects
+            .as_ref()
+            .map(|settings| Archive::new(settings, &folder, chain_id))
+            .transpose()?
+            .map(Arc::new);
+        let store = store.with_remote(Remote {
+            rows: database.clone().filter(|_| role == Some(ServerRole::Read)).map(|rows| rows as _),
+            events: archive.clone().map(|events| events as _),
+        })?;
+        reindex::adapt_to_role(&store, role, &folder, &genesis)?;
+        let mut keys = keyring::member_keys(&folder.keys())?;
+        if genesis.demo && folder.demo_keys().exists() {
+            keys.extend(keyring::member_keys(&folder.demo_keys())?);
+        }
+        let anchor = first_anchor(&genesis)?;
+        let author = Author::new(genesis.chain_id(), config.member.lane, clock.clone(), keys);
+        let ledger = Arc::new(Ledger::new(store, clock.clone(), role)?);
+        chain::require_known_rules(chain::tip(&ledger.view())?.fields().map_or(0, |fields| fields.rules_version))?;
+        let peers = peers(&folder, &config)?;
+        peers.iter().filter_map(Peer::name).for_each(|name| ledger.peers().add_listed(name));
+        Ok(Self {
+            anchors: Anchors::open(&folder, &anchor, &ledger.view()),
+            folder,
+            config,
+            genesis,
+            anchor,
+            clock,
+            ledger,
+            author,
+            peers,
+            database,
+            archive,
+            link: Mutex::default(),
+        })
+    }
+
+    /// Joins consensus until the handle is stopped or dropped. A validator that may not sign follows the others, or
+    /// fails if it is the only one.
+    pub async fn start(&self) -> Result<Handle> {
+        let validator = validator_key(&self.folder)?;
+        let public = keyring::public_key(&validator.key);
+        let node_key = keyring::secret_or_new(&self.folder, NODE_KEY)?;
+        let mut config = medproof_consensus::Config::alone(validator, node_key, self.folder.signing());
+        config.listen = self.config.consensus.listen;
+        config.peers.clone_from(&self.peers);
+        let handle =
+            medproof_consensus::start(config, Arc::clone(&self.ledger)).await.map_err(consensus_errors::from_error)?;
+        *self.link.lock().unwrap_or_else(PoisonError::into_inner) = Some(handle.link());
+        let Some(silent) = consensus_errors::from_role(&handle.role()) else { return Ok(handle) };
+        let set = chain::signing_set(&self.view())?;
+        if set.validators().iter().all(|validator| validator.key == public) {
+            // No other node produces blocks, so this one would look healthy while doing nothing.
+            handle.stop().await.map_err(consensus_errors::from_error)?;
+            return Err(silent);
+        }
+        tracing::warn!(%silent, "this node follows and does not vote");
+        Ok(handle)
+    }
+
+    /// Returns the data folder.
+    pub const fn folder(&self) -> &Folder {
+        &self.folder
+    }
+
+    /// Returns the configuration.
+    pub const fn config(&self) -> &Config {
+        &self.config
+    }
+
+    /// Returns the chain's genesis.
+    pub const fn genesis(&self) -> &Genesis {
+        &self.genesis
+    }
+
+    /// Returns the chain's first anchor, which identifies it. Clients need one of [`Self::anchors`].
+    pub const fn anchor(&self) -> &Anchor {
+        &self.anchor
+    }
+
+    /// Returns the anchors that a new client can currently start from.
+    pub const fn anchors(&self) -> &Anchors {
+        &self.anchors
+    }
+
+    /// Returns the node's clock.
+    pub const fn clock(&self) -> &Clock {
+        &self.clock
+    }
+
+    /// Returns the ledger.
+    pub const fn ledger(&self) -> &Arc<Ledger> {
+        &self.ledger
+    }
+
+    /// Returns the PostgreSQL database, if configured.
+    pub const fn database(&self) -> Option<&Arc<Database>> {
+        self.database.as_ref()
+    }
+
+    /// Returns the object storage, if configured.
+    pub const fn archive(&self) -> Option<&Arc<Archive>> {
+        self.archive.as_ref()
+    }
+
+    /// Returns the replication lag of the database and the object storage.
+    pub fn lags(&self) -> impl Iterator<Item = &Lag> {
+        self.database.iter().map(|database| &database.lag).chain(self.archive.iter().map(|archive| &archive.lag))
+    }
+
+    /// Returns the signer of this node's events.
+    pub const fn author(&self) -> &Author {
+        &self.author
+    }
+
+    /// Returns true if the node has no peers.
+    pub fn is_alone(&self) -> bool {
+        self.peers.is_empty()
+    }
+
+    /// Returns the link to the consensus engine, once the node has started.
+    pub fn link(&self) -> Option<Link> {
+        self.link.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Returns a view of the committed state.
+    pub fn view(&self) -> View {
+        self.ledger.view()
+    }
+
+    /// Submits an event and waits until it is in a block on disk.
+    pub async fn submit(&self, event: Event) -> Result<Receipt> {
+        match self.submit_bundle(Bundle::new(vec![event])).await? {
+            Outcome::Accepted(receipts) => receipts.into_iter().next().ok_or_else(|| NodeError::new(Code::NodeStopped)),
+            Outcome::Refused(_, error) => Err(error),
+        }
+    }
+
+    /// Dry-runs an event with `body` against the newest state. Nothing is sent, and a later block may change the
+    /// result.
+    pub fn check(&self, member: MemberId, role: Role, body: &Body) -> Result {
+        let view = self.view();
+        // Use a counter that is free in this state, however many events are pending.
+        let intent = Intent { member, role, kind: body.kind() };
+        let event = self.author.sign_next(intent, body.to_bytes(), &|path| Index::new(&view).leaf(path))?;
+        self.refusal(&event)?.map_or(Ok(()), Err)
+    }
+
+    /// Returns the reason why the rules refuse an event in the newest state, if they do.
+    pub fn refusal(&self, event: &Event) -> Result<Option<NodeError>> {
+        let refusal = self.ledger.refusal(&Bundle::new(vec![event.clone()]))?;
+        Ok(refusal.map(|(_, error)| error))
+    }
+
+    /// Submits a bundle to the pool and the other validators, and waits for the outcome: either all of its events are
+    /// in a block on disk, or none is.
+    pub async fn submit_bundle(&self, bundle: Bundle) -> Result<Outcome> {
+        let mut outcome = self.ledger.pool().add(bundle.clone())?;
+        let stopped = |_| NodeError::new(Code::NodeStopped);
+        let Some(link) = self.link().filter(|_| !self.is_alone()) else { return outcome.await.map_err(stopped) };
+        let message = bytes::Bytes::from(block::join(bundle.events()));
+        // Keep rebroadcasting: messages can be lost, and they are a non-proposing node's only way to submit.
+        let (mut interval, height) = (INITIAL_REBROADCAST_INTERVAL, chain::tip(&self.view())?.height());
+        loop {
+            link.broadcast(message.clone()).await;
+            if let Ok(outcome) = timeout(interval, &mut outcome).await {
+                return outcome.map_err(stopped);
+            }
+            // Proposers do not report refusals. If new blocks keep omitting the bundle, check it against the newest
+            // state.
+            if interval > RECHECK_THRESHOLD && chain::tip(&self.view())?.height() > height {
+                block_in_place(|| self.ledger.reconsider(&bundle))?;
+            }
+            interval = MAX_REBROADCAST_INTERVAL.min(2 * interval);
+        }
+    }
+
+    /// Signs and submits an event for `member` in `role`, and waits until it is committed.
+    pub async fn act(&self, member: MemberId, role: Role, body: &Body) -> Result<Receipt> {
+        match self.act_within(member, role, body, Duration::MAX, &|_| Ok(())).await? {
+            SubmitStatus::Accepted(receipt) => Ok(receipt),
+            SubmitStatus::Waiting(_) => Err(NodeError::new(Code::NodeStopped)),
+        }
+    }
+
+    /// Like [`Self::act`], but waits at most `max_wait` and then returns the event as pending. It is also returned as
+    /// pending if the pool is full. An event that the newest state refuses fails immediately.
+    ///
+    /// A counter that this node already used before a restart is skipped. If the counter is too far ahead, the same
+    /// event is resubmitted until the earlier ones are committed, because a re-signed event might take effect twice.
+    /// `on_signed` is called with each signed event before it is submitted.
+    pub async fn act_within(
+        &self,
+        member: MemberId,
+        role: Role,
+        body: &Body,
+        max_wait: Duration,
+        on_signed: &(dyn Fn(&Event) -> Result + Sync),
+    ) -> Result<SubmitStatus> {
+        if max_wait < Duration::MAX {
+            block_in_place(|| self.check(member, role, body))?;
+        }
+        let started = Instant::now();
+        let mut event = self.sign(member, role, body)?;
+        on_signed(&event)?;
+        let mut tries = 0;
+        loop {
+            match timeout(max_wait.saturating_sub(started.elapsed()), self.submit(event.clone())).await {
+                Err(_) => return Ok(SubmitStatus::Waiting(event)),
+                Ok(Ok(receipt)) => return Ok(SubmitStatus::Accepted(receipt)),
+                Ok(Err(error)) if error.code() == Code::NodeBusy && max_wait < Duration::MAX => {
+                    return Ok(SubmitStatus::Waiting(event));
+                }
+                Ok(Err(error)) if is_counter_error(&error) && tries < MAX_RETRIES => {
+                    tries += 1;
+                    if is_ahead(&error) {
+                        tokio::time::sleep(AHEAD_RETRY_DELAY).await;
+                    }
+                    // Other validators may have committed it in the meantime, or an equivalent event from before this
+                    // node crashed.
+                    if let Some(receipt) = self.receipt_of_equivalent(&event)? {
+                        return Ok(SubmitStatus::Accepted(receipt));
+                    }
+                    if !is_ahead(&error) {
+                        event = self.sign(member, role, body)?;
+                        on_signed(&event)?;
+                    }
+                }
+                Ok(Err(error)) => {
+                    self.author.release_counter(event.head());
+                    let is_repeat = error.code() == Code::RequestKeyReused;
+                    let on_signed = if is_repeat { self.receipt_of_equivalent(&event)? } else { None };
+                    return on_signed.map(SubmitStatus::Accepted).ok_or(error);
+                }
+            }
+        }
+    }
+
+    /// Returns the receipt of the event, or of one with an identical body from the same request, if the ledger has
+    /// either.
+    fn receipt_of_equivalent(&self, event: &Event) -> Result<Option<Receipt>> {
+        if let Some(receipt) = self.receipt_of(event)? {
+            return Ok(Some(receipt));
+        }
+        let (view, head) = (self.view(), event.head());
+        let index = Index::new(&view);
+        let Ok(body) = Body::decode(head.kind, event.body()) else { return Ok(None) };
+        let Some(place) = index.find_by_request(head.member, &body.idempotency)? else { return Ok(None) };
+        let duplicate = index
+            .event(place)?
+            .filter(|duplicate| duplicate.head().kind == head.kind && duplicate.body() == event.body());
+        duplicate.map_or(Ok(None), |duplicate| self.receipt_of(&duplicate))
+    }
+
+    /// Returns the event's receipt if the ledger has it.
+    pub fn receipt_of(&self, event: &Event) -> Result<Option<Receipt>> {
+        let (view, id) = (self.view(), event.head().id());
+        let Some(index) = Index::new(&view).event_index(&id)? else { return Ok(None) };
+        let broken = || NodeError::new(Code::NodeIndex).with("table", "events");
+        let height = view.height_of(index)?.ok_or_else(broken)?;
+        let time = view.header(height)?.ok_or_else(broken)?.time();
+        Ok(Some(Receipt { id, height, time, index }))
+    }
+
+    /// Dry-runs each body separately against the newest state. Nothing is sent.
+    pub fn check_each(&self, member: MemberId, role: Role, bodies: &[Body]) -> Result<Vec<Result>> {
+        let check = |body| match self.check(member, role, body) {
+            Err(error) if !error.is_rule_refusal() => Err(error),
+            checked => Ok(checked),
+        };
+        bodies.iter().map(check).collect()
+    }
+
+    /// Calls [`Self::act`] for a single act without a request digest or documents.
+    pub async fn submit_act(&self, member: MemberId, role: Role, act: Act) -> Result<Receipt> {
+        self.act(member, role, &Body::new(Digest::ZERO, act)).await
+    }
+
+    /// Signs an event for `member` in `role`.
+    pub fn sign(&self, member: MemberId, role: Role, body: &Body) -> Result<Event> {
+        let view = self.view();
+        let intent = Intent { member, role, kind: body.kind() };
+        self.author.sign(intent, body.to_bytes(), &|path| Index::new(&view).leaf(path))
+    }
+
+    /// Returns the number of the current signing key of `member`, and the member's next key.
+    ///
+    /// The next key is generated unless an unregistered one already exists. It is stored in the node's folder and used
+    /// as soon as the ledger knows it.
+    pub fn next_key(&self, member: MemberId) -> Result<(KeyNumber, MemberKey)> {
+        let view = self.view();
+        let index = Index::new(&view);
+        let old = self.author.key(member, &|path| index.leaf(path))?.number;
+        let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))? else {
+            return Err(NodeError::new(Rule::MemberAbsent));
+        };
+        let number = leaf.newest_key.0.checked_add(1).map(KeyNumber).ok_or_else(|| NodeError::new(Rule::KeyFull))?;
+        let name = keyring::member_file(Path::new(""), member, number);
+        let secret = keyring::secret_or_new(&self.folder, &name.display().to_string())?;
+        let new = MemberKey::new(member, number, &secret);
+        self.author.add(new.clone());
+        Ok((old, new))
+    }
+
+    /// Returns a member's roles on the ledger.
+    pub fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
+        let view = self.view();
+        let index = Index::new(&view);
+        match index.leaf(&index.paths().member(member))? {
+            Some(Leaf::Member(leaf)) => Ok(Role::of_bits(leaf.roles)),
+            _ => Err(NodeError::new(Rule::MemberAbsent)),
+        }
+    }
+}
+
+/// Reads the key of the store in `folder`.
+pub fn store_key(folder: &Folder) -> Result<StoreKey> {
+    Ok(StoreKey::new(keyring::read_secret(&folder.keys().join(STORE_KEY))?))
+}
+
+/// Reads the validator key of the node in `folder`.
+pub fn validator_key(folder: &Folder) -> Result<ValidatorKey> {
+    let key = ed25519_dalek::SigningKey::from_bytes(&keyring::read_secret(&folder.keys().join(VALIDATOR_KEY))?);
+    Ok(ValidatorKey { key, used_marker: folder.keys().join(USED_MARKER) })
+}
+
+/// Returns the peer name of the node in `folder`, generating its node key if needed.
+pub fn peer_name(folder: &Folder) -> Result<NodeName> {
+    let key = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, NODE_KEY)?);
+    Ok(NodeName(key.verifying_key().to_bytes()))
+}
+
+/// Returns the peers of the node in `folder`: those in its configuration, plus the other nodes in its network file.
+pub fn peers(folder: &Folder, config: &Config) -> Result<Vec<Peer>> {
+    let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(consensus_errors::from_error));
+    let mut peers = parsed.collect::<Result<Vec<Peer>>>()?;
+    for entry in NetworkFile::load_from_folder(folder)?.iter().flat_map(|file| &file.nodes) {
+        let peer = entry.peer()?;
+        if peer.name() != Some(peer_name(folder)?) && peers.iter().all(|known| known.name() != peer.name()) {
+            peers.push(peer);
+        }
+    }
+    Ok(peers)
+}
+
+/// Replaces the validator key of the stopped node in `folder`, for when the old key may no longer sign. The old key's
+/// files are renamed with a suffix that identifies it.
+///
+/// Fails if the current key still signs, because the chain would lack its vote until the new one is admitted. Also
+/// fails if it is the only validator, because none would be left to admit the new key.
+pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
+    let store = Store::open(&folder.store(), &store_key(folder)?, &Options::default())?;
+    let standing = chain::standing(&store.view())?;
+    let path = folder.keys().join(VALIDATOR_KEY);
+    let mut name = keyring::random()?;
+    if path.exists() {
+        let present = validator_key(folder)?;
+        let public = keyring::public_key(&present.key);
+        let validators = standing.next.set.validators();
+        if validators.iter().any(|validator| validator.key == public) {
+            let silent = why_silent(folder, &present, &standing)?;
+            let silent = silent.ok_or_else(|| NodeError::new(Code::CliValidatorInForce))?;
+            if validators.len() == 1 {
+                return Err(silent);
+            }
+        }
+        name = public.0;
+    }
+    // Move the key first: after a crash here nothing can sign, and a retry resumes.
+    let name = keyring::to_hex(name.first_chunk::<4>().unwrap_or(&[0; 4]));
+    for place in [path.clone(), folder.keys().join(USED_MARKER), folder.signing()] {
+        rename_with_suffix(&place, &name)?;
+    }
+    folder.create()?;
+    keyring::write_secret(&path, &keyring::random()?)?;
+    let new = validator_key(folder)?;
+    enrol(&folder.signing(), &new, &standing.chain_id).map_err(consensus_errors::from_error)?;
+    Ok(keyring::public_key(&new.key))
+}
+
+/// Returns the reason why the validator in `folder` can never sign again, if there is one.
+fn why_silent(folder: &Folder, validator: &ValidatorKey, standing: &ChainStatus) -> Result<Option<NodeError>> {
+    match predict_role(&folder.signing(), validator, standing) {
+        // It only follows for now, and signs again later.
+        Ok(ConsensusRole::LostLog(_)) => Ok(None),
+        Ok(role) => Ok(consensus_errors::from_role(&role)),
+        Err(cause @ Error::Signing(SigningError::Unreadable(_) | SigningError::Foreign)) => {
+            Ok(Some(consensus_errors::from_error(cause)))
+        }
+        Err(cause) => Err(consensus_errors::from_error(cause)),
+    }
+}
+
+/// Renames `path` by appending `.name`, if it exists.
+fn rename_with_suffix(path: &Path, name: &str) -> Result {
+    if !path.exists() {
+        return Ok(());
+    }
+    let mut renamed = path.as_os_str().to_owned();
+    renamed.push(format!(".{name}"));
+    fs::rename(path, &renamed).map_err(|cause| NodeError::file(path, &cause))
+}
+
+fn member_row(member: MemberId, info: &MemberInfo) -> Row {
+    Row { table: tables::MEMBER, key: member.0.to_be_bytes().to_vec(), value: Some(info.to_wire()) }
+}
+
+/// Returns true if an event was refused only because of its counter.
+pub fn is_counter_error(error: &NodeError) -> bool {
+    is_ahead(error) || [Rule::EventNumberUsed, Rule::EventNumberOld].map(Code::Rule).contains(&error.code())
+}
+
+/// Returns true if an event was refused because its predecessors are not committed yet.
+pub fn is_ahead(error: &NodeError) -> bool {
+    error.code() == Code::Rule(Rule::EventNumberAhead)
+}
+
+/// The delay before resubmitting an event whose counter was too far ahead.
+const AHEAD_RETRY_DELAY: Duration = Duration::from_millis(200);
+
+/// The initial interval between broadcasts of a pending event; it doubles each time.
+const INITIAL_REBROADCAST_INTERVAL: Duration = Duration::from_secs(2);
+/// Once the interval exceeds this, the event is also checked against the newest state.
+const RECHECK_THRESHOLD: Duration = Duration::from_secs(3);
+const MAX_REBROADCAST_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Maximum number of retries after counter errors.
+const MAX_RETRIES: u32 = 300;
+
+const VALIDATOR_KEY: &str = "validator.key";
+const USED_MARKER: &str = "validator.used";
+const STORE_KEY: &str = "store.key";
+const NODE_KEY: &str = "node.key";

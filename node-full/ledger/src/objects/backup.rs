@@ -1,0 +1,61 @@
+//! Backups in object storage. The backup file is already encrypted.
+//!
+//! ```text
+//! SHA-256 of the file/00000000 …   the file, in parts of 8 MiB
+//! manifest.json                    written last: without it there is no backup
+//! ```
+
+use super::Objects;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    folder,
+    keyring::to_hex,
+};
+use medproof_store::{BACKUP_FILES, Manifest};
+use std::{
+    fs::{self, File},
+    io::{Read, Write},
+    path::Path,
+};
+
+/// Fails if the location already holds a backup or is unreachable.
+pub fn require_free(objects: &Objects) -> Result {
+    objects.get(MANIFEST)?.map_or(Ok(()), |_| Err(objects.error(Code::NodeObjectsTaken, MANIFEST)))
+}
+
+/// Uploads the backup in the folder `from`.
+pub fn send(objects: &Objects, from: &Path) -> Result {
+    let path = from.join(FILE);
+    let io_error = |cause| NodeError::file(&path, &cause);
+    let file = File::open(&path).map_err(io_error)?;
+    for name in parts(&Manifest::read(from)?) {
+        let mut part = Vec::new();
+        (&file).take(PART_BYTES).read_to_end(&mut part).map_err(io_error)?;
+        objects.create(&name, part)?;
+    }
+    let manifest = folder::read(&from.join(MANIFEST))?;
+    // A retried request finds the manifest that its first attempt stored.
+    let is_stored =
+        objects.create(MANIFEST, manifest.clone())? || objects.get(MANIFEST)?.is_some_and(|found| found == manifest);
+    if is_stored { Ok(()) } else { Err(objects.error(Code::NodeObjectsTaken, MANIFEST)) }
+}
+
+/// Downloads a backup into the new folder `to`. It is verified when it is restored.
+pub fn fetch(objects: &Objects, to: &Path) -> Result {
+    let get = |name: &str| objects.get(name)?.ok_or_else(|| objects.error(Code::NodeObjectsAbsent, name));
+    let io_error = |cause| NodeError::file(to, &cause);
+    fs::create_dir(to).map_err(io_error)?;
+    folder::write_private(&to.join(MANIFEST), &get(MANIFEST)?)?;
+    folder::write_private(&to.join(FILE), &[])?;
+    let mut file = File::create(to.join(FILE)).map_err(io_error)?;
+    parts(&Manifest::read(to)?).try_for_each(|name| file.write_all(&get(&name)?).map_err(io_error))
+}
+
+fn parts(manifest: &Manifest) -> impl Iterator<Item = String> {
+    (0..manifest.file_bytes.div_ceil(PART_BYTES)).map(|number| format!("{}/{number:08}", to_hex(&manifest.file_hash.0)))
+}
+
+const FILE: &str = BACKUP_FILES[0];
+const MANIFEST: &str = BACKUP_FILES[1];
+const PART_BYTES: u64 = 8 << 20;

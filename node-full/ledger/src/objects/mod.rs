@@ -1,0 +1,126 @@
+//! Object storage: a prefix in an S3 bucket, or a folder.
+
+pub mod backup;
+mod s3;
+mod seal;
+
+pub use seal::Seal;
+
+use bytes::Bytes;
+use futures_util::TryStreamExt;
+use medproof_basics::{
+    blocking,
+    code::Code,
+    config,
+    error::{NodeError, Result},
+};
+use object_store::{Error, ObjectStore, ObjectStoreExt, PutMode, local::LocalFileSystem, path::Path};
+use std::{
+    sync::atomic::{AtomicU64, Ordering},
+    thread,
+};
+
+/// A client for named objects in a bucket or folder.
+pub struct Objects {
+    store: Box<dyn ObjectStore>,
+    url: String,
+    fetched_bytes: AtomicU64,
+}
+
+impl Objects {
+    /// Validates the settings without contacting the server.
+    pub fn new(settings: &config::Objects) -> Result<Self> {
+        let url = &settings.url;
+        let folder = url.strip_prefix("file://").unwrap_or(url);
+        let store: Box<dyn ObjectStore> = match url.strip_prefix(S3) {
+            Some(place) => s3::open(place, settings)?,
+            None if folder.starts_with('/') => {
+                Box::new(LocalFileSystem::new_with_prefix(folder).map_err(|cause| failed(url, cause))?.with_fsync(true))
+            }
+            None => return Err(NodeError::new(Code::NodeObjectsUrl).with("address", url)),
+        };
+        Ok(Self { store, url: url.trim_end_matches('/').to_owned(), fetched_bytes: AtomicU64::new(0) })
+    }
+
+    /// Returns an object's bytes, or `None` if it does not exist.
+    pub fn get(&self, name: &str) -> Result<Option<Bytes>> {
+        let found = self.call(async {
+            match self.store.get(&name.into()).await {
+                Err(Error::NotFound { .. }) => Ok(None),
+                Ok(found) if found.meta.size > MAX_OBJECT_BYTES => {
+                    Err(Error::Generic { store: "size", source: name.into() })
+                }
+                found => found?.bytes().await.map(Some),
+            }
+        })?;
+        self.fetched_bytes.fetch_add(found.as_ref().map_or(0, Bytes::len) as u64, Ordering::Relaxed);
+        Ok(found)
+    }
+
+    /// Stores an object unless it exists. Returns true if it was stored.
+    pub(crate) fn create(&self, name: &str, bytes: Vec<u8>) -> Result<bool> {
+        let is_new = self.call(async {
+            match self.store.put_opts(&name.into(), bytes.into(), PutMode::Create.into()).await {
+                Err(Error::AlreadyExists { .. }) => Ok(false),
+                stored => stored.map(|_| true),
+            }
+        })?;
+        // S3 returns the same error while another writer's upload is in progress, and that upload may still fail.
+        if !is_new {
+            self.call(self.store.head(&name.into()))?;
+        }
+        Ok(is_new)
+    }
+
+    /// Runs [`Self::create`] for many objects in parallel.
+    pub fn create_all(&self, objects: &[(String, Vec<u8>)]) -> Result {
+        let each = |some: &[(String, Vec<u8>)]| {
+            some.iter().try_for_each(|(name, bytes)| self.create(name, bytes.clone()).map(drop))
+        };
+        thread::scope(|scope| {
+            let shares = objects.chunks(objects.len().div_ceil(MAX_PARALLEL_UPLOADS).max(1));
+            let workers: Vec<_> = shares.map(|some| scope.spawn(move || each(some))).collect();
+            workers.into_iter().try_for_each(|worker| worker.join().map_err(|_| NodeError::new(Code::NodeStopped))?)
+        })
+    }
+
+    /// Stores an object, overwriting any existing one.
+    pub(crate) fn replace(&self, name: &str, bytes: Vec<u8>) -> Result {
+        self.call(self.store.put(&name.into(), bytes.into())).map(drop)
+    }
+
+    /// Lists the names in a folder that sort after `after`, in ascending order.
+    pub fn list(&self, folder: &str, after: &str) -> Result<Vec<String>> {
+        let names = self.store.list_with_offset(Some(&Path::from(folder)), &after.max(folder).into());
+        let names = names.map_ok(|object| object.location.to_string());
+        let mut names: Vec<String> = self.call(names.try_collect())?;
+        names.sort();
+        Ok(names)
+    }
+
+    /// Returns the total number of bytes that [`Self::get`] has downloaded.
+    pub fn fetched_bytes(&self) -> u64 {
+        self.fetched_bytes.load(Ordering::Relaxed)
+    }
+
+    /// Builds an error about the object `name`.
+    pub fn error(&self, code: Code, name: &str) -> NodeError {
+        NodeError::new(code).with("address", format!("{}/{name}", self.url))
+    }
+
+    fn call<T>(&self, call: impl Future<Output = object_store::Result<T>>) -> Result<T> {
+        blocking::wait(call)?.map_err(|cause| failed(&self.url, cause))
+    }
+}
+
+fn failed(url: &str, cause: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> NodeError {
+    NodeError::new(Code::NodeObjects).with("address", url).caused_by(cause)
+}
+
+/// The URL prefix of a bucket.
+const S3: &str = "s3://";
+
+/// Maximum size of an object that the node stores or reads.
+const MAX_OBJECT_BYTES: u64 = 256 << 20;
+
+const MAX_PARALLEL_UPLOADS: usize = 8;

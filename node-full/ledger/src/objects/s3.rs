@@ -1,0 +1,96 @@
+//! S3 access through the node's own HTTP client.
+
+use super::{MAX_OBJECT_BYTES, failed};
+use async_trait::async_trait;
+use http_body_util::BodyExt;
+use medproof_basics::{
+    code::Code,
+    config,
+    error::{NodeError, Result},
+    http_client,
+};
+use object_store::{
+    ClientOptions, ObjectStore, RetryConfig,
+    aws::AmazonS3Builder,
+    client::{HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService},
+    path::Path,
+    prefix::PrefixStore,
+};
+use std::{env, time::Duration};
+use ureq::{
+    Agent, AsSendBody,
+    http::{Method, Request},
+};
+
+/// Opens the store at `location`, which is `bucket/prefix`.
+pub(super) fn open(location: &str, settings: &config::Objects) -> Result<Box<dyn ObjectStore>> {
+    let (bucket, prefix) = location.split_once('/').unwrap_or((location, ""));
+    let invalid_url = |address: &str| NodeError::new(Code::NodeObjectsUrl).with("address", address);
+    let prefix = Path::parse(prefix).ok().filter(|_| is_name(bucket)).ok_or_else(|| invalid_url(&settings.url))?;
+    let or_env = |setting: &Option<String>, name: &str| setting.clone().or_else(|| env::var(name).ok());
+    let secret = settings.secret_file.as_deref().map(http_client::secret).transpose()?;
+    // Require both, or the library would query the cloud metadata service for credentials.
+    let id = or_env(&settings.key_id, "AWS_ACCESS_KEY_ID").filter(|id| id.bytes().all(|byte| byte.is_ascii_graphic()));
+    let (id, secret) =
+        id.zip(or_env(&secret, "AWS_SECRET_ACCESS_KEY")).ok_or_else(|| NodeError::new(Code::NodeObjectsCredentials))?;
+    let mut builder =
+        AmazonS3Builder::new().with_bucket_name(bucket).with_access_key_id(id).with_secret_access_key(secret);
+    if let (None, Ok(token)) = (&settings.key_id, env::var("AWS_SESSION_TOKEN")) {
+        builder = builder.with_token(token);
+    }
+    if let Some(region) = or_env(&settings.region, "AWS_REGION") {
+        builder =
+            builder.with_region(Some(&region).filter(|region| is_name(region)).ok_or_else(|| invalid_url(&region))?);
+    }
+    if let Some(endpoint) = or_env(&settings.endpoint, "AWS_ENDPOINT_URL") {
+        let uri = http_client::safe_uri(&endpoint).ok_or_else(|| invalid_url(&endpoint))?;
+        let host = uri.host().unwrap_or_default();
+        builder =
+            builder.with_virtual_hosted_style_request(host.starts_with(&format!("{bucket}."))).with_endpoint(endpoint);
+    }
+    let client = Client(http_client::agent(settings.authorities.as_deref(), REQUEST_TIMEOUT)?);
+    let retry = RetryConfig { max_retries: 3, retry_timeout: REQUEST_TIMEOUT, ..RetryConfig::default() };
+    let store =
+        builder.with_http_connector(client).with_retry(retry).build().map_err(|cause| failed(&settings.url, cause))?;
+    Ok(Box::new(PrefixStore::new(store, prefix)))
+}
+
+fn is_name(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte))
+}
+
+/// A blocking HTTP client; [`Objects`](super::Objects) runs each request on the caller's thread.
+#[derive(Clone, Debug)]
+struct Client(Agent);
+
+impl Client {
+    fn send(&self, request: Request<impl AsSendBody>) -> std::result::Result<HttpResponse, ureq::Error> {
+        let request =
+            self.0.configure_request(request).http_status_as_error(false).timeout_connect(Some(CONNECT_TIMEOUT));
+        let (head, body) = self.0.run(request.build())?.into_parts();
+        Ok(HttpResponse::from_parts(head, body.into_with_config().limit(MAX_OBJECT_BYTES).read_to_vec()?.into()))
+    }
+}
+
+impl HttpConnector for Client {
+    fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
+        Ok(HttpClient::new(self.clone()))
+    }
+}
+
+#[async_trait]
+impl HttpService for Client {
+    async fn call(&self, request: HttpRequest) -> std::result::Result<HttpResponse, HttpError> {
+        let (head, body) = request.into_parts();
+        let body = body.collect().await?.to_bytes();
+        let response = match head.method {
+            Method::GET | Method::HEAD => self.send(Request::from_parts(head, ())),
+            _ => self.send(Request::from_parts(head, &body[..])),
+        };
+        // The library retries on this error kind, and all of the node's requests are safe to retry.
+        response.map_err(|cause| HttpError::new(HttpErrorKind::Request, cause))
+    }
+}
+
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);

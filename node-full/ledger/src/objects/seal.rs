@@ -1,0 +1,81 @@
+//! Authenticated encryption of objects, which only the key's holders can read or create.
+//!
+//! ```text
+//! object = version u8 (1) ‖ nonce 24 ‖ XChaCha20-Poly1305(bytes), bound to the object's name
+//! ```
+
+use chacha20poly1305::{
+    KeyInit, XChaCha20Poly1305,
+    aead::{Aead, Payload},
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    keyring,
+};
+use medproof_core::hash::Digest;
+use ring::hmac;
+
+/// The cipher for one chain's objects.
+pub struct Seal {
+    cipher: XChaCha20Poly1305,
+    names: hmac::Key,
+}
+
+impl Seal {
+    /// Derives the key for one chain from a secret.
+    pub fn new(secret: &[u8; 32], chain_id: &Digest) -> Self {
+        let derived = |purpose: &[u8]| {
+            let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret), &[purpose, &chain_id.0].concat());
+            let mut key = zeroize::Zeroizing::new([0; 32]);
+            key.copy_from_slice(tag.as_ref());
+            key
+        };
+        Self {
+            cipher: XChaCha20Poly1305::new((&*derived(b"medproof objects: seal")).into()),
+            names: hmac::Key::new(hmac::HMAC_SHA256, &*derived(b"medproof objects: name")),
+        }
+    }
+
+    /// Derives a name for `bytes` that reveals nothing about them.
+    pub fn name(&self, bytes: &[u8]) -> String {
+        keyring::to_hex(hmac::sign(&self.names, bytes).as_ref())
+    }
+
+    /// Encrypts and authenticates an object under its name.
+    pub fn close(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
+        let [nonce @ .., _, _, _, _, _, _, _, _] = keyring::random()?;
+        let sealed = self.cipher.encrypt(&nonce.into(), Payload { msg: bytes, aad: name.as_bytes() });
+        Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?]
+            .concat())
+    }
+
+    /// Decrypts an object. Returns `None` unless it was sealed with this key, for this chain and under this name.
+    pub fn open(&self, name: &str, object: &[u8]) -> Option<Vec<u8>> {
+        let (nonce, sealed) = object.strip_prefix(&[VERSION])?.split_first_chunk::<24>()?;
+        self.cipher.decrypt(nonce.into(), Payload { msg: sealed, aad: name.as_bytes() }).ok()
+    }
+}
+
+const VERSION: u8 = 1;
+
+#[cfg(test)]
+#[expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rejects_wrong_key_chain_or_name_and_any_tampering() {
+        let seal = Seal::new(&[1; 32], &Digest::ZERO);
+        let object = seal.close("a", b"bytes").unwrap();
+        assert_eq!(seal.open("a", &object).unwrap(), b"bytes");
+        assert_eq!(seal.open("b", &object), None);
+        assert_eq!(Seal::new(&[2; 32], &Digest::ZERO).open("a", &object), None);
+        assert_eq!(Seal::new(&[1; 32], &Digest([1; 32])).open("a", &object), None);
+        for bit in 0..8 * object.len() {
+            let mut changed = object.clone();
+            changed[bit / 8] ^= 1 << (bit % 8);
+            assert_eq!((seal.open("a", &changed), seal.open("a", &object[..bit / 8])), (None, None));
+        }
+    }
+}

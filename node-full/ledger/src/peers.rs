@@ -1,0 +1,301 @@
+//! Tracks the other nodes' reports, and derives who votes, whose clock is off and whether there is a quorum.
+
+use crate::{
+    health::Condition,
+    report::{Owner, Report, Signing},
+};
+use medproof_basics::keyring::to_hex;
+use medproof_consensus::NodeName;
+use medproof_core::{header::UnixMillis, validators::ValidatorSet};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::{Duration, Instant},
+};
+
+/// The other nodes.
+#[derive(Debug, Default)]
+pub struct Peers {
+    known: BTreeMap<NodeName, Peer>,
+    /// The chain's height in each of the last seconds, the oldest first.
+    heights: VecDeque<u64>,
+}
+
+#[derive(Debug, Default)]
+struct Peer {
+    owner: Owner,
+    /// Whether the configuration lists it. Other nodes are known only through gossip.
+    is_listed: bool,
+    is_connected: bool,
+    newest: Option<(Instant, Report)>,
+    /// Its clock minus ours in its last report.
+    sample_ms: Option<i64>,
+    /// The last sample that agreed with its predecessor. This filters out delayed reports, such as those after a pause.
+    clock_ms: i64,
+}
+
+/// A snapshot of all nodes' status.
+#[derive(Debug)]
+pub struct NetworkStatus {
+    /// All nodes, starting with this one.
+    pub nodes: Vec<NodeStatus>,
+    /// True if enough validators are voting to decide a block.
+    pub has_quorum: bool,
+    /// The chain's height.
+    pub height: u64,
+}
+
+/// The status of one node, or of a validator whose node is unknown.
+#[derive(Debug)]
+pub struct NodeStatus {
+    /// The node's name, if it is known.
+    pub name: Option<NodeName>,
+    /// The member that runs the node.
+    pub owner: Owner,
+    /// The node's voting power.
+    pub power: u32,
+    /// The node's health.
+    pub condition: Condition,
+    /// Its report, if that is fresh.
+    pub report: Option<Report>,
+    /// Its clock minus the validators' median; only meaningful with a report.
+    pub clock_ms: i64,
+}
+
+impl Peers {
+    /// Records a node from the configuration.
+    pub(crate) fn add_listed(&mut self, name: NodeName) {
+        self.known.entry(name).or_default().is_listed = true;
+    }
+
+    /// Records the owner of node `name`, unless the node has reported it itself.
+    pub fn set_initial_owner(&mut self, name: NodeName, owner: Owner) {
+        if let Some(peer) = self.entry(name).filter(|peer| peer.newest.is_none()) {
+            peer.owner = owner;
+        }
+    }
+
+    /// Returns the nodes' owners, keyed by hexadecimal node name.
+    pub fn owners(&self) -> BTreeMap<String, Owner> {
+        self.known
+            .iter()
+            .filter(|(_, peer)| peer.owner != Owner::default())
+            .map(|(name, peer)| (name.to_string(), peer.owner.clone()))
+            .collect()
+    }
+
+    /// Records a report that arrived at the instant `at`, when this node's clock read `time`.
+    pub(crate) fn record_report(
+        &mut self,
+        name: NodeName,
+        owner: Owner,
+        report: Report,
+        (at, time): (Instant, UnixMillis),
+    ) {
+        let Some(peer) = self.entry(name) else { return };
+        let sample_ms = report.time_ms.wrapping_sub(time.0).cast_signed();
+        if peer.sample_ms.replace(sample_ms).is_none_or(|before| before.abs_diff(sample_ms) <= JITTER_MS) {
+            peer.clock_ms = sample_ms;
+        }
+        (peer.owner, peer.newest) = (owner, Some((at, report)));
+    }
+
+    /// Records the connected peers and the chain's height. Called once a second.
+    pub fn tick(&mut self, connected: &[NodeName], height: u64) {
+        connected.iter().for_each(|name| self.add_listed(*name));
+        self.known.iter_mut().for_each(|(name, peer)| peer.is_connected = connected.contains(name));
+        self.heights.push_back(height);
+        if self.heights.len() > BEHIND_TICKS {
+            self.heights.pop_front();
+        }
+    }
+
+    /// Computes the status of all nodes, given the `set` that signs the next block.
+    pub fn survey(
+        &self,
+        (name, owner, report): (NodeName, Owner, Report),
+        set: &ValidatorSet,
+        now: Instant,
+    ) -> NetworkStatus {
+        let powers: BTreeMap<String, u32> =
+            set.validators().iter().map(|one| (to_hex(&one.key.0), one.power)).collect();
+        let own_height = report.height;
+        let own = Peer { owner, newest: Some((now, report)), ..Peer::default() };
+        let shown = self.known.iter().filter(|(_, peer)| peer.is_listed || peer.fresh(now).is_some());
+        let mut nodes: Vec<NodeStatus> =
+            [(&name, &own)].into_iter().chain(shown).map(|(name, peer)| peer.status(*name, &powers, now)).collect();
+        let reporting = || {
+            nodes
+                .iter()
+                .filter(|node| node.power > 0)
+                .filter_map(|node| Some((node.clock_ms, node.report.as_ref()?.height)))
+        };
+        // If there are two medians, use the one closer to this node's clock.
+        let clock_ms =
+            medians(reporting().map(|(clock_ms, _)| clock_ms)).min_by_key(|ms| ms.unsigned_abs()).unwrap_or(0);
+        let height = medians(reporting().map(|(_, height)| height)).fold(own_height, u64::max);
+        let due = self.heights.front().copied().filter(|_| self.heights.len() == BEHIND_TICKS).unwrap_or(0);
+        nodes.iter_mut().for_each(|node| node.classify(clock_ms, due));
+        nodes.extend(self.without_node(&powers, &nodes));
+        let voting = powers
+            .iter()
+            .filter(|(key, _)| nodes.iter().any(|node| node.owner.validator.as_ref() == Some(key) && node.votes()));
+        NetworkStatus { has_quorum: set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum()), nodes, height }
+    }
+
+    /// Returns the validators that none of `nodes` claims. They may be among the nodes that have never reported.
+    fn without_node(&self, powers: &BTreeMap<String, u32>, nodes: &[NodeStatus]) -> Vec<NodeStatus> {
+        let may_be_there =
+            nodes.iter().any(|node| node.condition == Condition::Unreported && node.owner.validator.is_none());
+        let condition = if may_be_there { Condition::Unreported } else { Condition::Unreachable };
+        let unclaimed =
+            powers.iter().filter(|(key, _)| nodes.iter().all(|node| node.owner.validator.as_ref() != Some(key)));
+        let surveyed = |(key, power): (&String, &u32)| {
+            let known = self.known.values().find(|peer| peer.owner.validator.as_ref() == Some(key));
+            let owner = Owner { member: known.and_then(|peer| peer.owner.member), validator: Some(key.clone()) };
+            NodeStatus { name: None, owner, power: *power, condition, report: None, clock_ms: 0 }
+        };
+        unclaimed.map(surveyed).collect()
+    }
+
+    fn entry(&mut self, name: NodeName) -> Option<&mut Peer> {
+        (self.known.len() < MAX_NODES || self.known.contains_key(&name)).then(|| self.known.entry(name).or_default())
+    }
+}
+
+impl Peer {
+    fn fresh(&self, now: Instant) -> Option<&Report> {
+        self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < REPORT_TIMEOUT).map(|(_, report)| report)
+    }
+
+    /// Builds the node's status, with the condition that applies if it has no fresh report.
+    fn status(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> NodeStatus {
+        NodeStatus {
+            name: Some(name),
+            owner: self.owner.clone(),
+            power: self.owner.validator.as_ref().and_then(|key| powers.get(key)).copied().unwrap_or(0),
+            condition: match (self.is_connected, &self.newest) {
+                (false, _) => Condition::Unreachable,
+                (true, None) => Condition::Unreported,
+                (true, Some(_)) => Condition::Silent,
+            },
+            report: self.fresh(now).cloned(),
+            clock_ms: self.clock_ms,
+        }
+    }
+}
+
+impl NetworkStatus {
+    /// Returns true if this node has connections but reports have stopped on all of them.
+    pub fn are_all_peers_silent(&self) -> bool {
+        let others = || self.nodes.iter().skip(1).filter(|node| node.condition != Condition::Unreachable);
+        others().next().is_some() && others().all(|node| node.condition == Condition::Silent)
+    }
+}
+
+impl NodeStatus {
+    /// Returns true if the node counts towards the quorum. A lagging node does, because it catches up while the chain
+    /// waits.
+    pub fn votes(&self) -> bool {
+        let signs = |report: &Report| report.signing == Signing::Yes && self.clock_ms.unsigned_abs() <= CLOCK_BOUND_MS;
+        self.power > 0 && self.report.as_ref().map_or(self.condition == Condition::Unreported, signs)
+    }
+
+    fn classify(&mut self, median_ms: i64, due_height: u64) {
+        let Some(report) = &self.report else { return };
+        self.clock_ms = self.clock_ms.saturating_sub(median_ms);
+        self.condition = match report.signing {
+            _ if self.clock_ms > CLOCK_WARNING_MS => Condition::ClockFast,
+            _ if self.clock_ms < -CLOCK_WARNING_MS => Condition::ClockSlow,
+            Signing::Later if self.power > 0 => Condition::Restored,
+            Signing::No if self.power > 0 => Condition::NotSigning,
+            _ if report.height < due_height => Condition::Behind,
+            _ if self.power > 0 => Condition::Votes,
+            _ => Condition::Follows,
+        };
+    }
+}
+
+/// Returns the middle value, or both middle values for an even count.
+fn medians<T: Ord>(values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
+    let mut values: Vec<T> = values.collect();
+    values.sort();
+    let count = values.len();
+    values.into_iter().skip(count.saturating_sub(1) / 2).take(2 - count % 2)
+}
+
+/// Maximum difference between a first proposal's time and a validator's clock.
+pub(crate) const CLOCK_BOUND_MS: u64 = 10_000;
+
+/// Two clocks that are off by this much in opposite directions reach the bound.
+const CLOCK_WARNING_MS: i64 = CLOCK_BOUND_MS.cast_signed() / 2;
+const JITTER_MS: u64 = 250;
+
+/// Maximum age of a fresh report.
+pub(crate) const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The number of seconds after which a node that lacks a block is behind. It exceeds [`REPORT_TIMEOUT`], or a dead node would
+/// first appear to be behind.
+const BEHIND_TICKS: usize = 8;
+
+/// Maximum number of tracked nodes, since a peer can invent them. Configured nodes are always tracked.
+const MAX_NODES: usize = 512;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use Condition::*;
+    use medproof_core::{keys::PublicKey, validators::Validator};
+
+    const NOW_MS: u64 = 1_800_000_000_000;
+
+    fn node(number: u8, ahead_s: i64) -> (NodeName, Owner, Report) {
+        let time_ms = NOW_MS.saturating_add_signed(ahead_s * 1_000);
+        let report = Report { height: 9, time_ms, signing: Signing::Yes, version: String::new(), rules_version: 1 };
+        (NodeName([number; 32]), Owner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
+    }
+
+    /// Returns the status that node 0 of four validators computes `later` after receiving `reports`.
+    fn seen(reports: &[(NodeName, Owner, Report)], connected: &[u8], later: Duration) -> (Vec<Condition>, bool) {
+        let (mut peers, start) = (Peers::default(), Instant::now());
+        for (name, owner, report) in reports.iter().cloned() {
+            peers.add_listed(name);
+            peers.record_report(name, owner, report, (start, UnixMillis(NOW_MS)));
+        }
+        let connected: Vec<_> = connected.iter().map(|number| NodeName([*number; 32])).collect();
+        (0..BEHIND_TICKS).for_each(|_| peers.tick(&connected, 9));
+        let set = ValidatorSet::new((0..4).map(|key| Validator { key: PublicKey([key; 32]), power: 1 }).collect());
+        let survey = peers.survey(node(0, 0), &set.expect("a set"), start + later);
+        (survey.nodes.iter().map(|node| node.condition).collect(), survey.has_quorum)
+    }
+
+    #[test]
+    fn clock_that_differs_from_the_majority_is_flagged() {
+        let clocks = |[a, b, c]: [i64; 3]| seen(&[node(1, a), node(2, b), node(3, c)], &[], Duration::ZERO);
+        assert_eq!(clocks([0, 600, 1]), (vec![Votes, Votes, ClockFast, Votes], true));
+        assert_eq!(clocks([600, 601, 600]), (vec![ClockSlow, Votes, Votes, Votes], true));
+        assert_eq!(clocks([0, -600, -600]), (vec![Votes, Votes, ClockSlow, ClockSlow], false));
+        assert_eq!(clocks([0, 7, 7]), (vec![Votes, Votes, ClockFast, ClockFast], true), "a warning before votes fail");
+        let delayed = [node(1, 0), node(1, -20), node(1, -19), node(1, -18), node(2, 0), node(3, 0)];
+        assert_eq!(seen(&delayed, &[], Duration::ZERO), (vec![Votes; 4], true));
+    }
+
+    #[test]
+    fn each_reason_for_a_missing_vote_has_its_own_condition() {
+        let mut all = [1, 2, 3, 4].map(|number| node(number, 0));
+        assert_eq!(
+            seen(&all, &[1], REPORT_TIMEOUT),
+            (vec![Votes, Silent, Unreachable, Unreachable, Unreachable], false)
+        );
+        (all[0].2.signing, all[1].2.signing, all[2].2.height) = (Signing::Later, Signing::No, 8);
+        assert_eq!(seen(&all, &[], Duration::ZERO), (vec![Votes, Restored, NotSigning, Behind, Follows], false));
+        assert_eq!(seen(&[], &[], REPORT_TIMEOUT), (vec![Votes, Unreachable, Unreachable, Unreachable], false));
+        assert!(seen(&[], &[1, 2, 3], REPORT_TIMEOUT).1, "older programs vote without reporting");
+    }
+
+    #[test]
+    fn a_key_counts_once_however_many_nodes_claim_it() {
+        let (_, owner, report) = node(1, 0);
+        assert!(!seen(&[node(1, 0), (NodeName([9; 32]), owner, report)], &[], Duration::ZERO).1);
+    }
+}

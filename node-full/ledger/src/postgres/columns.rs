@@ -1,0 +1,200 @@
+//! Maps index rows to the columns of `schema.sql`: the raw bytes for nodes, followed by decoded columns for people.
+
+use crate::index::{Index, ItemRow, decoded, project, stock_row, tables, tables::StepRow};
+use medproof_basics::{
+    error::Result,
+    identifiers::{product_text, state_name},
+    keyring::to_hex,
+};
+use medproof_core::{
+    encoding::{DecodeError, Message, Reader, Wire},
+    event::{Event, EventKind},
+    header::Height,
+    identity::{Lot, ProductCode},
+    info::{MemberInfo, ProductInfo},
+    leaf::Leaf,
+    log::LeafIndex,
+    state::Path,
+};
+use medproof_rules::{ItemName, body::Body};
+use medproof_store::View;
+use tokio_postgres::types::{ToSql, Type};
+
+/// The index tables that are replicated. No other rows are, so patient data never reaches PostgreSQL.
+pub(super) const TABLES: [&str; 10] = [
+    tables::ITEM,
+    tables::STEP,
+    tables::INSIDE,
+    tables::CONTENTS,
+    tables::STOCK,
+    tables::PRODUCT,
+    tables::LOT,
+    tables::MEMBER,
+    tables::KIND,
+    tables::TRADE,
+];
+
+/// One column value. Days and times are numbers, because a member can sign a day that PostgreSQL's `date` would reject,
+/// which would block replication forever.
+pub(super) enum Cell {
+    Number(Option<i64>),
+    Text(Option<String>),
+    Bytes(Option<Vec<u8>>),
+}
+
+impl Cell {
+    pub(super) fn typed(&self) -> (Type, &(dyn ToSql + Sync)) {
+        match self {
+            Self::Number(number) => (Type::INT8, number),
+            Self::Text(text) => (Type::TEXT, text),
+            Self::Bytes(bytes) => (Type::BYTEA, bytes),
+        }
+    }
+}
+
+/// Returns the last byte of the item path that starts the key, so that a pack's rows share a shard. Returns 0 for other
+/// tables.
+pub(super) fn shard(table: &str, key: &[u8]) -> i64 {
+    let is_by_item = matches!(table, tables::ITEM | tables::STEP | tables::INSIDE | tables::CONTENTS);
+    key.get(31).filter(|_| is_by_item).map_or(0, |byte| i64::from(*byte))
+}
+
+/// Returns the path of the leaf whose state the row's columns show.
+pub(super) fn leaf_path(view: &View, table: &'static str, key: &[u8]) -> Result<Option<Path>> {
+    let (paths, mut key) = (Index::new(view).paths(), Reader::new(key));
+    let mut path = || {
+        Ok(match table {
+            tables::ITEM => Some(Path::new(key.array()?)),
+            tables::PRODUCT => Some(paths.product(&ProductCode::get(&mut key)?)),
+            tables::LOT => Some(paths.lot(&ProductCode::get(&mut key)?, &Lot::get(&mut key)?)),
+            _ => None,
+        })
+    };
+    decoded(table, path())
+}
+
+/// Returns all columns of a row that is valid from block `since` onwards.
+pub(super) fn cells(
+    view: &View,
+    table: &'static str,
+    since: Height,
+    [key, value, leaf]: [&[u8]; 3],
+) -> Result<Vec<Cell>> {
+    let mut cells = vec![
+        number(shard(table, key)),
+        number(since.0),
+        Cell::Number(None),
+        Cell::Bytes(Some(key.into())),
+        Cell::Bytes(Some(value.into())),
+    ];
+    cells.extend(match table {
+        tables::ITEM => item(view, decoded(table, ItemRow::from_wire(value))?, leaf),
+        tables::STOCK => {
+            let row = stock_row(key, value)?;
+            vec![
+                text(&product_text(&row.product)),
+                text(row.lot.as_str()),
+                number(row.member.0),
+                text(row.standing.name()),
+                number(row.packs),
+            ]
+        }
+        tables::KIND => event(view, key, value)?,
+        tables::TRADE => trade(view, key)?,
+        _ => decoded(table, plain(table, &mut Reader::new(key), value, leaf))?,
+    });
+    Ok(cells)
+}
+
+/// Replaces zero bytes, which PostgreSQL's `text` cannot hold.
+pub(super) fn storable(text: &str) -> String {
+    text.replace('\0', "\u{fffd}")
+}
+
+fn plain(table: &str, key: &mut Reader<'_>, value: &[u8], leaf: &[u8]) -> std::result::Result<Vec<Cell>, DecodeError> {
+    Ok(match (table, Leaf::from_value(leaf)) {
+        (tables::STEP, _) => {
+            vec![number(key.take(32).and_then(|_| key.u32())?), number(StepRow::from_wire(value)?.index.0)]
+        }
+        (tables::MEMBER, _) => {
+            let info = MemberInfo::from_wire(value)?;
+            vec![number(key.u32()?), text(&info.name_zh), text(&info.name_en), text(&info.gln)]
+        }
+        (tables::PRODUCT, Ok(Leaf::Product(leaf))) => {
+            let (code, info) = (product_text(&ProductCode::get(key)?), ProductInfo::from_wire(value)?);
+            let texts = [code, info.name_zh, info.name_en, info.form, info.strength, info.pack_size, info.atc];
+            texts.iter().map(|one| text(one)).chain([text(state_name(leaf.state)), number(leaf.issuer.0)]).collect()
+        }
+        (tables::LOT, Ok(Leaf::Lot(leaf))) => vec![
+            text(&product_text(&ProductCode::get(key)?)),
+            text(leaf.lot.as_str()),
+            text(state_name(leaf.state)),
+            number(leaf.expiry.0),
+            number(leaf.released.0),
+        ],
+        _ => Vec::new(),
+    })
+}
+
+fn item(view: &View, row: ItemRow, leaf: &[u8]) -> Vec<Cell> {
+    let (product, code) = match &row.name {
+        ItemName::Pack(pack) => (Some(product_text(&pack.product)), pack.serial.as_str().to_owned()),
+        ItemName::Unit(unit) => (None, unit.sscc.digits()),
+    };
+    let (state, standing, parent, left) = match Leaf::from_value(leaf) {
+        Ok(Leaf::Pack(pack)) => (
+            Some(pack.state),
+            Some(project::pack_standing(&pack)),
+            project::pack_parent(&pack),
+            Some(pack.quantity_left),
+        ),
+        Ok(Leaf::Unit(unit)) => {
+            (Some(unit.state), Some(project::unit_standing(&unit)), project::unit_parent(&unit), None)
+        }
+        _ => (None, None, None, None),
+    };
+    vec![
+        Cell::Text(product),
+        text(&code),
+        Cell::Text(row.lot.map(|lot| lot.as_str().into())),
+        Cell::Text(state.map(|state| state_name(state).into())),
+        Cell::Bytes(parent.map(|parent| Index::new(view).paths().unit(parent).as_bytes().to_vec())),
+        Cell::Number(row.held.map(|held| held.member.0.into())),
+        Cell::Number(standing.map(|standing| standing as i64)),
+        Cell::Number(left.map(i64::from)),
+    ]
+}
+
+fn event(view: &View, key: &[u8], value: &[u8]) -> Result<Vec<Cell>> {
+    let mut key = Reader::new(key);
+    let mut read = || Ok((EventKind(key.u16()?), key.u64()?, Reader::new(value).u32()?));
+    let (kind, log_index, member) = decoded(tables::KIND, read())?;
+    let header = view.height_of(LeafIndex(log_index))?.map(|height| view.header(height)).transpose()?.flatten();
+    let (height, time) = header.map(|header| (header.height().0.cast_signed(), header.time().0.cast_signed())).unzip();
+    let kind = medproof_rules::kind::find(kind).map_or("other", |kind| kind.name);
+    Ok(vec![number(log_index), Cell::Number(height), Cell::Number(time), text(kind), number(member)])
+}
+
+fn trade(view: &View, key: &[u8]) -> Result<Vec<Cell>> {
+    let mut key = Reader::new(key);
+    let (trade, log_index) = (decoded(tables::TRADE, key.take(32))?, decoded(tables::TRADE, key.u64())?);
+    // A movement may have been offloaded, but it has neither of the last two columns anyway.
+    let event = view.own_event(LeafIndex(log_index))?.and_then(|bytes| Event::from_bytes(&bytes).ok());
+    let body = event.and_then(|event| Body::decode(event.head().kind, event.body()).ok());
+    let step = body.as_ref().and_then(|body| project::trade_step(&body.act));
+    let follows = step.and_then(|step| step.follows).map(|follows| to_hex(&follows.0));
+    Ok(vec![
+        text(&to_hex(trade)),
+        number(log_index),
+        Cell::Text(follows),
+        Cell::Number(step.map(|step| step.counterparty.0.into())),
+    ])
+}
+
+fn number(number: impl TryInto<i64>) -> Cell {
+    Cell::Number(number.try_into().ok())
+}
+
+fn text(text: &str) -> Cell {
+    Cell::Text(Some(storable(text)))
+}

@@ -1,0 +1,85 @@
+//! EPCIS events in the database. They are not in blocks: each node adds its own, and readers see those of all nodes.
+
+use super::{Database, columns::storable, read::prefix_upper_bound};
+use medproof_basics::{
+    error::{NodeError, Result},
+    rows::{Change, Pair},
+};
+use medproof_consensus::NodeName;
+use medproof_core::identity::MemberId;
+
+/// An event's arrival number at one node, and its key.
+pub type EventCursor = (u64, Vec<u8>);
+
+/// An event with the index rows that nodes use to find it.
+pub struct SharedEvent {
+    /// The event's position among its member's events.
+    pub cursor: EventCursor,
+    /// The EPCIS event ID.
+    pub id: String,
+    /// Event time, Unix ms.
+    pub event_ms: u64,
+    /// Record time, Unix ms.
+    pub record_ms: u64,
+    /// The event as it was received.
+    pub text: String,
+    /// The rows that store and index the event.
+    pub rows: Vec<Change>,
+}
+
+impl Database {
+    /// Returns the last event of `member` that `node` has added.
+    pub async fn last_sent(&self, node: NodeName, member: MemberId) -> Result<Option<EventCursor>> {
+        let client = self.write_pool.get().await.map_err(NodeError::postgres)?;
+        let sql = "SELECT arrival, key FROM medproof_rows.epcis_sent WHERE node = $1 AND member = $2";
+        let row = client.query_opt(&client.prepare_cached(sql).await?, &[&&node.0[..], &i64::from(member.0)]).await?;
+        row.map(|row| Ok((i64::cast_unsigned(row.try_get(0)?), row.try_get(1)?))).transpose()
+    }
+
+    /// Adds the events that the database lacks, and records the last one.
+    pub async fn send(&self, node: NodeName, member: MemberId, events: &[SharedEvent]) -> Result {
+        let Some(SharedEvent { cursor: (arrival, key), .. }) = events.last() else { return Ok(()) };
+        let (mut client, member) = (self.write_pool.get().await.map_err(NodeError::postgres)?, i64::from(member.0));
+        let transaction = client.transaction().await?;
+        let (add_event, add_rows) =
+            (transaction.prepare_cached(ADD_EVENT).await?, transaction.prepare_cached(ADD_ROWS).await?);
+        for event in events {
+            let [happened, recorded] = [event.event_ms, event.record_ms].map(u64::cast_signed);
+            transaction
+                .execute(
+                    &add_event,
+                    &[&member, &event.cursor.1, &storable(&event.id), &happened, &recorded, &storable(&event.text)],
+                )
+                .await?;
+            let (names, keys, values): (Vec<_>, Vec<_>, Vec<_>) =
+                event.rows.iter().map(|row| (row.table, &row.key, &row.value)).collect();
+            transaction.execute(&add_rows, &[&names, &keys, &values]).await?;
+        }
+        transaction.execute(SAVE_CURSOR, &[&&node.0[..], &member, &arrival.cast_signed(), key]).await?;
+        Ok(transaction.commit().await?)
+    }
+
+    /// Returns up to `limit` rows under `prefix`, starting at the key `from`.
+    pub fn shared_rows(&self, table: &str, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<Pair>> {
+        let found = self.query(async |client| {
+            let (statement, limit) = (client.prepare_cached(FIND).await?, i64::try_from(limit).ok());
+            let rows = client
+                .query(&statement, &[&table, &from, &prefix_upper_bound(prefix), &limit, &&self.chain_id.0[..]])
+                .await?;
+            rows.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?))).collect()
+        });
+        Ok(found.map_err(|error| self.unavailable(error))?)
+    }
+}
+
+const ADD_EVENT: &str = "INSERT INTO medproof_rows.epcis_event VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING";
+
+const ADD_ROWS: &str =
+    "INSERT INTO medproof_rows.epcis SELECT * FROM unnest($1::text[], $2::bytea[], $3::bytea[]) ON CONFLICT DO NOTHING";
+
+const SAVE_CURSOR: &str = "INSERT INTO medproof_rows.epcis_sent VALUES ($1, $2, $3, $4)
+    ON CONFLICT (node, member) DO UPDATE SET arrival = $3, key = $4";
+
+/// Checks the chain id, because the same member number means a different member on another chain.
+const FIND: &str = "SELECT key, value FROM medproof_rows.epcis
+    WHERE name = $1 AND key BETWEEN $2 AND $3 AND (SELECT chain FROM medproof_rows.head) = $5 ORDER BY key LIMIT $4";

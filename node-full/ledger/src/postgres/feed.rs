@@ -1,0 +1,78 @@
+//! The feed of a block's index changes. It is written with the block and retained until PostgreSQL has it.
+//!
+//! ```text
+//! key   = height u64
+//! value = for each row: table ‖ key ‖ value ‖ leaf, each length-prefixed ‖ has a value u8 ‖ replaces a row u8
+//! ```
+
+use super::columns::{TABLES, leaf_path};
+use crate::index::decoded;
+use medproof_basics::error::Result;
+use medproof_core::{
+    encoding::{DecodeError, Reader},
+    header::Height,
+};
+use medproof_store::{Row, RowRange, StagedChanges, Store, View, field, put_field};
+
+/// One row's change.
+pub(super) struct Change<'a> {
+    pub(super) table: &'a [u8],
+    pub(super) key: &'a [u8],
+    pub(super) value: Option<&'a [u8]>,
+    /// The row's leaf after the block, or empty if it has none.
+    pub(super) leaf: &'a [u8],
+    pub(super) replaces: bool,
+}
+
+/// Builds the feed row for the block that applies `staged` and `rows` to `view`.
+pub(crate) fn row(view: &View, height: Height, staged: &StagedChanges, rows: &[Row]) -> Result<Row> {
+    let mut feed = Vec::new();
+    for Row { table, key, value } in rows.iter().filter(|row| TABLES.contains(&row.table)) {
+        let replaces = view.row(table, key)?.is_some();
+        if value.is_none() && !replaces {
+            continue;
+        }
+        let leaf = match leaf_path(view, table, key)? {
+            Some(path) => staged.change(&path).map_or_else(|| view.leaf(&path), |leaf| Ok(leaf.map(<[u8]>::to_vec)))?,
+            None => None,
+        };
+        for bytes in [table.as_bytes(), key, value.as_deref().unwrap_or_default(), &leaf.unwrap_or_default()] {
+            put_field(&mut feed, bytes);
+        }
+        feed.extend([value.is_some(), replaces].map(u8::from));
+    }
+    Ok(Row { table: TABLE, key: height.0.to_be_bytes().to_vec(), value: Some(feed) })
+}
+
+/// Returns a block's feed, or `None` if the node never stored it or has pruned it.
+pub(super) fn load(view: &View, height: Height) -> Result<Option<Vec<u8>>> {
+    if view.block_entries(height)?.is_some_and(|entries| entries.is_empty()) {
+        return Ok(Some(Vec::new()));
+    }
+    Ok(view.row(TABLE, &height.0.to_be_bytes())?)
+}
+
+pub(super) fn changes(feed: &[u8]) -> Result<Vec<Change<'_>>> {
+    let (mut reader, mut changes) = (Reader::new(feed), Vec::new());
+    while !reader.rest().is_empty() {
+        changes.push(decoded(TABLE, change(&mut reader))?);
+    }
+    Ok(changes)
+}
+
+/// Removes the feed up to the block `last`.
+pub(super) fn prune(store: &Store, last: Height) -> Result {
+    let Some((first, _)) = store.view().rows(TABLE, &RowRange::prefix(&[], 1))?.pop() else { return Ok(()) };
+    let heights = decoded(TABLE, Reader::new(&first).u64())?..=last.0;
+    let rows: Vec<Row> =
+        heights.map(|height| Row { table: TABLE, key: height.to_be_bytes().to_vec(), value: None }).collect();
+    store.put_rows(&rows)?;
+    Ok(())
+}
+
+fn change<'a>(reader: &mut Reader<'a>) -> std::result::Result<Change<'a>, DecodeError> {
+    let (table, key, value, leaf) = (field(reader)?, field(reader)?, field(reader)?, field(reader)?);
+    Ok(Change { table, key, value: reader.flag()?.then_some(value), leaf, replaces: reader.flag()? })
+}
+
+pub(crate) const TABLE: &str = "postgres-feed";

@@ -1,0 +1,228 @@
+//! Copies blocks into the database. The rows and the new height are written in one transaction that locks the head row.
+
+use super::{
+    Database,
+    columns::{self, Cell, TABLES},
+    feed::{self, Change},
+    head::{self, Head},
+};
+use crate::state::tip;
+use deadpool_postgres::{Object, Transaction};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{hash::Digest, header::Height};
+use medproof_store::{RowRange, Store, View};
+use std::{
+    collections::BTreeMap,
+    ops::Bound,
+    pin::pin,
+    time::{Duration, Instant},
+};
+use tokio::task::block_in_place;
+use tokio_postgres::binary_copy::BinaryCopyInWriter;
+
+/// A write connection. Create a new one after an error.
+pub struct Writer {
+    client: Object,
+    chain_id: Digest,
+    /// Time and height of the last pruning of old row versions.
+    pruned: (Instant, Height),
+    /// Time at which the feed was last trimmed.
+    feed_trimmed_at: Instant,
+}
+
+impl Database {
+    /// Connects, creates the tables if needed, and removes rows that a crash left on other servers.
+    pub async fn writer(&self) -> Result<Writer> {
+        let mut client = self.write_pool.get().await.map_err(NodeError::postgres)?;
+        let transaction = client.transaction().await?;
+        transaction.batch_execute("SELECT pg_advisory_xact_lock(hashtext('medproof'))").await?;
+        if transaction.query_one("SELECT to_regclass('medproof_rows.head') IS NULL", &[]).await?.try_get(0)? {
+            transaction.batch_execute(include_str!("schema.sql")).await?;
+            transaction
+                .execute("INSERT INTO medproof_rows.head VALUES ($1, $2)", &[&head::VERSION, &&self.chain_id.0[..]])
+                .await?;
+        }
+        if let Some(head) = lock_head(&transaction, &self.chain_id).await? {
+            // An `until` above the head can stay, because the same block will set the same value.
+            remove(&transaction, "since >", head.height).await?;
+        }
+        transaction.commit().await?;
+        Ok(Writer {
+            client,
+            chain_id: self.chain_id,
+            pruned: (Instant::now(), Height(0)),
+            feed_trimmed_at: Instant::now(),
+        })
+    }
+}
+
+impl Writer {
+    /// Updates the database to the store's newest block and returns its height.
+    pub async fn catch_up(&mut self, store: &Store) -> Result<Height> {
+        let newest = tip(&store.view())?.height();
+        let row = self.client.query_one(&self.client.prepare_cached(head::SELECT).await?, &[]).await?;
+        let head = Head::from_row(&row, &self.chain_id)?;
+        head.iter().try_for_each(|head| head.check_matches_ledger(&store.view()))?;
+        let mut reached = head.map(|head| head.height);
+        if let Some(copied) = reached
+            && self.feed_trimmed_at.elapsed() > FEED_TRIM_INTERVAL
+        {
+            block_in_place(|| feed::prune(store, copied.min(newest)))?;
+            self.feed_trimmed_at = Instant::now();
+        }
+        while reached < Some(newest) {
+            reached = self.step(&store.view()).await?;
+        }
+        if self.pruned.0.elapsed() > PRUNE_INTERVAL {
+            self.prune(self.pruned.1).await?;
+            self.pruned = (Instant::now(), newest);
+        }
+        Ok(reached.unwrap_or(newest))
+    }
+
+    /// Makes the next [`Self::catch_up`] on any node rebuild all rows. Tables, privileges and partitions are preserved.
+    pub async fn reset(&mut self) -> Result {
+        Ok(self.client.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?)
+    }
+
+    /// Rejects readers below `oldest` from now on. Deletes only the row versions that lie below the previous limit.
+    pub async fn prune(&mut self, oldest: Height) -> Result {
+        let transaction = self.client.transaction().await?;
+        let Some(head) = lock_head(&transaction, &self.chain_id).await? else { return Ok(()) };
+        remove(&transaction, "until <=", head.oldest).await?;
+        let oldest = oldest.min(head.height).max(head.oldest).0.cast_signed();
+        transaction.execute("UPDATE medproof_rows.head SET oldest = $1", &[&oldest]).await?;
+        Ok(transaction.commit().await?)
+    }
+
+    /// Advances the database by one transaction.
+    async fn step(&mut self, view: &View) -> Result<Option<Height>> {
+        let transaction = self.client.transaction().await?;
+        let reached = match lock_head(&transaction, &self.chain_id).await? {
+            // Another writer got there first.
+            Some(head) if head.height >= tip(view)?.height() => return Ok(Some(head.height)),
+            Some(head) => append_blocks(&transaction, view, &head).await?,
+            None => Some(load(&transaction, view).await?),
+        };
+        match reached {
+            Some(height) => set_head(&transaction, view, height).await?,
+            None => transaction.batch_execute(RESET).await?,
+        }
+        transaction.commit().await?;
+        Ok(reached)
+    }
+}
+
+async fn lock_head(transaction: &Transaction<'_>, chain_id: &Digest) -> Result<Option<Head>> {
+    let statement = transaction.prepare_cached(&format!("{} FOR UPDATE", head::SELECT)).await?;
+    Head::from_row(&transaction.query_one(&statement, &[]).await?, chain_id)
+}
+
+async fn remove(transaction: &Transaction<'_>, comparison: &str, height: Height) -> Result {
+    let each = TABLES.map(|table| format!("DELETE FROM medproof_rows.{table} WHERE {comparison} {}", height.0));
+    Ok(transaction.batch_execute(&each.join(";")).await?)
+}
+
+async fn set_head(transaction: &Transaction<'_>, view: &View, height: Height) -> Result {
+    let header = view.header(height)?.ok_or_else(|| NodeError::new(Code::NodeBlock).with("height", height.0))?;
+    let [height, events, time] =
+        [height.0, header.log().map_or(0, |(size, _)| size.0), header.time().0].map(u64::cast_signed);
+    let sql = "UPDATE medproof_rows.head SET hash = $1, height = $2, oldest = coalesce(oldest, $2), events = $3, time_ms = $4";
+    transaction
+        .execute(&transaction.prepare_cached(sql).await?, &[&&header.hash().0[..], &height, &events, &time])
+        .await?;
+    Ok(())
+}
+
+/// Writes a batch of blocks after `head`. Returns `None` if the feed no longer has the changes of one of them.
+async fn append_blocks(transaction: &Transaction<'_>, view: &View, head: &Head) -> Result<Option<Height>> {
+    head.check_matches_ledger(view)?;
+    let (mut height, start) = (head.height, Instant::now());
+    while height < tip(view)?.height() && start.elapsed() < MAX_TRANSACTION_TIME {
+        height.0 += 1;
+        let Some(feed) = feed::load(view, height)? else { return Ok(None) };
+        let changes = feed::changes(&feed)?;
+        for table in TABLES {
+            let table_changes: Vec<&Change<'_>> =
+                changes.iter().filter(|change| change.table == table.as_bytes()).collect();
+            end_versions(transaction, table, height, &table_changes).await?;
+            let new = table_changes.iter().filter_map(|change| Some([change.key, change.value?, change.leaf]));
+            let rows = new.map(|row| columns::cells(view, table, height, row)).collect::<Result<Vec<_>>>()?;
+            copy(transaction, table, &rows).await?;
+        }
+    }
+    Ok(Some(height))
+}
+
+/// Closes replaced row versions. Uses one statement per partition, so that each searches only for its own keys.
+async fn end_versions(transaction: &Transaction<'_>, table: &str, height: Height, changes: &[&Change<'_>]) -> Result {
+    let mut parts = BTreeMap::<i64, Vec<&[u8]>>::new();
+    for change in changes.iter().filter(|change| change.replaces) {
+        parts.entry(columns::shard(table, change.key) / PARTITION_SHARDS).or_default().push(change.key);
+    }
+    for (part, keys) in parts {
+        let (first, end) = (part * PARTITION_SHARDS, (part + 1) * PARTITION_SHARDS);
+        let sql = format!(
+            "UPDATE medproof_rows.{table} SET until = $1 WHERE shard >= {first} AND shard < {end} AND key = ANY($2) AND until IS NULL"
+        );
+        transaction.execute(&transaction.prepare_cached(&sql).await?, &[&height.0.cast_signed(), &keys]).await?;
+    }
+    Ok(())
+}
+
+/// Replaces all rows with those of `view`.
+async fn load(transaction: &Transaction<'_>, view: &View) -> Result<Height> {
+    let height = tip(view)?.height();
+    tracing::info!(height = height.0, "the node copies its whole index to PostgreSQL");
+    for table in TABLES {
+        transaction.batch_execute(&format!("TRUNCATE medproof_rows.{table}")).await?;
+        let mut range = RowRange::prefix(&[], LOAD_BATCH_ROWS);
+        while let rows @ [_, ..] = &block_in_place(|| next_rows(view, table, &mut range))?[..] {
+            copy(transaction, table, rows).await?;
+        }
+    }
+    Ok(height)
+}
+
+fn next_rows(view: &View, table: &'static str, range: &mut RowRange) -> Result<Vec<Vec<Cell>>> {
+    let mut rows = Vec::new();
+    for (key, value) in view.rows(table, range)? {
+        let leaf = columns::leaf_path(view, table, &key)?.map(|path| view.leaf(&path)).transpose()?.flatten();
+        rows.push(columns::cells(view, table, Height(0), [&key, &value, &leaf.unwrap_or_default()])?);
+        range.from = Bound::Excluded(key);
+    }
+    Ok(rows)
+}
+
+async fn copy(transaction: &Transaction<'_>, table: &str, rows: &[Vec<Cell>]) -> Result {
+    let Some(first) = rows.first() else { return Ok(()) };
+    let types: Vec<_> = first.iter().map(|cell| cell.typed().0).collect();
+    let statement = transaction.prepare_cached(&format!("COPY medproof_rows.{table} FROM STDIN BINARY")).await?;
+    let mut writer = pin!(BinaryCopyInWriter::new(transaction.copy_in(&statement).await?, &types));
+    for row in rows {
+        let values: Vec<_> = row.iter().map(|cell| cell.typed().1).collect();
+        writer.as_mut().write(&values).await?;
+    }
+    writer.finish().await?;
+    Ok(())
+}
+
+const RESET: &str =
+    "UPDATE medproof_rows.head SET hash = NULL, height = NULL, oldest = NULL, events = NULL, time_ms = NULL";
+
+/// Must match `schema.sql`.
+const PARTITION_SHARDS: i64 = 32;
+
+const LOAD_BATCH_ROWS: usize = 20_000;
+
+/// Time after which no more blocks are added to a transaction.
+const MAX_TRANSACTION_TIME: Duration = Duration::from_millis(500);
+
+/// Interval between feed trims. Trimming needs its own commit, so it is not done after every block.
+const FEED_TRIM_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Interval between prunings. A reader can lag the writer by at least this long.
+const PRUNE_INTERVAL: Duration = Duration::from_secs(60);

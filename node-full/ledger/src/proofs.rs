@@ -1,0 +1,199 @@
+//! Builds proofs for client queries against the newest header.
+
+use crate::chain::{chain_id, tip};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    bucket::{Bucket, MAX_BITS, MIN_BITS},
+    certificate::Certificate,
+    client::{Consistency, Update, scan_keys},
+    encoding::DecodeError,
+    facts::{Facts, Found, Gap, ProofGap, Source, derive, derive_pack},
+    handover::{HandOver, MAX_HAND_OVERS},
+    header::{Header, Height},
+    identity::ProductCode,
+    leaf::Paths,
+    log::TreeSize,
+    proof::{Key, MAX_KEYS, Proof},
+    scan::{Mode, Scan, parse},
+    state::{BucketProof, Path, Prefix},
+};
+use medproof_store::{StoreError, View};
+use std::collections::BTreeSet;
+use typed_arena::Arena;
+
+/// Parses a scan and returns the keys to prove.
+///
+/// For an ambiguous scan, uses the unrepaired reading if there is one, because that is the only reading older clients
+/// know. Newer clients request [each reading separately](medproof_core::plain::scan_codes).
+pub fn keys_for_scan(scan: &str) -> Result<Vec<Key>> {
+    match parse(scan, Mode::Tolerant) {
+        Scan::Read(reading) => Ok(scan_keys(&reading)),
+        Scan::Ambiguous(readings) => match readings.first() {
+            Some(reading) if reading.repairs.is_empty() => Ok(scan_keys(reading)),
+            _ => Err(NodeError::new(Code::ScanAmbiguous)),
+        },
+        Scan::Unreadable(error) => Err(NodeError::new(error)),
+        _ => Err(NodeError::new(Code::ScanUnreadable)),
+    }
+}
+
+/// Rejects a request with too many scans. Call this before parsing any of them.
+pub fn check_scan_count(count: usize) -> Result {
+    if count > MAX_KEYS { Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS)) } else { Ok(()) }
+}
+
+/// Builds the proof for `questions` (the keys of each scan) for a client whose newest header is at `have`.
+pub fn prove(view: &View, key_sets: &[Vec<Key>], have: Option<Height>) -> Result<Proof> {
+    let keys: BTreeSet<Key> = key_sets.iter().flatten().cloned().collect();
+    if keys.is_empty() || keys.len() > MAX_KEYS {
+        return Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS));
+    }
+    let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
+    let mut proof_paths = RecordingSource::new(view, &values);
+    for keys in key_sets {
+        let derived = derive(&paths, keys, &mut proof_paths);
+        proof_paths.check(derived)?;
+    }
+    let proof_paths: Vec<Path> = proof_paths.paths.into_iter().collect();
+    let state = view.prove(&proof_paths)?.ok_or_else(|| NodeError::new(Code::ProofSize))?;
+    let (hand_overs, (header, certificate)) = (hand_overs(view, have)?, newest(view)?);
+    Proof::new(keys.into_iter().collect(), hand_overs, header, certificate, state).map_err(malformed)
+}
+
+/// Looks up the keys of one reading in the newest state.
+pub fn facts(view: &View, keys: &[Key]) -> Result<Facts> {
+    let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
+    let mut source = RecordingSource::new(view, &values);
+    let derived = derive(&paths, keys, &mut source);
+    source.check(derived)
+}
+
+/// Builds a proof of all packs of `product` (a canonical code) whose paths start with `prefix`.
+///
+/// Fails if the product's serials are guessable, or if the bucket has more packs than are needed to hide one. In that
+/// case the error gives the number of bits to use.
+pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<Height>) -> Result<Bucket> {
+    let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
+    let mut proof_paths = RecordingSource::new(view, &values);
+    let derived = derive(&paths, &[Key::Product(product.clone())], &mut proof_paths);
+    proof_paths.check(derived)?;
+    let whole = view.prove_bucket(&prefix, &[])?.filter(|whole| packs_in(whole, &prefix) <= 2 * ANONYMITY_SET_SIZE);
+    let Some(whole) = whole else { return Err(too_large(suggested_bits(view, &prefix)?)) };
+    for (path, value) in whole.as_state_proof().leaves().filter(|(path, _)| prefix.contains(path)) {
+        let value: &[u8] = values.alloc(value.to_vec());
+        let derived = derive_pack(&paths, &path, value, &mut proof_paths);
+        proof_paths.check(derived)?;
+    }
+    let proof_paths: Vec<Path> = proof_paths.paths.into_iter().collect();
+    let (header, certificate) = newest(view)?;
+    Ok(Bucket {
+        product: product.clone(),
+        prefix,
+        hand_overs: hand_overs(view, have)?,
+        header,
+        certificate,
+        state: view
+            .prove_bucket(&prefix, &proof_paths)?
+            .ok_or_else(|| too_large(prefix.len_bits().saturating_add(4)))?,
+    })
+}
+
+/// Builds the update that brings a client to the newest header. The client's newest header is at `from` and its log has
+/// `size` entries.
+pub fn update(view: &View, from: Height, size: Option<TreeSize>) -> Result<Update> {
+    let (header, certificate) = newest(view)?;
+    let size = match size {
+        Some(size) => Some(size),
+        None => view.header(from)?.and_then(|header| header.log()).map(|(size, _)| size),
+    };
+    let consistency = match size {
+        Some(first_size) if first_size.0 > 0 => {
+            let proof = view.consistency(first_size, view.log_size())?;
+            proof.map(|proof| Consistency { first_size, proof })
+        }
+        _ => None,
+    };
+    Ok(Update { hand_overs: hand_overs(view, Some(from))?, header, certificate, consistency })
+}
+
+/// Returns the validator set changes after `have`, or none if the client sent no height.
+fn hand_overs(view: &View, have: Option<Height>) -> Result<Vec<HandOver>> {
+    have.map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))
+}
+
+/// Returns the newest header and its certificate. Fails before the first block.
+fn newest(view: &View) -> Result<(Header, Certificate)> {
+    let header = tip(view)?.clone();
+    let certificate = view.certificate(header.height())?;
+    Ok((header, certificate.ok_or_else(|| NodeError::new(Code::ProofNoBlock))?))
+}
+
+fn too_large(fitting_bits: u8) -> NodeError {
+    NodeError::new(Code::ProofBucketSize).with("bits", fitting_bits.clamp(MIN_BITS, MAX_BITS))
+}
+
+/// Estimates the prefix length that selects about [`ANONYMITY_SET_SIZE`] packs, so a client needs only one retry however
+/// large the product is.
+fn suggested_bits(view: &View, prefix: &Prefix) -> Result<u8> {
+    let mut bits = prefix.len_bits();
+    while bits < MAX_BITS {
+        // Paths are hashes, so packs are spread evenly under the prefix.
+        let part = Prefix::new(prefix.first(), bits);
+        if let Some(proof) = view.prove_bucket(&part, &[])? {
+            let halvings = packs_in(&proof, &part).div_ceil(ANONYMITY_SET_SIZE).next_power_of_two().ilog2();
+            return Ok(bits.saturating_add(halvings.max(1) as u8));
+        }
+        bits += 4;
+    }
+    Ok(MAX_BITS)
+}
+
+fn packs_in(bucket: &BucketProof, prefix: &Prefix) -> usize {
+    bucket.as_state_proof().leaves().filter(|(path, _)| prefix.contains(path)).count()
+}
+
+/// Target number of packs among which the queried one is hidden. A bucket has between half and twice this number. Each
+/// pack adds about 370 bytes.
+const ANONYMITY_SET_SIZE: usize = 64;
+
+fn malformed(cause: DecodeError) -> NodeError {
+    NodeError::new(Code::ProofSize).with("cause", cause.code())
+}
+
+/// A leaf source that reads from the store and records every path it reads.
+struct RecordingSource<'a> {
+    view: &'a View,
+    values: &'a Arena<Vec<u8>>,
+    paths: BTreeSet<Path>,
+    failed: Option<StoreError>,
+}
+
+impl<'a> RecordingSource<'a> {
+    const fn new(view: &'a View, values: &'a Arena<Vec<u8>>) -> Self {
+        Self { view, values, paths: BTreeSet::new(), failed: None }
+    }
+
+    /// Returns a store error if a read failed, and otherwise the result of the derivation.
+    fn check<T>(&mut self, derived: std::result::Result<T, ProofGap>) -> Result<T> {
+        if let Some(cause) = self.failed.take() {
+            return Err(cause.into());
+        }
+        derived.map_err(|gap| NodeError::new(Code::NodeState).with("cause", gap.code()))
+    }
+}
+
+impl<'a> Source<'a> for RecordingSource<'a> {
+    fn find(&mut self, path: &Path) -> std::result::Result<Found<'a>, Gap> {
+        self.paths.insert(*path);
+        match self.view.leaf(path) {
+            Ok(value) => Ok(value.map(|value| &**self.values.alloc(value))),
+            Err(cause) => {
+                self.failed = Some(cause);
+                Err(Gap)
+            }
+        }
+    }
+}

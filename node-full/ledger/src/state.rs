@@ -1,0 +1,28 @@
+//! Adapts the store to the state interface of the rules.
+
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{hash::Digest, header::Header, state::Path};
+use medproof_rules::{ReadError, State};
+use medproof_store::View;
+
+/// The leaf values before a block.
+pub struct ViewState<'a>(pub &'a View);
+
+impl State for ViewState<'_> {
+    fn value(&self, path: &Path) -> std::result::Result<Option<Vec<u8>>, ReadError> {
+        self.0.leaf(path).map_err(|cause| ReadError::Store(Box::new(cause)))
+    }
+}
+
+/// Returns the newest header. Fails if the chain has no genesis yet.
+pub fn tip(view: &View) -> Result<&Header> {
+    view.tip().ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "genesis"))
+}
+
+/// Returns the chain ID, or zero before genesis.
+pub fn chain_id(view: &View) -> &Digest {
+    view.tip().map_or(&Digest::ZERO, Header::chain_id)
+}

@@ -1,0 +1,104 @@
+//! A dispensed pack in FHIR form: a contained medication with the pack's identity, lot and expiry date.
+
+use medproof_basics::{clock, text::printable_name};
+use medproof_core::{
+    header::UnixMillis,
+    identity::{Day, PackId, Scheme},
+    scan::write::with_check_digit,
+};
+use serde_json::{Value, json};
+
+/// A pack that was dispensed to a patient.
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "a dispensing record has exactly these fields")]
+pub struct DispensedPack<'a> {
+    /// The patient's ID on this node.
+    pub patient: &'a str,
+    /// The pack.
+    pub pack: &'a PackId,
+    /// The medicine's display name, which may be empty.
+    pub name: &'a str,
+    /// The lot number, if known.
+    pub lot: Option<&'a str>,
+    /// The expiry date.
+    pub expiry: Option<Day>,
+    /// The time of dispensing.
+    pub time: UnixMillis,
+}
+
+impl DispensedPack<'_> {
+    /// Builds the `MedicationDispense` resource.
+    pub fn to_fhir(&self) -> Value {
+        let [of_products, of_packs, identity] = identifiers(self.pack);
+        let mut code = json!({ "coding": [{ "system": of_products, "code": self.pack.product.code() }] });
+        let mut batch = json!({});
+        let known = |text: &&str| !text.is_empty();
+        // Older ledgers may contain names that are not allowed in new records.
+        let name = printable_name(self.name);
+        put(&mut code, "text", Some(name.trim()).filter(known));
+        put(&mut batch, "lotNumber", self.lot.filter(known));
+        put(&mut batch, "expirationDate", self.expiry.map(clock::format_day));
+        let mut medication = json!({
+            "resourceType": "Medication",
+            "id": "pack",
+            "identifier": [{ "system": of_packs, "value": identity }],
+            "code": code,
+        });
+        // FHIR has no empty elements.
+        put(&mut medication, "batch", Some(batch.clone()).filter(|_| batch != json!({})));
+        json!({
+            "resourceType": "MedicationDispense",
+            "status": "completed",
+            "contained": [medication],
+            "medicationReference": { "reference": "#pack" },
+            "subject": { "reference": format!("Patient/{}", self.patient) },
+            "whenHandedOver": clock::format_time(self.time),
+        })
+    }
+}
+
+/// Returns the code system of the product, the identifier system of the pack, and the pack's identity as printed.
+fn identifiers(pack: &PackId) -> [String; 3] {
+    let (scheme, code, serial) = (pack.product.scheme(), pack.product.code(), pack.serial.as_str());
+    let own = format!("urn:medproof:product:{}", scheme as u8);
+    let gs1 = |system: String, gtin: &str| [system, GS1_SERIAL.into(), format!("(01){gtin}(21){serial}")];
+    match scheme {
+        Scheme::Gtin => gs1(GS1_PRODUCT.into(), code),
+        // The pack carries the PZN as a GTIN.
+        Scheme::Pzn => gs1(own, &with_check_digit(&format!("04150{code}")).unwrap_or_default()),
+        // NMPAB/T 1002: one code, which begins with the product's.
+        _ => [own, "urn:medproof:pack".into(), format!("{code}{serial}")],
+    }
+}
+
+const GS1_PRODUCT: &str = "https://id.gs1.org/01";
+const GS1_SERIAL: &str = "https://id.gs1.org/21";
+
+fn put(object: &mut Value, name: &str, value: Option<impl Into<Value>>) {
+    if let (Value::Object(members), Some(value)) = (object, value) {
+        members.insert(name.to_owned(), value.into());
+    }
+}
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use medproof_core::identity::{ProductCode, Serial};
+
+    #[test]
+    fn a_pack_is_named_as_its_code_is_printed() {
+        for (scheme, code, serial, system, printed) in [
+            (Scheme::Gtin, "09504000059101", "A1", "https://id.gs1.org/01", "(01)09504000059101(21)A1"),
+            (Scheme::Pzn, "12345678", "A1", "urn:medproof:product:2", "(01)04150123456782(21)A1"),
+            (Scheme::China, "8123456", "0123456789012", "urn:medproof:product:3", "81234560123456789012"),
+        ] {
+            let product = ProductCode::new(scheme, code).expect("a code");
+            let pack = PackId { product, serial: Serial::new(serial).expect("a serial") };
+            let time = UnixMillis(0);
+            let given = DispensedPack { patient: "x", pack: &pack, name: "", lot: None, expiry: None, time }.to_fhir();
+            assert_eq!(given.pointer("/contained/0/identifier/0/value"), Some(&json!(printed)));
+            assert_eq!(given.pointer("/contained/0/code/coding/0/system"), Some(&json!(system)));
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! Links from dispensings on the ledger to patients' records.
+//!
+//! The node stores a link before it signs the event. After a crash the link tells it which record to write. Links are sealed
+//! by the epoch's secret and removed with their patient, so no backup connects an erased patient to a pack.
+//!
+//! | table | key | value |
+//! |---|---|---|
+//! | record-dispensing | [`DispensingKey`] | epoch u32 ‖ sealed (units returned u16 ‖ record [`Id`] 32) |
+
+use crate::{
+    AccessAction, AccessContext, Id, Kind, PAGE, Records, Resource, damaged,
+    seal::Secret,
+    storage::{ResourceMeta, Storage},
+};
+use medproof_basics::{
+    code::Code,
+    error::Result,
+    rows::{Change, Rows},
+};
+use medproof_core::{hash::Digest, identity::MemberId, state::Path};
+use serde_json::{Value, json};
+
+/// The key of a dispensing: member u32 ‖ request id 32 ‖ path of the pack 32.
+#[derive(Debug)]
+pub struct DispensingKey(Vec<u8>);
+
+struct Link {
+    record: Id,
+    /// Returned units that the record already accounts for.
+    returned: u16,
+}
+
+impl DispensingKey {
+    /// Derives the key of one pack in one request.
+    pub fn new(member: MemberId, request: &Digest, pack: &Path) -> Self {
+        Self([&member.0.to_be_bytes()[..], &request.0, pack.as_bytes()].concat())
+    }
+}
+
+impl Records {
+    /// Returns true if any dispensing has a link.
+    pub fn has_links(&self) -> Result<bool> {
+        Ok(!self.rows.committed().from(TABLE, &[], 1)?.is_empty())
+    }
+
+    /// Returns true if the dispensing was made for a patient of this node. It needs no key file.
+    pub fn is_linked(&self, key: &DispensingKey) -> Result<bool> {
+        Ok(self.rows.committed().get(TABLE, &key.0)?.is_some())
+    }
+
+    /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown patient.
+    pub fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: Id) -> Result {
+        let mut storage = self.lock()?;
+        self.require_patient(&storage, context, patient)?;
+        if self.is_linked(key)? {
+            return Ok(());
+        }
+        let link = Link { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
+        self.rows.put(vec![link.row(&mut storage, &key.0)?])
+    }
+
+    /// Writes the record of a linked dispensing unless it exists, and returns its id. `build` gets the patient's id.
+    pub fn record_dispensing(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        build: impl FnOnce(Id) -> Result<Value>,
+    ) -> Result<Option<Id>> {
+        let mut storage = self.lock()?;
+        let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        if storage.metadata(&self.rows, record)?.is_none() {
+            let resource = Resource::stored(KIND, &build(record.patient())?.to_string())?;
+            let (secret, member) = (Secret::generate()?, context.caller.member);
+            let meta = ResourceMeta { secret, kind: KIND, version: 1, member, since: context.now, lots: 0 };
+            self.write(&mut storage, context, (record, meta), resource)?;
+        }
+        Ok(Some(record))
+    }
+
+    /// Writes a new version of the record after `returned` units came back, unless the record already reflects them.
+    ///
+    /// `outstanding` is what the patient still has, or `None` if the dispensing was a mistake.
+    pub fn record_return(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        returned: u16,
+        outstanding: Option<u16>,
+    ) -> Result {
+        let mut storage = self.lock()?;
+        let Some(link) = self.read_link(&storage, key)?.filter(|link| link.returned < returned) else { return Ok(()) };
+        let meta = self.metadata(&storage, context, KIND, link.record)?;
+        let (newest, _) = self.version(link.record, &meta, meta.version)?;
+        let resource = with_outstanding(&newest.resource, outstanding)?;
+        let staged = self.rows.begin();
+        self.write(&mut storage, context, (link.record, ResourceMeta { version: meta.version + 1, ..meta }), resource)?;
+        self.rows.put(vec![Link { returned, ..link }.row(&mut storage, &key.0)?])?;
+        staged.commit()
+    }
+
+    /// Returns the ID of a dispensing's record. The ID identifies the patient, so this is logged as a read.
+    pub fn linked_record(&self, context: AccessContext<'_>, key: &DispensingKey) -> Result<Option<Id>> {
+        let storage = self.lock()?;
+        let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        let Some(meta) = storage.metadata(&self.rows, record)? else { return Ok(None) };
+        self.rows.put(self.access_log_rows(&storage, context, &[(record, &meta)], AccessAction::Read)?)?;
+        Ok(Some(record))
+    }
+
+    /// Seals a page of links under the newest epoch, and removes those of erased patients. Returns where the next page starts.
+    pub(crate) fn renew_links(&self, from: &[u8]) -> Result<Option<Vec<u8>>> {
+        let mut storage = self.lock()?;
+        let page = self.rows.from(TABLE, from, PAGE)?;
+        let Some(next) = page.last().map(|(last, _)| [&last[..], &[0]].concat()) else { return Ok(None) };
+        let mut changes = Vec::with_capacity(page.len());
+        for (key, value) in page {
+            changes.push(match self.open_link(&storage, &key, &value)? {
+                Some(link) => link.row(&mut storage, &key)?,
+                None => Change { table: TABLE, key, value: None },
+            });
+        }
+        self.rows.put(changes)?;
+        Ok(Some(next))
+    }
+
+    fn read_link(&self, storage: &Storage, key: &DispensingKey) -> Result<Option<Link>> {
+        self.rows.get(TABLE, &key.0)?.map_or(Ok(None), |value| self.open_link(storage, &key.0, &value))
+    }
+
+    /// Opens a link. Returns `None` if its patient was erased, or its key file was given up as lost.
+    fn open_link(&self, storage: &Storage, key: &[u8], value: &[u8]) -> Result<Option<Link>> {
+        let text = match storage.unseal(TABLE, key, value) {
+            Err(error) if error.code() == Code::RecordSealed => return Ok(None),
+            text => text?,
+        };
+        let (returned, record) = text.split_first_chunk().ok_or_else(damaged)?;
+        let link =
+            Link { record: Id::from_bytes(record).ok_or_else(damaged)?, returned: u16::from_be_bytes(*returned) };
+        Ok(storage.metadata(&self.rows, link.record.patient())?.map(|_| link))
+    }
+}
+
+impl Link {
+    fn row(&self, storage: &mut Storage, key: &[u8]) -> Result<Change> {
+        storage.seal(TABLE, key, &[&self.returned.to_be_bytes()[..], &self.record.to_bytes()].concat())
+    }
+}
+
+/// Sets the quantity that the patient still has, or marks the record as an error. Other elements stay.
+///
+/// A record with the quantity 0 stays on recall lists, because the patient did have the medicine.
+fn with_outstanding(record: &Resource, outstanding: Option<u16>) -> Result<Resource> {
+    let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else { return Err(damaged()) };
+    if outstanding.is_none() {
+        members.insert("status".into(), "entered-in-error".into());
+    } else if let Value::Object(quantity) = members.entry("quantity").or_insert_with(|| json!({})) {
+        quantity.insert("value".into(), outstanding.into());
+    }
+    Resource::stored(KIND, &Value::Object(members).to_string())
+}
+
+const TABLE: &str = "record-dispensing";
+const KIND: Kind = Kind::MedicationDispense;

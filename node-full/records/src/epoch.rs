@@ -1,0 +1,122 @@
+//! Epoch secrets, which encrypt the record keys. Each is one file in the node's key folder.
+//!
+//! To erase a patient, all other record keys are re-encrypted under the next epoch's secret, and the old file is
+//! deleted. Backups do not include these files, so copies of the erased keys in freed ledger pages or backups can no
+//! longer be decrypted.
+
+use crate::seal::Secret;
+use medproof_basics::{
+    error::{NodeError, Result},
+    folder::Folder,
+    keyring,
+};
+use std::{
+    collections::BTreeMap,
+    fs,
+    io::Write,
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+};
+
+/// The epochs whose key files exist.
+#[derive(Debug)]
+pub(crate) struct Epochs {
+    folder: Folder,
+    secrets: BTreeMap<u32, Secret>,
+}
+
+impl Epochs {
+    /// Creates an empty set. Call [`Self::read`] to load it.
+    pub(crate) fn new(folder: &Folder) -> Self {
+        Self { folder: folder.clone(), secrets: BTreeMap::new() }
+    }
+
+    /// Loads the files in the key folder. Secrets already in memory are retained and their missing files are rewritten,
+    /// because this may be the last copy.
+    pub(crate) fn read(&mut self) -> Result {
+        let keys = self.folder.keys();
+        let mut found = BTreeMap::new();
+        for entry in fs::read_dir(&keys).map_err(|cause| NodeError::file(&keys, &cause))? {
+            let path = entry.map_err(|cause| NodeError::file(&keys, &cause))?.path();
+            if let Some(epoch) = path.file_name().and_then(|name| number(name.to_str()?)) {
+                found.insert(epoch, Secret::new(keyring::read_secret(&path)?));
+            }
+        }
+        for (epoch, secret) in self.secrets.iter().filter(|(epoch, _)| !found.contains_key(epoch)) {
+            keyring::write_secret(&self.file(*epoch), secret.as_bytes())?;
+        }
+        for (epoch, secret) in found {
+            self.secrets.entry(epoch).or_insert(secret);
+        }
+        Ok(())
+    }
+
+    /// Returns the secret of an epoch, if its file was found.
+    pub(crate) fn secret(&self, epoch: u32) -> Option<&Secret> {
+        self.secrets.get(&epoch)
+    }
+
+    /// Returns the number of epochs. There is more than one while a patient is being erased.
+    pub(crate) fn count(&self) -> usize {
+        self.secrets.len()
+    }
+
+    /// Returns the newest epoch, creating the first one if needed.
+    pub(crate) fn newest(&mut self) -> Result<(u32, Secret)> {
+        match self.secrets.last_key_value() {
+            Some((epoch, secret)) => Ok((*epoch, secret.clone())),
+            None => self.begin(0),
+        }
+    }
+
+    /// Starts the next epoch, with a number above `min`. Its file is on disk when this returns.
+    pub(crate) fn begin(&mut self, min: u32) -> Result<(u32, Secret)> {
+        let epoch = self.secrets.last_key_value().map_or(min, |(epoch, _)| min.max(*epoch)) + 1;
+        let secret = Secret::generate()?;
+        keyring::write_secret(&self.file(epoch), secret.as_bytes())?;
+        tracing::warn!(file = %self.file(epoch).display(), "a new key for patients' records: copy it, no backup has it");
+        self.secrets.insert(epoch, secret.clone());
+        Ok((epoch, secret))
+    }
+
+    /// Destroys the files of all epochs before `epoch`.
+    pub(crate) fn end_before(&mut self, epoch: u32) -> Result {
+        let ended: Vec<u32> = self.secrets.range(..epoch).map(|(old, _)| *old).collect();
+        for old in ended {
+            // Forget the secret only after its file is gone, so that a retry deletes it.
+            destroy(&self.file(old))?;
+            self.secrets.remove(&old);
+        }
+        Ok(())
+    }
+
+    /// Returns the path of an epoch's file.
+    pub(crate) fn file(&self, epoch: u32) -> PathBuf {
+        self.folder.keys().join(format!("{FILE_PREFIX}{epoch}{FILE_SUFFIX}"))
+    }
+}
+
+/// Overwrites a file and then deletes it. Disks that remap writes may retain the old contents for a while.
+///
+/// A crash between the two steps leaves a file of 64 zeros. The next start treats it as an old epoch and deletes it.
+fn destroy(path: &Path) -> Result {
+    let destroyed = || {
+        if !path.exists() {
+            return Ok(());
+        }
+        fs::set_permissions(path, fs::Permissions::from_mode(0o600))?;
+        let mut file = fs::OpenOptions::new().write(true).open(path)?;
+        file.write_all(&[b'0'; 64])?;
+        file.sync_all()?;
+        fs::remove_file(path)?;
+        path.parent().map_or(Ok(()), |folder| fs::File::open(folder)?.sync_all())
+    };
+    destroyed().map_err(|cause| NodeError::file(path, &cause))
+}
+
+fn number(name: &str) -> Option<u32> {
+    name.strip_prefix(FILE_PREFIX)?.strip_suffix(FILE_SUFFIX)?.parse().ok()
+}
+
+const FILE_PREFIX: &str = "records-";
+const FILE_SUFFIX: &str = ".key";

@@ -1,0 +1,80 @@
+//! Short-lived, single-use codes that give patients access to their own data. Staff create them at the counter.
+//!
+//! Codes are held in memory only, so a restart invalidates them.
+
+use crate::{AccessAction, AccessContext, Id, Kind, Records};
+use medproof_basics::{
+    caller::{Caller, Purpose, Staff},
+    code::Code,
+    error::{NodeError, Result},
+    keyring,
+    rows::Rows,
+};
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use sha2::{Digest, Sha256};
+use std::{
+    collections::HashMap,
+    sync::{Mutex, MutexGuard, PoisonError},
+};
+
+/// The unused codes. They are keyed by hash, so lookup timing reveals nothing about a code.
+#[derive(Default)]
+pub(crate) struct Invitations(Mutex<HashMap<[u8; 32], PendingInvitation>>);
+
+/// A code for a patient.
+#[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "an invitation has exactly these fields")]
+pub struct Invitation {
+    /// The code: 12 letters and digits, with no easily confused characters.
+    pub code: String,
+    /// The expiry time.
+    pub until: UnixMillis,
+}
+
+struct PendingInvitation {
+    member: MemberId,
+    patient: Id,
+    until: UnixMillis,
+}
+
+impl Records {
+    /// Creates an access code for `patient` and records this in the patient's access log.
+    pub fn invite(&self, context: AccessContext<'_>, patient: Id) -> Result<Invitation> {
+        let storage = self.lock()?;
+        let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
+        self.rows.put(self.access_log_rows(&storage, context, &[(patient, &meta)], AccessAction::Disclose)?)?;
+        let (code, until) = (keyring::readable(CODE_LEN)?, UnixMillis(context.now.0 + LIFETIME_MS));
+        let invited = PendingInvitation { member: context.caller.member, patient, until };
+        let mut open = self.invitations.lock_valid(context.now);
+        open.insert(hash(&code), invited);
+        Ok(Invitation { code, until })
+    }
+
+    /// Redeems a code and returns the caller for the patient's token.
+    pub fn accept(&self, code: &str, now: UnixMillis) -> Result<Caller> {
+        // Accept upper case and separators.
+        let code: String = code.chars().filter(char::is_ascii_alphanumeric).collect();
+        let invited = self.invitations.lock_valid(now).remove(&hash(&code.to_ascii_lowercase()));
+        let PendingInvitation { member, patient, .. } =
+            invited.ok_or_else(|| NodeError::new(Code::RecordInvitation))?;
+        Ok(Caller { subject: patient.to_string(), member, staff: vec![Staff::Patient], purpose: Some(Purpose::Patrqt) })
+    }
+}
+
+impl Invitations {
+    /// Locks the invitations and removes those that have expired.
+    fn lock_valid(&self, now: UnixMillis) -> MutexGuard<'_, HashMap<[u8; 32], PendingInvitation>> {
+        let mut open = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        open.retain(|_, invited| invited.until > now);
+        open
+    }
+}
+
+fn hash(code: &str) -> [u8; 32] {
+    Sha256::digest(code).into()
+}
+
+const LIFETIME_MS: u64 = 15 * 60_000;
+
+/// Gives 60 bits of entropy. The rate limit slows down guessing.
+const CODE_LEN: usize = 12;

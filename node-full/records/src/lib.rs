@@ -1,0 +1,413 @@
+//! Patients and their records: FHIR resources that a hospital stores encrypted. They never go to the ledger.
+//!
+//! | table | key | value |
+//! |---|---|---|
+//! | record-key | [`Id`] | epoch u32 ‖ metadata, sealed by the epoch's secret |
+//! | record | [`Id`] ‖ version u32 | content, sealed by the resource's secret |
+//! | record-access | patient 16 ‖ time, ms, u64 ‖ random 8 | [`AccessLogEntry`], sealed by the patient's secret |
+//! | record-due | time, ms, u64 ‖ ledger ID 32 | member u32 ‖ commitment 32 |
+//! | record-erased | patient 16 | time, ms, u64 |
+//! | record-found | the id that a conditional create would have given 16 | the patient that it found instead 16 |
+//!
+//! ```text
+//! epoch's secret (a file, in no backup) ─► a secret for each resource ─► its versions
+//! ```
+//!
+//! The search index of patients and medications is held in memory only and rebuilt at startup. The ledger holds
+//! commitments to records about patients, but not to patients or standalone medications.
+
+mod bundle;
+mod commitment;
+mod compat;
+mod datatype;
+mod dispensed;
+mod dispensing;
+mod due;
+mod element;
+mod epoch;
+mod erasure;
+mod id;
+mod invitation;
+mod kind;
+mod link;
+mod lot;
+mod order;
+mod reference;
+mod resource;
+mod seal;
+mod search;
+mod search_terms;
+mod search_value;
+mod staged;
+mod startup;
+mod storage;
+mod stored;
+#[cfg(test)]
+mod tests;
+mod write;
+
+pub use bundle::{Bundle, parse_etag};
+pub use dispensed::DispensedPack;
+pub use dispensing::DispensingKey;
+pub use due::PendingCommitment;
+pub use id::Id;
+pub use invitation::Invitation;
+pub use kind::Kind;
+pub use link::PAGE_PARAMETER;
+pub use lot::Batch;
+pub use order::SortOrder;
+pub use reference::rewrite_references;
+pub use resource::Resource;
+pub use search::{Search, codes};
+pub use search_terms::Parameter;
+pub use search_value::SearchValue;
+pub use stored::StoredResource;
+pub use write::WriteResult;
+
+use commitment::CommitmentKey;
+use invitation::Invitations;
+use link::PageLinkKey;
+use medproof_basics::{
+    alert::storage::Alert,
+    caller::{Caller, Purpose},
+    code::Code,
+    config,
+    error::{NodeError, Result},
+    keyring,
+    rows::{Change, Rows},
+};
+use medproof_core::{disclosure::Disclosure, header::UnixMillis};
+use seal::RowLocation;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use staged::Staging;
+use std::{
+    cmp::Reverse,
+    collections::BTreeSet,
+    sync::{Mutex, MutexGuard},
+};
+use storage::{ResourceMeta, Storage};
+
+/// The patients and records of one node.
+pub struct Records {
+    rows: Staging,
+    config: config::Records,
+    /// Held for every read and write, so that a response and its access log entry stay consistent.
+    storage: Mutex<Storage>,
+    invitations: Invitations,
+    links: PageLinkKey,
+}
+
+/// The caller and time of an access.
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "an access context has exactly these fields")]
+pub struct AccessContext<'a> {
+    /// The caller.
+    pub caller: &'a Caller,
+    /// The current time.
+    pub now: UnixMillis,
+}
+
+/// The paging and sort order of a search.
+#[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "paging has exactly these fields")]
+pub struct Paging {
+    /// Number of results to skip.
+    pub from: usize,
+    /// Maximum number of results.
+    pub most: usize,
+    /// The sort order. If empty, results are in storage order.
+    pub order: Vec<SortOrder>,
+}
+
+/// One page of search results.
+#[derive(Debug)]
+#[expect(clippy::exhaustive_structs, reason = "a result page has exactly these fields")]
+pub struct SearchResults {
+    /// The total number of matches, if known.
+    pub total: Option<usize>,
+    /// The requested page, truncated to the response size limit.
+    pub kept: Vec<StoredResource>,
+    /// The cursor for the next request, in searches that have no total.
+    pub behind: Option<Id>,
+}
+
+/// An entry in a patient's access log.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[expect(clippy::exhaustive_structs, reason = "an entry has these fields")]
+pub struct AccessLogEntry {
+    /// The time, in Unix ms.
+    pub time_ms: u64,
+    /// The person or program named in the token.
+    pub subject: String,
+    /// The HL7 purpose of use from the token.
+    pub purpose: String,
+    /// The action.
+    pub deed: AccessAction,
+    /// The resource's type and ID.
+    pub resource: String,
+}
+
+/// An action on a resource.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum AccessAction {
+    /// The resource was created.
+    Create,
+    /// The resource was read.
+    Read,
+    /// The resource was updated.
+    Update,
+    /// Selected fields were disclosed to others.
+    Disclose,
+}
+
+/// One version of a resource.
+#[derive(Debug, Deserialize, Serialize)]
+struct Version {
+    time_ms: u64,
+    /// The document as received.
+    text: String,
+    /// The commitment's ID and secret, for a record about a patient.
+    committed: Option<CommitmentKey>,
+}
+
+impl Paging {
+    /// Returns true if sorting is requested and `total` is small enough. Sorting must read every result.
+    pub(crate) const fn is_sorted(&self, total: usize) -> bool {
+        !self.order.is_empty() && total <= MAX_SORTED
+    }
+}
+
+impl AccessContext<'_> {
+    /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Other
+    /// callers see all of their member's data.
+    fn may_see(&self, id: Id) -> bool {
+        id.is_medicine() || self.caller.own_patient().is_none_or(|own| own == id.patient().to_string())
+    }
+}
+
+impl Records {
+    /// Reads the newest or a specific version of a resource.
+    pub fn read(&self, context: AccessContext<'_>, kind: Kind, id: Id, version: Option<u32>) -> Result<StoredResource> {
+        let storage = self.lock()?;
+        let meta = self.metadata(&storage, context, kind, id)?;
+        let version = version.unwrap_or(meta.version);
+        if !(1..=meta.version).contains(&version) {
+            return Err(NodeError::new(Code::RequestNotFound));
+        }
+        let (stored, _) = self.version(id, &meta, version)?;
+        self.rows.put(self.access_log_rows(&storage, context, &[(id, &meta)], AccessAction::Read)?)?;
+        Ok(stored)
+    }
+
+    /// Finds the patients or medications that match at least one value in each group of `sought`.
+    pub fn find(
+        &self,
+        context: AccessContext<'_>,
+        kind: Kind,
+        criteria: &[Vec<SearchValue>],
+        paging: &Paging,
+    ) -> Result<SearchResults> {
+        let storage = self.lock()?;
+        let mut found = storage.find(context.caller.member, kind, criteria);
+        found.retain(|id| context.may_see(*id));
+        let total = found.len();
+        let meta = |id: Id| Ok((id, self.metadata(&storage, context, kind, id)?));
+        let chosen: Vec<_> = if paging.is_sorted(total) {
+            let all = found.into_iter().map(meta).collect::<Result<Vec<_>>>()?;
+            self.sorted(all, &paging.order)?.into_iter().skip(paging.from).take(paging.most).collect()
+        } else {
+            found.into_iter().skip(paging.from).take(paging.most).map(meta).collect::<Result<_>>()?
+        };
+        self.read_all(&storage, context, total, &chosen)
+    }
+
+    /// Returns the records of `kind` about a patient, newest first by default.
+    pub fn about(&self, context: AccessContext<'_>, patient: Id, kind: Kind, paging: &Paging) -> Result<SearchResults> {
+        let mut storage = self.lock()?;
+        self.metadata(&storage, context, Kind::Patient, patient)?;
+        let mut found = self.all_about(&mut storage, patient)?;
+        found.retain(|(_, meta)| meta.kind == kind);
+        found.sort_by_key(|(_, meta)| Reverse(meta.since));
+        let total = found.len();
+        if paging.is_sorted(total) {
+            found = self.sorted(found, &paging.order)?;
+        }
+        let chosen: Vec<_> = found.into_iter().skip(paging.from).take(paging.most).collect();
+        self.read_all(&storage, context, total, &chosen)
+    }
+
+    /// Returns selected fields of a record, with proofs against its ledger commitment.
+    pub fn disclose(&self, context: AccessContext<'_>, kind: Kind, id: Id, names: &[&str]) -> Result<Disclosure> {
+        let storage = self.lock()?;
+        let meta = self.metadata(&storage, context, kind, id)?;
+        let (stored, committed) = self.version(id, &meta, meta.version)?;
+        let committed = committed.ok_or_else(|| NodeError::new(Code::RecordNotCommitted))?;
+        let disclosure = committed.disclose(&stored.resource, names)?;
+        self.rows.put(self.access_log_rows(&storage, context, &[(id, &meta)], AccessAction::Disclose)?)?;
+        Ok(disclosure)
+    }
+
+    /// Returns a patient's access log, newest first.
+    pub fn accesses(&self, context: AccessContext<'_>, patient: Id, paging: &Paging) -> Result<Vec<AccessLogEntry>> {
+        let storage = self.lock()?;
+        let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
+        let prefix = patient.to_bytes();
+        let (mut end, mut passed, mut found) = ([&prefix[..], &[u8::MAX; 17]].concat(), 0, Vec::new());
+        while found.len() < paging.most {
+            let mut rows = self.rows.last(ACCESS, Some(&end), PAGE)?;
+            rows.retain(|(key, _)| key.starts_with(&prefix));
+            let Some((first, _)) = rows.last() else { break };
+            end.clone_from(first);
+            let count = rows.len();
+            for (key, value) in
+                rows.into_iter().skip(paging.from.saturating_sub(passed)).take(paging.most - found.len())
+            {
+                let text = meta.secret.open(RowLocation { table: ACCESS, key: &key }, &value);
+                found.push(text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)?);
+            }
+            passed += count;
+        }
+        Ok(found)
+    }
+
+    /// Returns the metadata of a resource that the caller may see.
+    fn metadata(&self, storage: &Storage, context: AccessContext<'_>, kind: Kind, id: Id) -> Result<ResourceMeta> {
+        let meta = storage.metadata(&self.rows, id)?;
+        let meta = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(id));
+        meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))
+    }
+
+    /// Returns the metadata of a patient and all their records.
+    fn all_about(&self, storage: &mut Storage, patient: Id) -> Result<Vec<(Id, ResourceMeta)>> {
+        let mut found = Vec::new();
+        storage.each(&self.rows, &patient.to_bytes(), |_, id, meta| {
+            found.push((id, meta));
+            Ok(())
+        })?;
+        Ok(found)
+    }
+
+    /// Reads one version of a resource, with its commitment's ID and secret.
+    fn version(&self, id: Id, meta: &ResourceMeta, version: u32) -> Result<(StoredResource, Option<CommitmentKey>)> {
+        let key = version_key(id, version);
+        let sealed = self.rows.get(RECORD, &key)?.ok_or_else(damaged)?;
+        let text = meta.secret.open(RowLocation { table: RECORD, key: &key }, &sealed).ok_or_else(damaged)?;
+        let Version { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
+        let resource = Resource::stored(meta.kind, &text)?;
+        Ok((StoredResource { id, version, time: UnixMillis(time_ms), resource }, committed))
+    }
+
+    /// Reads the newest versions of as many resources as fit into one response, and logs each access.
+    fn read_all(
+        &self,
+        storage: &Storage,
+        context: AccessContext<'_>,
+        total: usize,
+        chosen: &[(Id, ResourceMeta)],
+    ) -> Result<SearchResults> {
+        let (mut stored, mut len_bytes) = (Vec::new(), 0);
+        for (id, meta) in chosen {
+            let (one, _) = self.version(*id, meta, meta.version)?;
+            len_bytes += one.resource.text().len();
+            stored.push(one);
+            if len_bytes > MAX_RESPONSE_BYTES {
+                break;
+            }
+        }
+        // An empty page logs no access, so it must not reveal the total either.
+        if stored.is_empty() {
+            return Ok(SearchResults { total: Some(0), kept: stored, behind: None });
+        }
+        let seen: Vec<_> = chosen.iter().take(stored.len()).map(|(id, meta)| (*id, meta)).collect();
+        self.rows.put(self.access_log_rows(storage, context, &seen, AccessAction::Read)?)?;
+        Ok(SearchResults { total: Some(total), kept: stored, behind: None })
+    }
+
+    /// Sorts resources in the requested order.
+    fn sorted(&self, found: Vec<(Id, ResourceMeta)>, order: &[SortOrder]) -> Result<Vec<(Id, ResourceMeta)>> {
+        let mut keyed = Vec::with_capacity(found.len());
+        for (id, meta) in found {
+            let (stored, _) = self.version(id, &meta, meta.version)?;
+            keyed.push((order.iter().map(|order| order.key(&stored)).collect::<Vec<_>>(), (id, meta)));
+        }
+        keyed.sort_by(|(left, _), (right, _)| order::compare(order, left, right));
+        Ok(keyed.into_iter().map(|(_, found)| found).collect())
+    }
+
+    /// Builds the access log rows. Emergency access also raises an alert for review, at most once per hour and patient.
+    fn access_log_rows(
+        &self,
+        storage: &Storage,
+        context: AccessContext<'_>,
+        seen: &[(Id, &ResourceMeta)],
+        action: AccessAction,
+    ) -> Result<Vec<Change>> {
+        // A standalone medication contains no patient data.
+        let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
+        let entries = seen.iter().map(|(id, meta)| self.access_log_row(storage, context, (*id, meta), action));
+        let mut changes = entries.collect::<Result<Vec<_>>>()?;
+        if context.caller.purpose == Some(Purpose::Etreat) {
+            let patients: BTreeSet<Id> = seen.iter().map(|(id, _)| id.patient()).collect();
+            for patient in patients {
+                let details = json!({ "subject": context.caller.subject, "patient": patient.to_string() });
+                let alert = Alert::new("emergency", "access.emergency", context.now, details)?
+                    .for_member(context.caller.member);
+                changes.extend(alert.changes_unless_duplicate(&self.rows)?);
+            }
+        }
+        Ok(changes)
+    }
+
+    /// Builds one access log row, encrypted with the patient's secret.
+    fn access_log_row(
+        &self,
+        storage: &Storage,
+        context: AccessContext<'_>,
+        (id, meta): (Id, &ResourceMeta),
+        action: AccessAction,
+    ) -> Result<Change> {
+        let access = AccessLogEntry {
+            time_ms: context.now.0,
+            subject: context.caller.subject.clone(),
+            purpose: context.caller.purpose.map_or("", Purpose::name).to_owned(),
+            deed: action,
+            resource: format!("{}/{id}", meta.kind.name()),
+        };
+        let text = serde_json::to_vec(&access).map_err(|_| damaged())?;
+        let suffix = keyring::random()?;
+        let suffix = suffix.first_chunk::<8>().unwrap_or(&[0; 8]);
+        let key = [&id.patient().to_bytes()[..], &context.now.0.to_be_bytes(), suffix].concat();
+        let patient = if id.is_patient() { None } else { storage.metadata(&self.rows, id.patient())? };
+        let secret = &patient.as_ref().unwrap_or(meta).secret;
+        let value = secret.seal(RowLocation { table: ACCESS, key: &key }, &text)?;
+        Ok(Change { table: ACCESS, key, value: Some(value) })
+    }
+
+    fn lock(&self) -> Result<MutexGuard<'_, Storage>> {
+        let storage = self.guard();
+        storage.check()?;
+        Ok(storage)
+    }
+}
+
+fn version_key(id: Id, version: u32) -> Vec<u8> {
+    [&id.to_bytes()[..], &version.to_be_bytes()].concat()
+}
+
+fn damaged() -> NodeError {
+    NodeError::new(Code::RecordDamaged)
+}
+
+/// Maximum number of results that are sorted, which takes about 100 ms.
+const MAX_SORTED: usize = 1_000;
+
+/// Number of rows read per batch.
+const PAGE: usize = 1_000;
+
+const RECORD: &str = "record";
+const ACCESS: &str = "record-access";
+
+/// A response ends with the resource that takes it past this size.
+const MAX_RESPONSE_BYTES: usize = 4 << 20;

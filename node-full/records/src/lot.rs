@@ -1,0 +1,200 @@
+//! Finds the patients who received packs of a lot, as needed for a recall.
+//!
+//! There is no index by lot. Instead, each record's key row holds a small Bloom filter of its lots. A search decrypts
+//! the key rows, which is fast, and then only the few records whose filter matches.
+
+use crate::{
+    AccessAction, AccessContext, Id, Kind, MAX_RESPONSE_BYTES, Parameter, Records, Resource, SearchResults,
+    SearchValue,
+    storage::{Storage, after},
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    rows::Rows,
+};
+use sha2::{Digest, Sha256};
+use std::collections::BTreeSet;
+
+/// The lot to search for.
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "a lot belongs to a product")]
+pub struct Batch<'a> {
+    /// The product's codes, any of which a record may use. If empty, the lot number matches for all products.
+    pub codes: &'a [String],
+    /// The lot's number.
+    pub lot: &'a str,
+}
+
+/// A lot to search for, with its standalone medications.
+struct LotMatcher<'a> {
+    batch: Batch<'a>,
+    medicines: BTreeSet<Id>,
+    /// The filter bits of the lot and of each medication.
+    masks: Vec<u64>,
+}
+
+impl Records {
+    /// Finds up to `limit` records of `kind` about a lot, starting after `from`. One request scans a limited number of
+    /// rows, so the result includes a cursor for the next.
+    pub fn with_lot(
+        &self,
+        context: AccessContext<'_>,
+        kind: Kind,
+        batch: Batch<'_>,
+        from: Option<Id>,
+        limit: usize,
+    ) -> Result<SearchResults> {
+        if context.caller.own_patient().is_some() {
+            // This search covers all patients' records.
+            return Err(NodeError::new(Code::AccessStaffRole));
+        }
+        let storage = self.lock()?;
+        let matcher = LotMatcher::new(batch, self.medicines(&storage, context, batch)?);
+        let (mut from, mut len_bytes) = (from.map_or_else(Vec::new, after), 0);
+        let (mut resources, mut seen) = (Vec::new(), Vec::new());
+        let mut last = None;
+        'rows: for _ in 0..MAX_PAGES {
+            let page = storage.page(&self.rows, &[], &from)?;
+            last = page.last().map(|(id, _)| *id);
+            let Some(end) = last else { break };
+            from = after(end);
+            for (id, meta) in page {
+                if (meta.kind, meta.member) != (kind, context.caller.member) || !matcher.may_match(meta.lots) {
+                    continue;
+                }
+                let (found, _) = self.version(id, &meta, meta.version)?;
+                if !matcher.matches(&found.resource) {
+                    continue;
+                }
+                len_bytes += found.resource.text().len();
+                seen.push((id, meta));
+                resources.push(found);
+                if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
+                    last = Some(id);
+                    break 'rows;
+                }
+            }
+        }
+        if !seen.is_empty() {
+            let seen: Vec<_> = seen.iter().map(|(id, meta)| (*id, meta)).collect();
+            self.rows.put(self.access_log_rows(&storage, context, &seen, AccessAction::Read)?)?;
+        }
+        Ok(SearchResults { total: None, kept: resources, behind: last })
+    }
+
+    /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
+    fn medicines(&self, storage: &Storage, context: AccessContext<'_>, batch: Batch<'_>) -> Result<BTreeSet<Id>> {
+        let criteria = [vec![SearchValue::whole(Parameter::LotNumber, batch.lot.trim())]];
+        let mut found = BTreeSet::new();
+        for id in storage.find(context.caller.member, Kind::Medication, &criteria) {
+            let meta = self.metadata(storage, context, Kind::Medication, id)?;
+            if self.version(id, &meta, meta.version)?.0.resource.mentions_lot(batch) {
+                found.insert(id);
+            }
+        }
+        Ok(found)
+    }
+}
+
+impl<'a> LotMatcher<'a> {
+    fn new(batch: Batch<'a>, medicines: BTreeSet<Id>) -> Self {
+        let masks = medicines.iter().map(|id| filter_bits(&id.to_string())).chain([filter_bits(batch.lot)]).collect();
+        Self { batch, medicines, masks }
+    }
+
+    /// Returns true if a record with this filter may be about the lot.
+    fn may_match(&self, lots: u64) -> bool {
+        self.masks.iter().any(|mark| lots & mark == *mark)
+    }
+
+    /// Returns true if the patient received something from the lot.
+    fn matches(&self, record: &Resource) -> bool {
+        let has_medicine = record.medicine().is_some_and(|medicine| self.medicines.contains(&medicine));
+        record.was_given() && (has_medicine || record.mentions_lot(self.batch))
+    }
+}
+
+impl Resource {
+    /// Builds the filter of the record's lots and its standalone medication. The medication's ID is used because its
+    /// lot may be corrected later.
+    pub(crate) fn lot_filter(&self) -> u64 {
+        let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| filter_bits(&element.value));
+        lots.chain(self.medicine().map(|medicine| filter_bits(&medicine.to_string())))
+            .fold(0, |masks, mark| masks | mark)
+    }
+
+    /// Returns true if the resource refers to the lot. A resource without a pack code, such as a vaccine given by name
+    /// or national code, matches any product: contacting one patient too many is safer than missing one.
+    fn mentions_lot(&self, batch: Batch<'_>) -> bool {
+        let has_lot = self.elements().any(|element| is_lot(&element.path) && same(&element.value, batch.lot));
+        // The same GTIN is written with 13 and with 14 digits.
+        let is_known = |code: &str| {
+            batch.codes.iter().any(|known| same(code.trim_start_matches('0'), known.trim_start_matches('0')))
+        };
+        let codings = || self.elements().filter(|element| element.path.contains("oding["));
+        let has_code = codings().any(|element| element.path.ends_with("].code") && is_known(&element.value));
+        let is_system = |value: &str| PACK_CODES.iter().any(|start| value.starts_with(start));
+        let has_other = codings().any(|element| element.path.ends_with("].system") && is_system(&element.value));
+        has_lot && (batch.codes.is_empty() || has_code || !has_other)
+    }
+}
+
+/// Prefixes of the code systems that are printed on packs.
+const PACK_CODES: [&str; 2] = ["https://id.gs1.org/01", "urn:medproof:product:"];
+
+fn is_lot(path: &str) -> bool {
+    matches!(path, "lotNumber" | "batch.lotNumber") || path.ends_with("].batch.lotNumber")
+}
+
+fn same(one: &str, other: &str) -> bool {
+    one.trim().eq_ignore_ascii_case(other.trim())
+}
+
+/// Sets three of 64 bits, so fewer than about one in a thousand other lots match.
+fn filter_bits(lot: &str) -> u64 {
+    let hash = Sha256::digest(lot.trim().to_ascii_uppercase());
+    hash.iter().take(3).fold(0, |mark, byte| mark | 1 << (byte % 64))
+}
+
+/// Maximum pages of rows scanned per request, which takes about 100 ms.
+const MAX_PAGES: usize = 20;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lot_is_found_by_its_number_and_any_code_of_the_product() {
+        let record = |status: &str, system: &str| {
+            let text = format!(
+                r##"{{"resourceType":"MedicationDispense","status":"{status}",
+                "contained":[{{"resourceType":"Medication","id":"pack","batch":{{"lotNumber":"L1"}},
+                "code":{{"coding":[{{"system":"{system}","code":"09504000059101"}}]}}}}],
+                "medicationReference":{{"reference":"#pack"}},
+                "subject":{{"reference":"Patient/000102030405060708090a0b0c0d0e0f"}}}}"##
+            );
+            Resource::read(Kind::MedicationDispense, &text).expect("a record")
+        };
+        fn is_of(record: &Resource, batch: Batch<'_>) -> bool {
+            LotMatcher::new(batch, BTreeSet::new()).matches(record)
+        }
+        let given = record("completed", "https://id.gs1.org/01");
+        for (codes, lot, is_found) in [
+            (&["09504000059101"][..], "L1", true),
+            (&["8123456", "9504000059101"], " l1", true),
+            (&[], "L1", true),
+            (&["09504000059118"], "L1", false),
+            (&["09504000059101"], "L2", false),
+        ] {
+            let codes: Vec<String> = codes.iter().map(ToString::to_string).collect();
+            assert_eq!(is_of(&given, Batch { codes: &codes, lot }), is_found, "{codes:?} {lot}");
+            assert!(!is_found || given.lot_filter() & filter_bits(lot) == filter_bits(lot));
+        }
+        assert_ne!(given.lot_filter(), 0);
+        let other = Batch { codes: &["09504000059118".to_owned()], lot: "L1" };
+        assert!(is_of(&record("completed", "http://hl7.org/fhir/sid/cvx"), other), "no code of a pack");
+        assert!(!is_of(&record("entered-in-error", "https://id.gs1.org/01"), Batch { codes: &[], lot: "L1" }));
+    }
+}

@@ -1,0 +1,215 @@
+//! Parses and runs FHIR R4 searches (<https://hl7.org/fhir/R4/search.html>).
+
+use crate::{
+    AccessContext, Batch, Id, Kind, Paging, Parameter, Records, SearchResults, SearchValue, SortOrder, reference,
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    identifiers,
+};
+use medproof_ledger::index::Index;
+use std::collections::BTreeSet;
+
+/// A parsed search.
+#[derive(Debug)]
+pub struct Search {
+    /// The resource type, or `None` for the access log.
+    kind: Option<Kind>,
+    criteria: Vec<Vec<SearchValue>>,
+    patient: Option<Id>,
+    /// The product's code and the lot's number.
+    code: Option<String>,
+    lot: Option<String>,
+    /// The cursor of a lot search.
+    after: Option<Id>,
+    paging: Paging,
+    /// Whether only the count is requested.
+    is_count: bool,
+    /// The parameters that were recognized.
+    used: BTreeSet<String>,
+}
+
+impl Search {
+    /// Parses a search for resources of `kind`, or of the access log if `kind` is `None`. As FHIR specifies, unknown
+    /// parameters are ignored unless `is_strict` is set.
+    pub fn read(kind: Option<Kind>, pairs: &[(String, String)], is_strict: bool) -> Result<Self> {
+        let paging = Paging { from: 0, most: max_page_size(kind), order: Vec::new() };
+        let (criteria, used) = (Vec::new(), BTreeSet::new());
+        let mut search =
+            Self { kind, criteria, patient: None, code: None, lot: None, after: None, paging, is_count: false, used };
+        for (name, value) in pairs {
+            if search.apply_parameter(name, value)? {
+                search.used.insert(name.clone());
+            } else if is_strict {
+                return Err(invalid_parameter(name));
+            }
+            // Each criterion needs its own lookup.
+            if search.criteria.len() > MAX_CRITERIA {
+                return Err(invalid_parameter("name"));
+            }
+        }
+        Ok(search)
+    }
+
+    /// Parses the condition of a conditional create, such as `identifier=SYSTEM|NUMBER`. Parsing is strict, because
+    /// ignoring a parameter could match the wrong patient.
+    pub fn if_none_exist(kind: Kind, search: &str) -> Result<Self> {
+        let pairs = form_urlencoded::parse(search.rsplit('?').next().unwrap_or_default().as_bytes()).into_owned();
+        let search = Self::read(Some(kind), &pairs.collect::<Vec<_>>(), true)?;
+        if search.criteria.is_empty() { Err(invalid_parameter("If-None-Exist")) } else { Ok(search) }
+    }
+
+    /// Returns the search criteria.
+    pub(crate) fn criteria(&self) -> &[Vec<SearchValue>] {
+        &self.criteria
+    }
+
+    /// Applies one parameter. Returns false if it is not recognized.
+    fn apply_parameter(&mut self, name: &str, value: &str) -> Result<bool> {
+        let is_record = self.kind.is_none_or(|kind| Parameter::of(kind).is_empty());
+        // Limit the count, because each value needs a lookup and each sort key is held for every result.
+        let max_values = if name == "_sort" { MAX_SORT_KEYS } else { MAX_VALUES };
+        if value.split(',').count() > max_values {
+            return Err(invalid_parameter(&format!("{name} (≤ {max_values})")));
+        }
+        let number = || value.parse::<usize>().map_err(|_| invalid_parameter(name));
+        match name {
+            "_count" => {
+                let count = number()?;
+                (self.is_count, self.paging.most) = (count == 0, count.clamp(1, max_page_size(self.kind)));
+            }
+            "_summary" if value == "count" => self.is_count = true,
+            "_offset" => self.paging.from = number()?,
+            "_format" | "_pretty" | "_total" => {}
+            "_sort" => {
+                let order = self.kind.and_then(|kind| SortOrder::read(kind, value));
+                return Ok(order.map(|order| self.paging.order = order).is_some());
+            }
+            "patient" | "subject" | "patient:Patient" | "subject:Patient" if is_record => {
+                self.patient = Some(patient_in(value)?);
+            }
+            _ if self.kind.is_none() => return Ok(false),
+            "_after" if is_record => self.after = Some(value.parse().map_err(|_| invalid_parameter(name))?),
+            "medication.code" | "vaccine-code" if is_record => self.code = Some(value.to_owned()),
+            "medication.lot-number" | "lot-number" if is_record => self.lot = Some(value.to_owned()),
+            _ => return self.add_criterion(name, value),
+        }
+        Ok(true)
+    }
+
+    /// Adds a search criterion. Returns false if the resource type has no such parameter.
+    fn add_criterion(&mut self, name: &str, value: &str) -> Result<bool> {
+        let (name, modifier) = name.split_once(':').map_or((name, None), |(name, rest)| (name, Some(rest)));
+        let known = self.kind.map(Parameter::of).unwrap_or_default();
+        let Some(parameter) = known.iter().find(|parameter| parameter.name() == name) else { return Ok(false) };
+        self.criteria.extend(SearchValue::read(*parameter, modifier, value)?);
+        Ok(true)
+    }
+
+    /// Returns the product code as the caller gave it.
+    pub fn code(&self) -> Option<&str> {
+        self.code.as_deref()
+    }
+
+    /// Returns true if the parameter affected the results. The response reports these parameters.
+    pub fn is_used(&self, name: &str, found: &SearchResults) -> bool {
+        let is_sorted = || found.total.is_some_and(|total| self.paging.is_sorted(total));
+        self.used.contains(name) && (name != "_sort" || is_sorted())
+    }
+
+    /// Returns the query parameter for the next page, if there is one.
+    pub fn next(&self, found: &SearchResults) -> Option<(&'static str, String)> {
+        let next = self.paging.from.saturating_add(found.kept.len());
+        let is_more = !found.kept.is_empty() && found.total.is_some_and(|total| next < total);
+        let cursor = found.behind.map(|id| ("_after", id.to_string()));
+        cursor.or_else(|| is_more.then(|| ("_offset", next.to_string())))
+    }
+
+    /// Returns the patient and paging of an access log search.
+    pub fn accesses(&self) -> Result<(Id, &Paging)> {
+        self.patient.map(|patient| (patient, &self.paging)).ok_or_else(|| invalid_parameter("patient"))
+    }
+
+    /// Runs the search. `codes` are all codes of the product.
+    pub fn perform(&self, records: &Records, context: AccessContext<'_>, codes: &[String]) -> Result<SearchResults> {
+        let kind = self.kind.ok_or_else(|| invalid_parameter("patient"))?;
+        let mut found = match (&self.lot, self.patient) {
+            (Some(lot), _) => self.of_lot(records, context, kind, Batch { codes, lot })?,
+            _ if self.code.is_some() || self.after.is_some() => return Err(invalid_parameter("lot-number")),
+            (None, Some(patient)) => records.about(context, patient, kind, &self.paging)?,
+            // Listing all patients is not allowed.
+            (None, None) if self.criteria.is_empty() => return Err(invalid_parameter(required_parameter(kind))),
+            // Patients may read a medication by ID, but may not search those of other patients.
+            (None, None) if kind == Kind::Medication && context.caller.own_patient().is_some() => {
+                return Err(NodeError::new(Code::AccessStaffRole));
+            }
+            (None, None) => records.find(context, kind, &self.criteria, &self.paging)?,
+        };
+        if self.is_count {
+            found.kept.clear();
+        }
+        Ok(found)
+    }
+
+    fn of_lot(
+        &self,
+        records: &Records,
+        context: AccessContext<'_>,
+        kind: Kind,
+        batch: Batch<'_>,
+    ) -> Result<SearchResults> {
+        // Lot searches scan the records and have no total.
+        if self.is_count {
+            return Err(invalid_parameter("_count"));
+        }
+        if self.patient.is_some() || batch.lot.trim().is_empty() {
+            return Err(invalid_parameter("lot-number"));
+        }
+        records.with_lot(context, kind, batch, self.after, self.paging.most)
+    }
+}
+
+/// Returns the searched code and all other codes of its product, since a pack may be scanned by any of them.
+pub fn codes(index: &Index<'_>, searched: &str) -> Result<Vec<String>> {
+    // FHIR writes `system|code`.
+    let code = searched.rsplit('|').next().unwrap_or_default().trim();
+    let mut codes = vec![code.rsplit(':').next().unwrap_or_default().to_owned()];
+    if let Some(product) = identifiers::parse_product(code)
+        && let Some((product, _)) = index.product(&product)?
+    {
+        codes.extend(index.aliases(&product)?.iter().chain([&product]).map(|known| known.code().to_owned()));
+    }
+    Ok(codes)
+}
+
+/// Parses the patient in a parameter.
+fn patient_in(value: &str) -> Result<Id> {
+    let id = reference::parse(value, Kind::Patient).or_else(|| value.parse().ok());
+    id.filter(|id| id.is_patient()).ok_or_else(|| invalid_parameter("patient"))
+}
+
+/// Returns the parameter to suggest when a search for `kind` has no criteria.
+const fn required_parameter(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Patient | Kind::Medication => "identifier",
+        Kind::MedicationDispense | Kind::Immunization | Kind::Communication => "patient",
+    }
+}
+
+fn invalid_parameter(name: &str) -> NodeError {
+    NodeError::new(Code::RequestParameter).with("name", name)
+}
+
+/// Returns the maximum page size for resources or access log entries.
+const fn max_page_size(kind: Option<Kind>) -> usize {
+    if kind.is_some() { 50 } else { 1_000 }
+}
+
+/// Maximum number of words and parameters per search.
+const MAX_CRITERIA: usize = 16;
+
+/// Maximum number of comma-separated values in one parameter.
+const MAX_VALUES: usize = 200;
+
+const MAX_SORT_KEYS: usize = 8;

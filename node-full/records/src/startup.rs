@@ -1,0 +1,89 @@
+//! Loads the records at startup, and recovers from a lost key file.
+
+use crate::{
+    ACCESS, RECORD, Records, epoch::Epochs, invitation::Invitations, link::PageLinkKey, staged::Staging, storage,
+    storage::Storage,
+};
+use medproof_basics::{code::Code, config, error::Result, folder::Folder, rows::Rows};
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc},
+    thread,
+};
+
+impl Records {
+    /// Opens the records in `rows`, with the secrets in `folder`. The search index is built in the background, and
+    /// patient requests wait for it. If loading fails, those requests get the error and the rest of the node keeps
+    /// running.
+    pub fn open(folder: &Folder, rows: Arc<dyn Rows>, config: config::Records) -> Arc<Self> {
+        let storage = Mutex::new(Storage::new(Epochs::new(folder)));
+        let records = Arc::new(Self {
+            rows: Staging::new(rows),
+            config,
+            storage,
+            invitations: Invitations::default(),
+            links: PageLinkKey::default(),
+        });
+        let (loader, (locked_sender, locked_receiver)) = (Arc::clone(&records), mpsc::channel());
+        thread::spawn(move || {
+            let mut storage = loader.guard();
+            // Requests block on the lock from here on. Ignore a dropped receiver.
+            let _ = locked_sender.send(());
+            let read = loader.load(&mut storage);
+            drop(storage);
+            if let Err(error) = read.and_then(|()| loader.finish_erasure()) {
+                tracing::error!(fault = %error, "patients' records are not as they should be");
+            }
+        });
+        // An error means that the thread has ended, so there is nothing to wait for.
+        let _ = locked_receiver.recv();
+        records
+    }
+
+    /// Deletes the patients and records whose epoch file is lost, and returns their number. They are unreadable and
+    /// block access to all other records. Deletes nothing if loading fails for another reason.
+    pub fn remove_unreadable(&self) -> Result<usize> {
+        let mut storage = self.guard();
+        match self.load(&mut storage) {
+            Err(error) if error.code() == Code::RecordSealed => {}
+            read => return read.map(|()| 0),
+        }
+        let (mut from, mut count, mut newest) = (Some(Vec::new()), 0, 0);
+        while let Some(start) = from {
+            let page = storage.lost(&self.rows, &start)?;
+            let mut changes = Vec::new();
+            for (id, epoch) in &page.lost {
+                for table in [storage::TABLE, RECORD, ACCESS] {
+                    changes.extend(self.removals(table, &id.to_bytes())?);
+                }
+                newest = newest.max(*epoch);
+            }
+            self.rows.put(changes)?;
+            (from, count) = (page.next, count + page.lost.len());
+        }
+        // Never reuse a lost epoch number, because its file may turn up again.
+        storage.begin_epoch(newest)?;
+        self.load(&mut storage)?;
+        Ok(count)
+    }
+
+    /// Loads the key files and builds the search index. Requests fail until both succeed.
+    fn load(&self, storage: &mut Storage) -> Result {
+        storage.clear_index();
+        let read = storage.read_files().and_then(|()| {
+            storage.each(&self.rows, &[], |storage, id, meta| {
+                if id.is_patient() || id.is_medicine() {
+                    let (stored, _) = self.version(id, &meta, meta.version)?;
+                    storage.add_terms(meta.member, id, stored.resource.search_terms());
+                }
+                Ok(())
+            })
+        });
+        storage.set_load_error(read.clone().err());
+        read
+    }
+
+    /// Locks the storage even if it failed to load.
+    pub(crate) fn guard(&self) -> MutexGuard<'_, Storage> {
+        self.storage.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

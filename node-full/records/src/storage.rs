@@ -1,0 +1,278 @@
+//! The records' keys and metadata, and the in-memory search index.
+
+use crate::{
+    epoch::Epochs,
+    id::Id,
+    kind::Kind,
+    seal::{RowLocation, Secret},
+    search_terms::{Parameter, SearchTerms, Term},
+    search_value::SearchValue,
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    rows::{Change, Rows},
+};
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use std::collections::BTreeSet;
+use zeroize::Zeroizing;
+
+/// A resource's metadata and encryption key.
+#[derive(Clone, Debug)]
+pub(crate) struct ResourceMeta {
+    /// Encrypts the resource's versions. A patient's secret also encrypts their access log.
+    pub(crate) secret: Secret,
+    /// The resource type.
+    pub(crate) kind: Kind,
+    /// The newest version number.
+    pub(crate) version: u32,
+    /// The member that owns the resource.
+    pub(crate) member: MemberId,
+    /// The creation time.
+    pub(crate) since: UnixMillis,
+    /// A filter of the lots in the newest version.
+    pub(crate) lots: u64,
+}
+
+/// One page of resources that can no longer be decrypted.
+pub(crate) struct LostResources {
+    /// Each resource, with the epoch that encrypts it.
+    pub(crate) lost: Vec<(Id, u32)>,
+    /// The key at which the next page starts.
+    pub(crate) next: Option<Vec<u8>>,
+}
+
+/// An entry of the search index.
+type IndexEntry = (MemberId, Parameter, Term, Id);
+
+/// The epochs, and the search index of all patients and medications.
+#[derive(Debug)]
+pub(crate) struct Storage {
+    epochs: Epochs,
+    index: BTreeSet<IndexEntry>,
+    /// The index entries that the current transaction added (true) or removed.
+    journal: Option<Vec<(bool, IndexEntry)>>,
+    /// The load error that blocks all requests. Otherwise an unreadable patient would look like a missing one.
+    load_error: Option<NodeError>,
+}
+
+impl Storage {
+    /// Creates a storage with an empty index. [`Self::add_terms`] fills it.
+    pub(crate) const fn new(epochs: Epochs) -> Self {
+        Self { epochs, index: BTreeSet::new(), journal: None, load_error: None }
+    }
+
+    /// Sets or clears the error that all requests fail with.
+    pub(crate) fn set_load_error(&mut self, error: Option<NodeError>) {
+        self.load_error = error;
+    }
+
+    /// Clears the search index.
+    pub(crate) fn clear_index(&mut self) {
+        self.index.clear();
+    }
+
+    /// Reads the epochs' files.
+    pub(crate) fn read_files(&mut self) -> Result {
+        self.epochs.read()
+    }
+
+    /// Fails if loading failed.
+    pub(crate) fn check(&self) -> Result {
+        self.load_error.clone().map_or(Ok(()), Err)
+    }
+
+    /// Returns the metadata of a resource, if it exists.
+    pub(crate) fn metadata(&self, rows: &dyn Rows, id: Id) -> Result<Option<ResourceMeta>> {
+        let row = rows.get(TABLE, &id.to_bytes())?;
+        row.map(|value| self.open(id, &value)).transpose()
+    }
+
+    /// Builds the row that stores a resource's metadata.
+    pub(crate) fn row(&mut self, id: Id, meta: &ResourceMeta) -> Result<Change> {
+        self.seal(TABLE, &id.to_bytes(), &meta.to_bytes())
+    }
+
+    /// Builds a row whose value is `text`, sealed by the newest epoch's secret.
+    pub(crate) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<Change> {
+        let (epoch, secret) = self.epochs.newest()?;
+        let sealed = secret.seal(RowLocation { table, key }, text)?;
+        Ok(Change { table, key: key.to_vec(), value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
+    }
+
+    /// Opens the value of a row that [`Self::seal`] built.
+    pub(crate) fn unseal(&self, table: &'static str, key: &[u8], value: &[u8]) -> Result<Zeroizing<Vec<u8>>> {
+        let (epoch, sealed) = epoch_of(value).ok_or_else(damaged)?;
+        let missing = || NodeError::new(Code::RecordSealed).with("path", self.epochs.file(epoch).display());
+        self.epochs.secret(epoch).ok_or_else(missing)?.open(RowLocation { table, key }, sealed).ok_or_else(damaged)
+    }
+
+    /// Calls `visit` with the metadata of every resource under `prefix`.
+    pub(crate) fn each(
+        &mut self,
+        rows: &dyn Rows,
+        prefix: &[u8],
+        mut visit: impl FnMut(&mut Self, Id, ResourceMeta) -> Result,
+    ) -> Result {
+        let mut from = prefix.to_vec();
+        loop {
+            let page = self.page(rows, prefix, &from)?;
+            let Some((last, _)) = page.last() else { return Ok(()) };
+            from = after(*last);
+            page.into_iter().try_for_each(|(id, meta)| visit(self, id, meta))?;
+        }
+    }
+
+    /// Returns one page of resource metadata under `prefix`, starting at the key `from`.
+    pub(crate) fn page(&self, rows: &dyn Rows, prefix: &[u8], from: &[u8]) -> Result<Vec<(Id, ResourceMeta)>> {
+        let page = rows.from(TABLE, from, PAGE)?.into_iter().take_while(|(key, _)| key.starts_with(prefix));
+        page.map(|(key, value)| {
+            let id = Id::from_bytes(&key).ok_or_else(damaged)?;
+            Ok((id, self.open(id, &value)?))
+        })
+        .collect()
+    }
+
+    /// Starts the next epoch, with a number above `min`. All further writes use its secret.
+    pub(crate) fn begin_epoch(&mut self, min: u32) -> Result {
+        self.epochs.begin(min).map(|_| ())
+    }
+
+    /// Returns the newest epoch if older ones still exist.
+    pub(crate) fn unfinished(&mut self) -> Result<Option<u32>> {
+        if self.epochs.count() < 2 { Ok(None) } else { self.epochs.newest().map(|(epoch, _)| Some(epoch)) }
+    }
+
+    /// Re-encrypts one page of secrets under the newest epoch, starting at `from`. Returns the start of the next page.
+    pub(crate) fn renew(&mut self, rows: &dyn Rows, from: &[u8]) -> Result<Option<Vec<u8>>> {
+        let page = rows.from(TABLE, from, PAGE)?;
+        let Some((last, _)) = page.last() else { return Ok(None) };
+        let next = [&last[..], &[0]].concat();
+        let renew = |(key, value): &(Vec<u8>, Vec<u8>)| {
+            let id = Id::from_bytes(key).ok_or_else(damaged)?;
+            let meta = self.open(id, value)?;
+            self.row(id, &meta)
+        };
+        rows.put(page.iter().map(renew).collect::<Result<_>>()?)?;
+        Ok(Some(next))
+    }
+
+    /// Destroys the secrets of all epochs before `epoch`.
+    pub(crate) fn end_before(&mut self, epoch: u32) -> Result {
+        self.epochs.end_before(epoch)
+    }
+
+    /// Returns one page of resources whose epoch file is missing, starting at `from`.
+    pub(crate) fn lost(&self, rows: &dyn Rows, from: &[u8]) -> Result<LostResources> {
+        let page = rows.from(TABLE, from, PAGE)?;
+        let next = page.last().map(|(last, _)| [&last[..], &[0]].concat());
+        let lost = page.iter().filter_map(|(key, value)| Some((Id::from_bytes(key)?, epoch_of(value)?.0)));
+        Ok(LostResources { lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(), next })
+    }
+
+    /// Finds the member's resources of `kind` that match at least one value in each group.
+    pub(crate) fn find(&self, member: MemberId, kind: Kind, search: &[Vec<SearchValue>]) -> BTreeSet<Id> {
+        let having = |one: &SearchValue| self.having(member, kind, one);
+        let mut sets = search.iter().map(|any| any.iter().flat_map(having).collect::<BTreeSet<Id>>());
+        let first = sets.next().unwrap_or_default();
+        sets.fold(first, |found, set| found.intersection(&set).copied().collect())
+    }
+
+    fn having(&self, member: MemberId, kind: Kind, search: &SearchValue) -> Vec<Id> {
+        let from = (member, search.parameter(), search.first(), Id::MIN);
+        let is_near = |entry: &&IndexEntry| {
+            (entry.0, entry.1) == (member, search.parameter()) && (!search.is_contiguous() || search.matches(&entry.2))
+        };
+        let near = self.index.range(from..).take_while(is_near);
+        near.filter(|entry| entry.3.fits(kind) && search.matches(&entry.2)).map(|entry| entry.3).collect()
+    }
+
+    /// Adds a resource's search terms to the index.
+    pub(crate) fn add_terms(&mut self, member: MemberId, id: Id, terms: SearchTerms) {
+        for entry in index_entries(member, id, terms) {
+            if self.index.insert(entry.clone()) {
+                self.journal.iter_mut().for_each(|journal| journal.push((true, entry.clone())));
+            }
+        }
+    }
+
+    /// Removes a resource's search terms from the index.
+    pub(crate) fn remove_terms(&mut self, member: MemberId, id: Id, terms: SearchTerms) {
+        for entry in index_entries(member, id, terms) {
+            if self.index.remove(&entry) {
+                self.journal.iter_mut().for_each(|journal| journal.push((false, entry.clone())));
+            }
+        }
+    }
+
+    /// Begins a transaction.
+    pub(crate) fn begin(&mut self) {
+        self.journal = Some(Vec::new());
+    }
+
+    /// Ends a transaction, rolling back its index changes unless it was committed.
+    pub(crate) fn end(&mut self, is_committed: bool) {
+        let changes = self.journal.take().unwrap_or_default();
+        for (is_added, entry) in changes.into_iter().rev().filter(|_| !is_committed) {
+            if is_added {
+                self.index.remove(&entry);
+            } else {
+                self.index.insert(entry);
+            }
+        }
+    }
+
+    fn open(&self, id: Id, value: &[u8]) -> Result<ResourceMeta> {
+        ResourceMeta::from_bytes(&self.unseal(TABLE, &id.to_bytes(), value)?).ok_or_else(damaged)
+    }
+}
+
+impl ResourceMeta {
+    fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
+        let (version, member) = (self.version.to_be_bytes(), self.member.0.to_be_bytes());
+        let (since, lots) = (self.since.0.to_be_bytes(), self.lots.to_be_bytes());
+        Zeroizing::new([&self.secret.as_bytes()[..], &[self.kind as u8], &version, &member, &since, &lots].concat())
+    }
+
+    fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let (secret, rest) = bytes.split_first_chunk()?;
+        let (&kind, rest) = rest.split_first()?;
+        let (version, rest) = rest.split_first_chunk()?;
+        let (member, rest) = rest.split_first_chunk()?;
+        let (since, lots) = rest.split_first_chunk()?;
+        Some(Self {
+            secret: Secret::new(*secret),
+            kind: Kind::ALL.into_iter().find(|known| *known as u8 == kind)?,
+            version: u32::from_be_bytes(*version),
+            member: MemberId(u32::from_be_bytes(*member)),
+            since: UnixMillis(u64::from_be_bytes(*since)),
+            lots: u64::from_be_bytes(lots.try_into().ok()?),
+        })
+    }
+}
+
+/// Returns the index entries for a resource, including one for its ID.
+fn index_entries(member: MemberId, id: Id, SearchTerms(terms): SearchTerms) -> impl Iterator<Item = IndexEntry> {
+    let own = (Parameter::Id, Term::Normalized(id.to_string()));
+    terms.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id))
+}
+
+/// Returns the first key after a resource's row.
+pub(crate) fn after(id: Id) -> Vec<u8> {
+    [&id.to_bytes()[..], &[0]].concat()
+}
+
+fn epoch_of(value: &[u8]) -> Option<(u32, &[u8])> {
+    let (epoch, sealed) = value.split_first_chunk()?;
+    Some((u32::from_be_bytes(*epoch), sealed))
+}
+
+fn damaged() -> NodeError {
+    NodeError::new(Code::RecordDamaged)
+}
+
+/// The table of secrets.
+pub(crate) const TABLE: &str = "record-key";
+
+/// Number of rows read or written per batch.
+const PAGE: usize = 1_000;

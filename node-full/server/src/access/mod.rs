@@ -1,0 +1,165 @@
+//! Roles, purposes and permissions. `docs/ACCESS.md` lists them for each endpoint.
+//!
+//! A request is allowed if its endpoint is public, or if the token has one of the endpoint's staff roles and purposes and
+//! the token's member has one of its member roles on the ledger. Requests for undeclared endpoints are refused.
+
+pub(crate) mod permission;
+
+pub use medproof_basics::caller::{Caller, Purpose, Staff};
+
+use medproof_basics::code::Code;
+use medproof_ledger::genesis_file::Role;
+use permission::Permission;
+
+/// An HTTP method that the node supports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[non_exhaustive]
+pub enum Verb {
+    /// GET: reads a resource.
+    Get,
+    /// POST: makes a change, or sends a query in the body.
+    Post,
+    /// PUT: replaces a resource.
+    Put,
+    /// DELETE: removes a resource.
+    Delete,
+}
+
+/// The callers allowed to use an endpoint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Access {
+    /// Anyone, from any origin.
+    Open,
+    /// Programs on the same machine.
+    Loopback,
+    /// Holders of a token with one of these staff roles.
+    Staff(&'static [Staff]),
+}
+
+/// The rate limit class of an endpoint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Rate {
+    /// Small responses that are the same for all callers: pages, headers and health checks.
+    Light,
+    /// Proofs and queries.
+    Query,
+    /// Changes to the ledger.
+    Change,
+    /// Reports from unauthenticated users.
+    Report,
+}
+
+/// One endpoint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Endpoint {
+    /// The HTTP method.
+    pub verb: Verb,
+    /// The path, with parameters in braces.
+    pub path: &'static str,
+    /// The allowed callers.
+    pub access: Access,
+    /// The allowed purposes. If empty, no purpose is required.
+    pub purposes: &'static [Purpose],
+    /// The allowed member roles. If empty, every admitted member is allowed.
+    pub members: &'static [Role],
+    /// Maximum body size in bytes, or 0 if the endpoint takes no body.
+    pub body_limit_bytes: usize,
+    /// The rate limit class.
+    pub rate: Rate,
+    /// A short description.
+    pub about: &'static str,
+}
+
+impl Verb {
+    /// Returns the method name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Get => "GET",
+            Self::Post => "POST",
+            Self::Put => "PUT",
+            Self::Delete => "DELETE",
+        }
+    }
+
+    /// Converts an HTTP method, treating HEAD as GET.
+    pub fn of(method: &axum::http::Method) -> Option<Self> {
+        match method.as_str() {
+            "GET" | "HEAD" => Some(Self::Get),
+            "POST" => Some(Self::Post),
+            "PUT" => Some(Self::Put),
+            "DELETE" => Some(Self::Delete),
+            _ => None,
+        }
+    }
+}
+
+impl Endpoint {
+    /// Checks that `caller`, whose member has `roles`, may use this endpoint. Returns the error code if not.
+    pub fn check(&self, caller: &Caller, roles: &[Role]) -> Result<(), Code> {
+        let Access::Staff(staff) = self.access else { return Ok(()) };
+        Permission { staff, members: self.members, purposes: self.purposes }.check(caller, roles)
+    }
+
+    /// Returns true if the endpoint changes state and therefore takes an idempotency key.
+    pub fn is_change(&self) -> bool {
+        self.rate == Rate::Change
+    }
+}
+
+/// Query parameters that clients sometimes use for tokens, which leaks them into logs and browser history.
+pub const TOKEN_QUERY_PARAMS: [&str; 2] = ["access_token", "token"];
+
+/// Returns the name of a member role.
+pub const fn role_name(role: Role) -> &'static str {
+    match role {
+        Role::Regulator => "regulator",
+        Role::Manufacturer => "manufacturer",
+        Role::Wholesaler => "wholesaler",
+        Role::Hospital => "hospital",
+        Role::Pharmacy => "pharmacy",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::http::{ENDPOINTS, find_endpoint};
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn rows_are_unique_and_only_post_and_put_have_body_limits() {
+        let keys: BTreeSet<_> = ENDPOINTS.iter().map(|row| (row.verb, row.path)).collect();
+        assert_eq!(keys.len(), ENDPOINTS.len());
+        for row in ENDPOINTS {
+            assert_eq!(row.body_limit_bytes > 0, matches!(row.verb, Verb::Post | Verb::Put), "{}", row.path);
+            assert!(row.access != Access::Staff(&[]), "{}", row.path);
+        }
+    }
+
+    #[test]
+    fn names_match_token_serialization() {
+        for staff in Staff::ALL {
+            assert_eq!(serde_json::to_value(staff).ok(), Some(staff.name().into()));
+        }
+        for purpose in Purpose::ALL {
+            assert_eq!(serde_json::to_value(purpose).ok(), Some(purpose.name().into()));
+        }
+    }
+
+    #[test]
+    fn a_nurse_cannot_release_what_was_quarantined() {
+        let row = find_endpoint(Verb::Post, "/v1/packs/release");
+        let caller = |staff| Caller {
+            subject: String::new(),
+            member: medproof_core::identity::MemberId(1),
+            staff: vec![staff],
+            purpose: Some(Purpose::Hoperat),
+        };
+        let check = |staff| row.map(|row| row.check(&caller(staff), &[Role::Hospital]));
+        assert_eq!(check(Staff::Nurse), Some(Err(Code::AccessStaffRole)));
+        assert_eq!(check(Staff::Qa), Some(Ok(())));
+    }
+}

@@ -1,0 +1,104 @@
+//! Permissions and role groups that several endpoints or services share.
+
+use super::{
+    Caller, Purpose,
+    Staff::{self, Admin, Auditor, GoodsIn, Machine, Nurse, Patient, Pharmacist, Qa, Records, Regulator},
+};
+use medproof_basics::code::Code;
+use medproof_core::event::EventKind;
+use medproof_ledger::genesis_file::Role;
+use medproof_rules::body::number;
+
+/// The roles and purposes that an operation requires. The caller needs one from each list.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Permission {
+    pub(crate) staff: &'static [Staff],
+    /// Empty to allow any member role.
+    pub(crate) members: &'static [Role],
+    /// Empty to allow any purpose, or none.
+    pub(crate) purposes: &'static [Purpose],
+}
+
+impl Permission {
+    /// Allows these staff roles, for any member and purpose.
+    pub(crate) const fn staff(staff: &'static [Staff]) -> Self {
+        Self { staff, members: &[], purposes: &[] }
+    }
+
+    const fn members(self, members: &'static [Role]) -> Self {
+        Self { members, ..self }
+    }
+
+    const fn purposes(self, purposes: &'static [Purpose]) -> Self {
+        Self { purposes, ..self }
+    }
+
+    /// Checks a caller whose member has `roles`. The error names the first requirement that is not met.
+    pub(crate) fn check(&self, caller: &Caller, roles: &[Role]) -> Result<(), Code> {
+        if !caller.staff.iter().any(|role| self.staff.contains(role)) {
+            return Err(Code::AccessStaffRole);
+        }
+        if !self.purposes.is_empty() && !caller.purpose.is_some_and(|purpose| self.purposes.contains(&purpose)) {
+            return Err(Code::AccessPurpose);
+        }
+        let is_allowed = |role: &Role| self.members.is_empty() || self.members.contains(role);
+        if roles.iter().any(is_allowed) { Ok(()) } else { Err(Code::AccessMemberRole) }
+    }
+}
+
+/// Returns the permission needed to record an event, whether through its own endpoint or in an EPCIS document.
+///
+/// Covers the actions on packs and every kind that a document can produce, except sensor readings.
+pub(crate) const fn for_event(kind: EventKind) -> Option<Permission> {
+    Some(match kind {
+        number::LOT_RELEASE => Permission::staff(&[Qa, Machine]).members(ISSUERS),
+        number::LOT_RECALL | number::LOT_LIFT => Permission::staff(&[Qa, Regulator]),
+        number::PACK_REGISTER | number::TAKE_BACK => Permission::staff(&[Qa, GoodsIn, Machine]).members(ISSUERS),
+        number::AGGREGATE | number::SHIP | number::SHIP_CANCEL => {
+            Permission::staff(&[GoodsIn, Machine]).members(SUPPLY_CHAIN)
+        }
+        number::DISAGGREGATE | number::DISSOLVE | number::RECEIVE | number::RETURN | number::PUT_AWAY => {
+            Permission::staff(&[Pharmacist, GoodsIn, Machine]).members(SUPPLY_CHAIN)
+        }
+        number::ORDER | number::CONFIRMATION | number::SALE | number::DESPATCH_ADVICE | number::DELIVERY => {
+            Permission::staff(&[Pharmacist, GoodsIn, Machine]).members(SUPPLY_CHAIN)
+        }
+        number::WARD_ISSUE => Permission::staff(&[Nurse, Pharmacist, GoodsIn, Machine]).members(CARE_PROVIDERS),
+        number::DISPENSE | number::DISPENSE_PARTLY => {
+            Permission::staff(&[Nurse, Pharmacist, Machine]).members(CARE_PROVIDERS).purposes(TREATMENT)
+        }
+        number::UNDO => Permission::staff(&[Nurse, Pharmacist, Qa, Machine]),
+        number::SAMPLE => Permission::staff(&[Qa, Regulator, Machine]),
+        number::EXPORT => Permission::staff(&[GoodsIn, Qa, Machine]).members(&[Role::Manufacturer, Role::Wholesaler]),
+        number::DESTROY => Permission::staff(&[Pharmacist, Qa, Regulator, Machine]),
+        number::STOLEN => Permission::staff(&[Pharmacist, GoodsIn, Qa, Regulator, Machine]),
+        number::LOCK => Permission::staff(&[Pharmacist, Qa, Regulator]),
+        number::QUARANTINE => Permission::staff(&[Nurse, Pharmacist, GoodsIn, Qa, Machine]).members(SUPPLY_CHAIN),
+        number::UNLOCK | number::RELEASE => Permission::staff(&[Qa, Regulator]),
+        _ => return None,
+    })
+}
+
+/// Permission to read patients' records. Patients can read only their own.
+pub(crate) const READ_RECORDS: Permission =
+    Permission::staff(&[Nurse, Pharmacist, Records, Machine, Patient]).members(CARE_PROVIDERS).purposes(&Purpose::ALL);
+
+/// Permission to write patients' records.
+pub(crate) const WRITE_RECORDS: Permission =
+    Permission::staff(&[Nurse, Pharmacist, Records, Machine]).members(CARE_PROVIDERS).purposes(CARE);
+
+/// Every staff role except `patient`.
+pub(crate) const ALL_STAFF: &[Staff] = &[Nurse, Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator, Machine];
+pub(crate) const STOCK_READERS: &[Staff] = &[Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine];
+
+/// Members that hold and trade packs.
+pub(crate) const SUPPLY_CHAIN: &[Role] = &[Role::Manufacturer, Role::Wholesaler, Role::Hospital, Role::Pharmacy];
+/// Members that have patients.
+pub(crate) const CARE_PROVIDERS: &[Role] = &[Role::Hospital, Role::Pharmacy];
+/// Members that register products, lots and packs.
+pub(crate) const ISSUERS: &[Role] = &[Role::Regulator, Role::Manufacturer, Role::Wholesaler, Role::Hospital];
+
+/// Treatment, including emergencies.
+pub(crate) const TREATMENT: &[Purpose] = &[Purpose::Treat, Purpose::Etreat];
+/// Treatment and healthcare operations.
+pub(crate) const CARE: &[Purpose] = &[Purpose::Treat, Purpose::Etreat, Purpose::Hoperat];

@@ -1,0 +1,37 @@
+//! The alert inbox for staff.
+
+use crate::{
+    alerts::{service, service::AlertQuery},
+    api::problem::Problem,
+    http::{app_state::Shared, request, request::RequestContext, response},
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    response::Response,
+};
+use medproof_basics::alert::NewAlertOutcome;
+
+/// Lists the newest alerts for the caller's member. `cause` filters by cause, `before` selects the page, and `open`
+/// returns only unresolved alerts.
+pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
+    let query = AlertQuery {
+        cause: context.text("cause"),
+        limit: context.optional("most")?,
+        before: context.text("before"),
+        only_open: context.optional("open")?.unwrap_or_default(),
+    };
+    Ok(response::json(&service::list(&app, member, &query)?))
+}
+
+/// Records the outcome of an alert.
+pub(crate) async fn settle(
+    State(app): State<Shared>,
+    Path(id): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let NewAlertOutcome { outcome } = request::json(&context, &bytes)?;
+    Ok(response::json(&service::settle(&app, context.caller()?, &id, outcome, app.gate.clock.now())?))
+}

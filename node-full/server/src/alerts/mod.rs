@@ -1,0 +1,5 @@
+//! The alert inbox.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;

@@ -1,0 +1,114 @@
+//! Listing and settling the alerts that a member may see.
+
+use crate::{
+    access::Caller,
+    api::{names::parameter, problem::Problem},
+    audit::service as audit,
+    services::Services,
+};
+use medproof_basics::{
+    alert::{Alert, AlertOutcomeKind, Alerts, storage as alert, storage::TABLE},
+    code::Code,
+    rows::Rows,
+};
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use medproof_ledger::node::Node;
+
+/// Filters and paging for a list of alerts.
+pub(crate) struct AlertQuery<'a> {
+    pub(crate) cause: Option<&'a str>,
+    /// Page size, capped at [`MAX_PAGE_SIZE`].
+    pub(crate) limit: Option<usize>,
+    /// Lists only alerts older than the one with this id.
+    pub(crate) before: Option<&'a str>,
+    /// Lists only alerts without an outcome.
+    pub(crate) only_open: bool,
+}
+
+/// Returns one page of a member's alerts, newest first.
+pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>) -> Result<Alerts, Problem> {
+    let wanted = |alert: &Alert| query.cause.is_none_or(|cause| alert.cause == cause) && alert.is_visible_to(member);
+    let limit = query.limit.unwrap_or(MAX_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
+    let (rows, end) = (&*services.rows, query.before.map(str::as_bytes));
+    let Alerts { alerts, next } =
+        if query.only_open { open(rows, end, &wanted, limit)? } else { all(rows, end, &wanted, limit)? };
+    Ok(Alerts { alerts: alerts.into_iter().map(|alert| shown_to(&services.node, member, alert)).collect(), next })
+}
+
+/// Records the outcome of an alert.
+pub(crate) fn settle(
+    services: &Services,
+    caller: &Caller,
+    id: &str,
+    outcome: AlertOutcomeKind,
+    now: UnixMillis,
+) -> Result<Alert, Problem> {
+    let not_found = || Problem::new(Code::RequestNotFound);
+    let stored = services.rows.get(TABLE, id.as_bytes())?.ok_or_else(not_found)?;
+    let alert: Alert = serde_json::from_slice(&stored).map_err(|_| parameter("id"))?;
+    if !alert.is_visible_to(caller.member) {
+        return Err(not_found());
+    }
+    let by = if alert.member.is_some() { caller.subject.clone() } else { audit::actor(caller) };
+    let alert = alert.resolve(outcome, &by, now)?;
+    services.rows.put(alert.changes()?)?;
+    Ok(shown_to(&services.node, caller.member, alert))
+}
+
+/// Reads a page of alerts, settled or not.
+fn all(rows: &dyn Rows, end: Option<&[u8]>, wanted: &dyn Fn(&Alert) -> bool, limit: usize) -> Result<Alerts, Problem> {
+    let mut end = end.map(<[u8]>::to_vec);
+    let mut alerts: Vec<Alert> = Vec::new();
+    let mut is_more = true;
+    while is_more && alerts.len() < limit {
+        let batch = rows.last(TABLE, end.as_deref(), MAX_PAGE_SIZE)?;
+        is_more = batch.len() == MAX_PAGE_SIZE;
+        for (key, value) in batch {
+            if alerts.len() == limit {
+                is_more = true;
+                break;
+            }
+            let alert = serde_json::from_slice::<Alert>(&value).ok();
+            alerts.extend(alert.filter(wanted));
+            end = Some(key);
+        }
+    }
+    let next = alerts.last().filter(|_| is_more).map(|alert| alert.id.clone());
+    Ok(Alerts { alerts, next })
+}
+
+/// Reads a page of alerts without an outcome.
+fn open(rows: &dyn Rows, end: Option<&[u8]>, wanted: &dyn Fn(&Alert) -> bool, limit: usize) -> Result<Alerts, Problem> {
+    let (mut alerts, mut next): (Vec<Alert>, _) = (Vec::new(), None);
+    for name in alert::open(rows)?.iter().filter(|name| end.is_none_or(|end| name.as_slice() < end)) {
+        let alert = rows.get(TABLE, name)?.and_then(|value| serde_json::from_slice::<Alert>(&value).ok());
+        let Some(alert) = alert.filter(wanted) else { continue };
+        if alerts.len() == limit {
+            next = alerts.last().map(|alert| alert.id.clone());
+            break;
+        }
+        alerts.push(alert);
+    }
+    Ok(Alerts { alerts, next })
+}
+
+/// Hides other members' staff in an alert that all members see: `name@13` becomes `name` for member 13, and `@13` for others.
+fn shown_to(node: &Node, member: MemberId, mut alert: Alert) -> Alert {
+    if alert.member.is_some() {
+        return alert;
+    }
+    for outcome in alert.outcome.iter_mut().chain(&mut alert.earlier) {
+        let parts = outcome.by.rsplit_once('@').and_then(|(name, number)| Some((name, number.parse::<u32>().ok()?)));
+        outcome.by = match parts {
+            Some((name, number)) if number == member.0 => name.to_owned(),
+            Some((_, number)) => format!("@{number}"),
+            // Earlier versions stored no member. The name is safe to show only if the node serves no other.
+            None if node.author().members().iter().all(|served| *served == member) => continue,
+            None => "@?".to_owned(),
+        };
+    }
+    alert
+}
+
+/// Maximum number of alerts in one page.
+const MAX_PAGE_SIZE: usize = 500;

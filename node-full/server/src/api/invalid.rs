@@ -1,0 +1,72 @@
+//! Explains why a parameter is invalid. The error code stays `request.parameter`; the explanation is its detail.
+
+use super::problem::Problem;
+use medproof_basics::{code::Code, text::printable_name};
+use medproof_core::identity::{IdentityError, is_cset82};
+
+/// Reports an invalid parameter, with the required format if the name has only one.
+pub(crate) fn parameter(name: &str) -> Problem {
+    let problem = Problem::new(Code::RequestParameter).with("name", name);
+    let choices = |choices: &str| problem.clone().because("invalid.choice").with("expected", choices);
+    match name {
+        "key" | "follows" | "dispensing" => problem.because("invalid.hex").with("expected", 64),
+        "signature" => problem.because("invalid.hex").with("expected", 128),
+        "advice" | "trade" => problem.because("invalid.trade"),
+        "serials" | "ser" => problem.because("invalid.serial"),
+        "gtin" | "reqGLN" => problem.because("invalid.gs1-key"),
+        "country" => problem.because("invalid.country"),
+        "exp" => problem.because("invalid.short-date"),
+        "severity" => choices("0, 1, 2, 3"),
+        "depth" => choices("1, 2, 3"),
+        "dates" => choices("dmy, mdy, ymd"),
+        _ => problem,
+    }
+}
+
+/// Reports a required parameter that is absent.
+pub(crate) fn missing(name: &str) -> Problem {
+    parameter(name).because("invalid.missing")
+}
+
+/// Reports the parameter `name`, whose value `text` is invalid for the reason in the phrase `cause`.
+pub(crate) fn value(name: &str, text: &str, cause: &'static str) -> Problem {
+    let mut shown: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+    if shown.len() < text.len() {
+        shown.push('…');
+    }
+    parameter(name).because(cause).with("value", printable_name(&shown))
+}
+
+/// Explains why `text` is not a code of `kind` (GTIN, PZN or SSCC), which has `digits` digits.
+///
+/// `is_valid` checks a candidate; it is used to find the right check digit.
+pub(crate) fn numeric_code(
+    name: &str,
+    text: &str,
+    kind: &str,
+    digits: &str,
+    is_valid: impl Fn(&str) -> bool,
+) -> Problem {
+    let problem = |cause| value(name, text, cause).with("kind", kind);
+    if !text.bytes().all(|byte| byte.is_ascii_digit()) {
+        return problem("invalid.digits");
+    }
+    let stem = text.get(..text.len().saturating_sub(1)).unwrap_or_default();
+    match (0..10).find(|digit| is_valid(&format!("{stem}{digit}"))) {
+        Some(digit) => problem("invalid.check-digit").with("expected", digit),
+        // No check digit fits a PZN whose checksum is 10.
+        None if text.len().to_string() == digits => problem("invalid.value"),
+        None => problem("invalid.length").with("expected", digits).with("found", text.len()),
+    }
+}
+
+/// Explains why `text` is not a lot number or serial number.
+pub(crate) fn opaque_text(name: &str, text: &str, error: IdentityError) -> Problem {
+    match text.chars().find(|c| !u8::try_from(*c).is_ok_and(is_cset82)) {
+        Some(c) => value(name, text, "invalid.character").with("found", printable_name(&c.to_string())),
+        None if error == IdentityError::Length => value(name, text, "invalid.text-length").with("found", text.len()),
+        None => value(name, text, "invalid.value"),
+    }
+}
+
+const MAX_QUOTED_CHARS: usize = 40;

@@ -1,0 +1,7 @@
+//! The API's request and response types, errors and user-facing messages.
+//!
+//! The HTTP handlers, the CLI and the OpenAPI description at `/openapi.json` all share these types.
+
+pub(crate) mod invalid;
+pub mod names;
+pub mod problem;

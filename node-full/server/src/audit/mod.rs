@@ -1,0 +1,5 @@
+//! The audit log.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub mod service;

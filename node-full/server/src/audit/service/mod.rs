@@ -1,0 +1,275 @@
+//! The hash-chained audit log of who did what, when, and with which outcome.
+//!
+//! ```text
+//! hash of entry n = SHA-256("medproof audit entry" ‖ hash of entry n - 1 ‖ the entry's JSON), 32 zero bytes before the first
+//! ```
+//!
+//! Entries contain no patients, serials or tokens; the changes themselves are on the ledger. An event of kind 1302
+//! anchors the newest hash there, so that the node's operator cannot rewrite history.
+
+pub(crate) mod anchor;
+mod entry;
+mod export;
+pub(crate) mod query;
+
+pub use entry::{Decision, Entry};
+pub use export::{Verified, VerifyError, verify};
+
+use crate::access::Caller;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    keyring::to_hex,
+    rows::{Change, Rows},
+};
+use medproof_core::{hash::Digest, header::UnixMillis};
+use std::{
+    collections::BTreeMap,
+    fmt::Write,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+/// The audit log of one node.
+pub struct Audit {
+    rows: Arc<dyn Rows>,
+    state: Mutex<State>,
+}
+
+/// The length and newest hash of the log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "a head has exactly these fields")]
+pub struct Head {
+    /// Number of entries.
+    pub count: u64,
+    /// The hash of the last entry.
+    pub hash: Digest,
+}
+
+struct State {
+    head: Head,
+    /// Counts of identical refusals. Each is written as one entry, so that flooding cannot fill the disk.
+    refused: BTreeMap<(String, String, String), u32>,
+}
+
+impl Audit {
+    /// Opens the log stored in `rows`.
+    pub fn open(rows: Arc<dyn Rows>) -> Result<Self> {
+        let head = match rows.last(TABLE, None, 1)?.pop() {
+            Some((key, value)) => Head { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
+            None => Head { count: 0, hash: Digest::ZERO },
+        };
+        Ok(Self { rows, state: Mutex::new(State { head, refused: BTreeMap::new() }) })
+    }
+
+    /// Writes an entry and the related rows in `with` in one transaction.
+    pub fn record(&self, entry: Entry, with: Vec<Change>) -> Result {
+        let mut state = self.lock();
+        self.write(&mut state, vec![entry], with)
+    }
+
+    /// Counts a rejected request. The next [`Self::flush`] writes it.
+    pub fn refused(&self, actor: &str, action: &str, code: &str) {
+        let mut state = self.lock();
+        let key = (actor.to_owned(), action.to_owned(), code.to_owned());
+        // Past the limit, group further refusals by code only.
+        let key = if state.refused.len() < MAX_REFUSED { key } else { (String::new(), "many".into(), code.into()) };
+        let count = state.refused.entry(key).or_default();
+        *count = count.saturating_add(1);
+    }
+
+    /// Writes the refusals that were counted.
+    pub fn flush(&self, now: UnixMillis) -> Result {
+        let mut state = self.lock();
+        let refused = std::mem::take(&mut state.refused);
+        if refused.is_empty() {
+            return Ok(());
+        }
+        let entry = |((actor, action, code), count)| Entry {
+            time_ms: now.0,
+            actor,
+            action,
+            decision: Decision::Refused,
+            code,
+            count,
+            request: String::new(),
+        };
+        self.write(&mut state, refused.into_iter().map(entry).collect(), Vec::new())
+    }
+
+    /// Returns the length and newest hash of the log.
+    pub fn head(&self) -> Head {
+        self.lock().head
+    }
+
+    /// Exports up to [`MAX_EXPORT`] entries starting at `from`, in the format that [`verify`] reads.
+    pub fn export(&self, from: u64) -> Result<String> {
+        self.export_visible(from, &|_| true)
+    }
+
+    /// Exports like [`Self::export`], but gives only the hash of each entry that is not visible.
+    pub(crate) fn export_visible(&self, from: u64, is_visible: &dyn Fn(&Entry) -> bool) -> Result<String> {
+        let before = match from.checked_sub(1) {
+            Some(before) => self.rows.get(TABLE, &before.to_be_bytes())?,
+            None => None,
+        };
+        let before = before.map_or(Ok([0; 32]), |value| split_value(&value).map(|(hash, _)| hash))?;
+        let (mut format, mut text) = (export::FORMAT, String::new());
+        for (_, value) in self.rows.from(TABLE, &from.to_be_bytes(), MAX_EXPORT)? {
+            let (hash, mut json) = split_value(&value)?;
+            if !is_visible(&parse(json)?) {
+                (format, json) = (export::PARTIAL_FORMAT, export::WITHHELD);
+            }
+            // Writing into a string cannot fail.
+            let _ = writeln!(text, "{} {json}", to_hex(&hash));
+        }
+        Ok(format!("{format} {from} {}\n{text}", to_hex(&before)))
+    }
+
+    /// Returns the index at which the last `count` visible entries start, looking back at most one export's length.
+    pub(crate) fn start_of_last(&self, count: u64, is_visible: &dyn Fn(&Entry) -> bool) -> Result<u64> {
+        let (mut start, mut missing) = (self.head().count, count);
+        let earliest = start.saturating_sub(MAX_EXPORT as u64);
+        while missing > 0 && start > earliest {
+            start -= 1;
+            let value = self.rows.get(TABLE, &start.to_be_bytes())?.ok_or_else(|| NodeError::new(Code::NodeAudit))?;
+            missing -= u64::from(is_visible(&parse(split_value(&value)?.1)?));
+        }
+        Ok(start)
+    }
+
+    fn write(&self, state: &mut State, entries: Vec<Entry>, with: Vec<Change>) -> Result {
+        let (mut head, mut changes) = (state.head, with);
+        for entry in entries {
+            let json =
+                serde_json::to_string(&entry).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
+            let key = head.count.to_be_bytes().to_vec();
+            head = Head { count: head.count + 1, hash: export::chained(&head.hash, &json) };
+            let value = [&head.hash.0[..], json.as_bytes()].concat();
+            changes.push(Change { table: TABLE, key, value: Some(value) });
+        }
+        self.rows.put(changes)?;
+        state.head = head;
+        Ok(())
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn number(key: &[u8]) -> Result<u64> {
+    key.try_into().map(u64::from_be_bytes).map_err(|_| NodeError::new(Code::NodeAudit))
+}
+
+fn parse(json: &str) -> Result<Entry> {
+    serde_json::from_str(json).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))
+}
+
+fn split_value(value: &[u8]) -> Result<([u8; 32], &str)> {
+    let (hash, json) = value.split_first_chunk::<32>().ok_or_else(|| NodeError::new(Code::NodeAudit))?;
+    Ok((*hash, std::str::from_utf8(json).map_err(|_| NodeError::new(Code::NodeAudit))?))
+}
+
+const TABLE: &str = "audit";
+
+/// Maximum number of entries in one export.
+pub const MAX_EXPORT: usize = 100_000;
+
+/// Maximum number of distinct refusals between two flushes.
+const MAX_REFUSED: usize = 1_000;
+
+/// Formats a caller as `subject@member`, the form that audit entries use.
+pub(crate) fn actor(caller: &Caller) -> String {
+    format!("{}@{}", caller.subject, caller.member.0)
+}
+
+/// The action of a login in the audit log.
+pub(crate) const LOGIN_ACTION: &str = "POST /v1/login";
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use medproof_basics::rows::MemoryRows;
+
+    fn entry(action: &str) -> Entry {
+        Entry {
+            time_ms: 1_000,
+            actor: "p1@4".into(),
+            action: action.into(),
+            decision: Decision::Done,
+            code: String::new(),
+            count: 1,
+            request: "r".into(),
+        }
+    }
+
+    #[test]
+    fn log_continues_after_restart_and_verifies_offline() {
+        let rows: Arc<dyn Rows> = Arc::new(MemoryRows::default());
+        let audit = Audit::open(Arc::clone(&rows)).expect("opened");
+        audit.record(entry("POST /v1/recalls"), Vec::new()).expect("written");
+        audit.refused("", "POST /v1/recalls", "access.token");
+        audit.refused("", "POST /v1/recalls", "access.token");
+        audit.flush(UnixMillis(2_000)).expect("written");
+        audit.flush(UnixMillis(3_000)).expect("nothing to write");
+        let again = Audit::open(rows).expect("opened");
+        assert_eq!(again.head(), audit.head());
+        again.record(entry("POST /v1/lots"), Vec::new()).expect("written");
+        let text = again.export(0).expect("exported");
+        let verified = verify(&text).expect("whole");
+        assert_eq!((verified.first, verified.count, verified.head), (0, 3, again.head().hash));
+        assert_eq!(verified.entries.iter().map(|entry| entry.count).collect::<Vec<_>>(), [1, 2, 1]);
+        let tail = verify(&again.export(2).expect("exported")).expect("whole");
+        assert_eq!((tail.first, tail.count, tail.head), (2, 1, again.head().hash));
+    }
+
+    #[test]
+    fn every_changed_byte_and_every_missing_line_is_noticed() {
+        let audit = Audit::open(Arc::new(MemoryRows::default())).expect("opened");
+        for number in 0..4 {
+            audit.record(entry(&format!("POST /v1/{number}")), Vec::new()).expect("written");
+        }
+        let text = audit.export(0).expect("exported");
+        let head = audit.head().hash;
+        for place in 0..text.len() {
+            let mut bytes = text.clone().into_bytes();
+            let byte = bytes.get_mut(place).expect("in range");
+            *byte = if *byte == b'1' { b'2' } else { b'1' };
+            let changed = String::from_utf8(bytes).expect("ASCII");
+            assert!(verify(&changed).detects_tampering(&head), "{place}");
+        }
+        let lines: Vec<&str> = text.lines().collect();
+        for left_out in 1..lines.len() - 1 {
+            let remaining: Vec<&str> =
+                lines.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, line)| *line).collect();
+            assert!(verify(&(remaining.join("\n") + "\n")).is_err(), "{left_out}");
+        }
+    }
+
+    #[test]
+    fn an_export_with_withheld_entries_never_passes_as_whole() {
+        let audit = Audit::open(Arc::new(MemoryRows::default())).expect("opened");
+        for action in ["own", "own", "other", "own", "other"] {
+            audit.record(entry(action), Vec::new()).expect("written");
+        }
+        let is_own = |entry: &Entry| entry.action == "own";
+        let text = audit.export_visible(0, &is_own).expect("exported");
+        let verified = verify(&text).expect("consistent");
+        assert_eq!((verified.count, verified.withheld, verified.head), (5, 2, audit.head().hash));
+        assert!(verify(&text.replace(export::PARTIAL_FORMAT, export::FORMAT)).is_err());
+        assert!(verify(&text.replace("own", "won")).is_err());
+        assert_eq!([0, 1, 2, 9].map(|count| audit.start_of_last(count, &is_own)), [5, 3, 1, 0].map(Ok));
+    }
+
+    trait TamperCheck {
+        fn detects_tampering(&self, head: &Digest) -> bool;
+    }
+
+    impl TamperCheck for std::result::Result<Verified, VerifyError> {
+        /// Returns true if verification failed or gave a different head, which the ledger anchor would expose.
+        fn detects_tampering(&self, head: &Digest) -> bool {
+            self.as_ref().map_or(true, |verified| verified.head != *head || verified.first != 0)
+        }
+    }
+}

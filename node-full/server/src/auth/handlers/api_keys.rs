@@ -1,0 +1,39 @@
+//! Creating, listing and revoking API keys.
+
+use super::login::{administrator, secret_response};
+use crate::{
+    api::problem::Problem,
+    auth::types::api_key::{ApiKeys, NewApiKey},
+    http::{app_state::Shared, request, request::RequestContext, response},
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+    response::Response,
+};
+
+/// Lists the keys of the caller's member.
+pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&ApiKeys { keys: app.accounts.api_keys(context.caller()?.member)? }))
+}
+
+/// Creates a key and returns its secret.
+pub(crate) async fn create(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let new: NewApiKey = request::json(&context, &bytes)?;
+    let created = app.accounts.create_api_key(&administrator(&app, &context)?, &context.call, new).await?;
+    Ok(secret_response(StatusCode::CREATED, &created))
+}
+
+/// Revokes a key.
+pub(crate) async fn revoke(
+    State(app): State<Shared>,
+    Path(name): Path<String>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    Ok(response::json(&app.accounts.revoke_api_key(&administrator(&app, &context)?, &name)?))
+}

@@ -1,0 +1,153 @@
+//! Login and account management.
+
+use crate::{
+    api::problem::Problem,
+    auth::{
+        service::{accounts::Administrator, login},
+        types::account::{
+            AccountUpdate, Accounts, Login, LoginMethods, NewAccount, NewPassword, OpenIdLoginRequest, Renewal,
+        },
+    },
+    http::{
+        app_state::{AppState, Shared},
+        idempotency::DoNotCache,
+        limits::Key,
+        middleware::Origin,
+        request,
+        request::RequestContext,
+        response,
+    },
+};
+use axum::{
+    Extension,
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use medproof_basics::{code::Code, error::NodeError};
+use serde::Serialize;
+use tokio::task::block_in_place;
+
+type HandlerResult = Result<Response, Problem>;
+
+/// Logs a user in. Only failures count against the address's small quotas.
+pub(crate) async fn log_in(
+    State(app): State<Shared>,
+    Extension(origin): Extension<Origin>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let login: Login = request::json(&context, &bytes)?;
+    let authenticated = login::authenticate(&app, &login, address_key(origin)).await;
+    let authenticated = authenticated.map_err(|error| refused(&app, &login, origin, error))?;
+    Ok(response::json(&login::start_session(&app, &authenticated)?))
+}
+
+/// Reports whether an OpenID provider is configured.
+pub(crate) async fn methods(State(app): State<Shared>) -> HandlerResult {
+    Ok(response::json(&LoginMethods { openid: app.openid.is_configured() }))
+}
+
+/// Starts an OpenID login.
+pub(crate) async fn begin_openid(
+    State(app): State<Shared>,
+    Extension(origin): Extension<Origin>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let OpenIdLoginRequest { back } = request::json(&context, &bytes)?;
+    Ok(response::json(&block_in_place(|| app.openid.begin(back, address_key(origin))).map_err(with_retry_after)?))
+}
+
+/// Renews a session, or ends it.
+pub(crate) async fn renew(State(app): State<Shared>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    let Renewal { renewal, end } = request::json(&context, &bytes)?;
+    if end {
+        app.accounts.end(&renewal);
+        return Ok(StatusCode::NO_CONTENT.into_response());
+    }
+    Ok(response::json(&login::renew_session(&app, renewal)?))
+}
+
+/// Changes a password.
+pub(crate) async fn password(
+    State(app): State<Shared>,
+    Extension(origin): Extension<Origin>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let new: NewPassword = request::json(&context, &bytes)?;
+    app.accounts.change_password(&new, address_key(origin)).await.map_err(with_retry_after)?;
+    Ok(StatusCode::NO_CONTENT.into_response())
+}
+
+/// Lists the accounts of the caller's member.
+pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> HandlerResult {
+    Ok(response::json(&Accounts { accounts: app.accounts.list(context.caller()?.member)? }))
+}
+
+/// Creates an account.
+pub(crate) async fn add(State(app): State<Shared>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    let new: NewAccount = request::json_with_names(&context, &bytes)?;
+    let account = app.accounts.add(&administrator(&app, &context)?, &context.call, new).await?;
+    Ok(secret_response(StatusCode::CREATED, &account))
+}
+
+/// Changes an account.
+pub(crate) async fn change(
+    State(app): State<Shared>,
+    Path(name): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let update: AccountUpdate = request::json(&context, &bytes)?;
+    let account = app.accounts.change(&administrator(&app, &context)?, &context.call, &name, update).await?;
+    Ok(secret_response(StatusCode::OK, &account))
+}
+
+/// Removes an account's link to a person at the OpenID provider.
+pub(crate) async fn unlink(
+    State(app): State<Shared>,
+    Path(name): Path<String>,
+    context: RequestContext,
+) -> HandlerResult {
+    Ok(response::json(&app.accounts.unlink(&administrator(&app, &context)?, &name)?))
+}
+
+/// Returns the caller of a request that changes accounts or API keys.
+pub(crate) fn administrator<'a>(app: &'a AppState, context: &'a RequestContext) -> Result<Administrator<'a>, Problem> {
+    let reauthenticate = Box::new(|| app.gate.authenticate(&context.headers).map(|_| ()));
+    Ok(Administrator { caller: context.caller()?, reauthenticate })
+}
+
+/// Builds a response that contains a password, badge or API key, and so must not be cached for retries.
+pub(crate) fn secret_response(status: StatusCode, account: &impl Serialize) -> Response {
+    let mut response = response::with_status(status, account);
+    response.extensions_mut().insert(DoNotCache);
+    response
+}
+
+/// Returns the client's address as a number. Tokens are ignored, so that they cannot buy a fresh quota of guesses.
+fn address_key(origin: Origin) -> u64 {
+    match Key::of(None, origin.address) {
+        Key::Token(key) | Key::Address(key) => key,
+    }
+}
+
+fn refused(app: &AppState, login: &Login, origin: Origin, error: NodeError) -> Problem {
+    // A badge has too many bits to be guessed, so a correct one works even when wrong ones have used up the quota.
+    if matches!(login, Login::Badge { .. })
+        && let Err(limit) = app.gate.limits.check_refused(&Key::of(None, origin.address))
+    {
+        return limit;
+    }
+    with_retry_after(error)
+}
+
+fn with_retry_after(error: NodeError) -> Problem {
+    let is_early = matches!(error.code(), Code::AccessLoginWait | Code::AccessLimit);
+    let seconds = error.values().iter().find_map(|(_, value)| value.parse().ok()).filter(|_| is_early);
+    let problem = Problem::from(error);
+    if let Some(seconds) = seconds { problem.retry_after_s(seconds) } else { problem }
+}

@@ -1,0 +1,5 @@
+//! HTTP handlers for logins, accounts and API keys.
+
+pub(crate) mod api_keys;
+pub(crate) mod login;
+pub(crate) mod me;

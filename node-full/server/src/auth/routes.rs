@@ -1,0 +1,85 @@
+//! Endpoints for logins, accounts and API keys.
+
+use crate::{
+    access::{Rate, Staff, Staff::Admin},
+    auth::{
+        handlers::{api_keys, login, me},
+        types::{
+            account::{
+                Account, AccountUpdate, AccountWithCredentials, Accounts, Login, LoginMethods, NewAccount, NewPassword,
+                OpenIdLoginRequest, OpenIdRedirect, Renewal, Session,
+            },
+            api_key::{ApiKey, ApiKeys, CreatedApiKey, NewApiKey},
+        },
+    },
+    http::route::{KIB, Route},
+    members::types::Me,
+};
+use axum::{http::StatusCode, routing::on};
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::post("/v1/login", |method| on(method, login::log_in))
+        .summary("Logs in with a password, a badge or an OpenID Connect code")
+        .public(Rate::Query)
+        .max_body(4 * KIB)
+        .body::<Login>()
+        .returns::<Session>(),
+    Route::get("/v1/login/openid", |method| on(method, login::methods))
+        .summary("Reports whether OpenID Connect login is available")
+        .public(Rate::Light)
+        .returns::<LoginMethods>(),
+    Route::post("/v1/login/openid", |method| on(method, login::begin_openid))
+        .summary("Starts an OpenID Connect login")
+        .public(Rate::Query)
+        .max_body(4 * KIB)
+        .body::<OpenIdLoginRequest>()
+        .returns::<OpenIdRedirect>(),
+    Route::post("/v1/login/renew", |method| on(method, login::renew))
+        .summary("Renews or ends a session")
+        .public(Rate::Query)
+        .max_body(4 * KIB)
+        .body::<Renewal>()
+        .returns::<Session>()
+        .returns_empty(StatusCode::NO_CONTENT),
+    Route::post("/v1/login/password", |method| on(method, login::password))
+        .summary("Changes a password and ends the account's sessions")
+        .public(Rate::Query)
+        .max_body(4 * KIB)
+        .body::<NewPassword>()
+        .returns_empty(StatusCode::NO_CONTENT),
+    Route::get("/v1/me", |method| on(method, me::me))
+        .summary("Returns the caller's identity and roles")
+        .staff(&Staff::ALL)
+        .returns::<Me>(),
+    Route::get("/v1/accounts", |method| on(method, login::list))
+        .summary("Lists the member's staff accounts")
+        .staff(&[Admin])
+        .returns::<Accounts>(),
+    Route::post("/v1/accounts", |method| on(method, login::add))
+        .summary("Creates a staff account")
+        .staff(&[Admin])
+        .body::<NewAccount>()
+        .returns::<AccountWithCredentials>(),
+    Route::post("/v1/accounts/{name}", |method| on(method, login::change))
+        .summary("Changes an account's roles, resets its password or badge, or closes it")
+        .staff(&[Admin])
+        .body::<AccountUpdate>()
+        .returns::<AccountWithCredentials>(),
+    Route::post("/v1/accounts/{name}/unlink", |method| on(method, login::unlink))
+        .summary("Unlinks an account from its OpenID Connect identity")
+        .staff(&[Admin])
+        .returns::<Account>(),
+    Route::get("/v1/api-keys", |method| on(method, api_keys::list))
+        .summary("Lists the member's API keys, without their secrets")
+        .staff(&[Admin])
+        .returns::<ApiKeys>(),
+    Route::post("/v1/api-keys", |method| on(method, api_keys::create))
+        .summary("Creates an API key for a program")
+        .staff(&[Admin])
+        .body::<NewApiKey>()
+        .returns::<CreatedApiKey>(),
+    Route::post("/v1/api-keys/{name}/revoke", |method| on(method, api_keys::revoke))
+        .summary("Revokes an API key")
+        .staff(&[Admin])
+        .returns::<ApiKey>(),
+];

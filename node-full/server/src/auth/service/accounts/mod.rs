@@ -1,0 +1,595 @@
+//! Staff accounts and login sessions.
+//!
+//! An account stores an Argon2id password hash and the hash of its badge code. Session tokens are short-lived, and the
+//! page renews them while the user is active. Sessions are held in memory, so users must log in again after a restart.
+//! Every request is checked against its session, and any change to an account ends its sessions.
+
+mod api_keys;
+mod backoff;
+mod failures;
+pub mod openid;
+mod password;
+mod response_cache;
+mod session;
+
+pub(crate) use session::id as session_id;
+
+use super::token::Verifier;
+use crate::{
+    access::{Caller, Purpose, Staff},
+    auth::types::{
+        account::{Account, AccountUpdate, AccountWithCredentials, Login, NewAccount, NewPassword},
+        api_key::CreatedApiKey,
+    },
+};
+use backoff::LoginBackoff;
+use failures::FailureLimiter;
+use icu_normalizer::ComposingNormalizerBorrowed;
+use medproof_basics::{
+    code::Code,
+    config::Quotas,
+    error::{NodeError, Result},
+    rows::{Change, Rows},
+};
+use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
+use openid::Identity;
+use password::{Hash, hash_of_badge, new_badge};
+use response_cache::ResponseCache;
+use serde::{Deserialize, Serialize};
+use session::Sessions;
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Instant,
+};
+use tokio::sync::Semaphore;
+
+/// The accounts of one node.
+pub struct Accounts {
+    rows: Arc<dyn Rows>,
+    /// Held while an account is modified.
+    write_lock: Mutex<()>,
+    changed_accounts: ResponseCache<AccountWithCredentials>,
+    created_keys: ResponseCache<CreatedApiKey>,
+    backoff: Arc<LoginBackoff>,
+    failures: Arc<FailureLimiter>,
+    sessions: Sessions,
+    /// Account names by badge hash, so that a wrong badge costs no table scan. Rebuilt after each change.
+    badges: Mutex<Option<HashMap<String, String>>>,
+    /// Limits concurrent password hashing, which needs a lot of memory.
+    hashing: Arc<Semaphore>,
+}
+
+/// The result of a successful login.
+#[derive(Debug)]
+pub(crate) struct Authenticated {
+    pub(crate) caller: Caller,
+    pub(crate) is_initial: bool,
+    /// The account as it was when the credentials were checked.
+    account: StoredAccount,
+}
+
+/// An administrator who changes accounts or API keys.
+pub(crate) struct Administrator<'a> {
+    pub(crate) caller: &'a Caller,
+    /// Authenticates the request again. It runs under the lock, so a request that races with the closing of its own account
+    /// changes nothing.
+    pub(crate) reauthenticate: Box<dyn Fn() -> Result + Send + Sync + 'a>,
+}
+
+/// The stored form of an account.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+struct StoredAccount {
+    name: String,
+    member: u32,
+    staff: Vec<Staff>,
+    password: Hash,
+    /// Whether the password was generated rather than chosen by the user.
+    is_initial: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    badge: Option<String>,
+    is_closed: bool,
+    /// The user's identity at the OpenID provider, set on their first login there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    openid: Option<openid::Subject>,
+}
+
+impl Accounts {
+    /// Opens the accounts stored in `rows`.
+    pub fn new(rows: Arc<dyn Rows>) -> Self {
+        Self {
+            rows,
+            write_lock: Mutex::new(()),
+            changed_accounts: ResponseCache::new(),
+            created_keys: ResponseCache::new(),
+            backoff: Arc::default(),
+            failures: Arc::new(FailureLimiter::new(Quotas::default().report)),
+            sessions: Sessions::default(),
+            badges: Mutex::default(),
+            hashing: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
+        }
+    }
+
+    /// Sets how many wrong passwords one address may send per minute.
+    #[must_use]
+    pub(crate) fn with_failure_quota(self, per_minute: u32) -> Self {
+        Self { failures: Arc::new(FailureLimiter::new(per_minute)), ..self }
+    }
+
+    /// Returns the holder of a token or API key. Fails if the token's session has ended or the key was revoked.
+    pub fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+        if bearer.starts_with(api_keys::PREFIX) {
+            return self.key_holder(bearer);
+        }
+        let (caller, scope) = tokens.check_scoped(bearer, now)?;
+        let is_live = scope.session.is_none_or(|id| self.sessions.is_live(&id, now.0));
+        if is_live { Ok(caller) } else { Err(NodeError::new(Code::TokenRevoked)) }
+    }
+
+    /// Lists the accounts of `member`, sorted by name.
+    pub(crate) fn list(&self, member: MemberId) -> Result<Vec<Account>> {
+        let mut accounts: Vec<Account> =
+            self.all()?.into_iter().filter(|stored| stored.member == member.0).map(|stored| stored.view()).collect();
+        accounts.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(accounts)
+    }
+
+    /// Returns the member of the account with this name.
+    pub(crate) fn member_of(&self, name: &str) -> Option<MemberId> {
+        self.find(name).ok().flatten().map(|stored| MemberId(stored.member))
+    }
+
+    /// Creates an account with an initial password that the user should change. `call` is the request's idempotency
+    /// value.
+    pub(crate) async fn add(
+        &self,
+        admin: &Administrator<'_>,
+        call: &Digest,
+        new: NewAccount,
+    ) -> Result<AccountWithCredentials> {
+        self.changed_accounts.get_or_create(call, self.insert_account(admin, new)).await
+    }
+
+    async fn insert_account(&self, admin: &Administrator<'_>, new: NewAccount) -> Result<AccountWithCredentials> {
+        let name = new.name.trim();
+        if name.is_empty() || name.chars().count() > MAX_NAME || name.chars().any(char::is_control) {
+            return Err(NodeError::new(Code::AccountName).with("most", MAX_NAME));
+        }
+        let staff = staff(&new.staff)?;
+        let first = password::new()?;
+        let stored = StoredAccount {
+            name: name.to_owned(),
+            member: admin.caller.member.0,
+            staff,
+            password: self.hash(&first).await?,
+            is_initial: true,
+            badge: None,
+            is_closed: false,
+            openid: None,
+        };
+        let _held = self.lock_for(admin)?;
+        if self.find(name)?.is_some() {
+            return Err(NodeError::new(Code::AccountTaken));
+        }
+        self.save(&stored)?;
+        Ok(AccountWithCredentials { account: stored.view(), password: Some(first), badge: None })
+    }
+
+    /// Changes an account of the administrator's member, and ends its sessions.
+    pub(crate) async fn change(
+        &self,
+        admin: &Administrator<'_>,
+        call: &Digest,
+        name: &str,
+        update: AccountUpdate,
+    ) -> Result<AccountWithCredentials> {
+        self.changed_accounts.get_or_create(call, self.update_account(admin, name, update)).await
+    }
+
+    async fn update_account(
+        &self,
+        admin: &Administrator<'_>,
+        name: &str,
+        update: AccountUpdate,
+    ) -> Result<AccountWithCredentials> {
+        let password = if update.new_password { Some(password::new()?) } else { None };
+        let hash = match &password {
+            Some(password) => Some(self.hash(password).await?),
+            None => None,
+        };
+        let badge = if update.new_badge { Some(new_badge()?) } else { None };
+        let _held = self.lock_for(admin)?;
+        let mut stored = self.managed_by(admin, name)?;
+        if let Some(names) = update.staff {
+            stored.staff = staff(&names)?;
+        }
+        if let Some(hash) = hash {
+            (stored.password, stored.is_initial) = (hash, true);
+        }
+        stored.is_closed = update.closed.unwrap_or(stored.is_closed);
+        stored.badge = badge.as_deref().map(hash_of_badge).or(stored.badge);
+        self.save_and_end_sessions(&stored)?;
+        Ok(AccountWithCredentials { account: stored.view(), password, badge })
+    }
+
+    /// Removes an account's link to a person at the OpenID provider, and ends its sessions.
+    pub(crate) fn unlink(&self, admin: &Administrator<'_>, name: &str) -> Result<Account> {
+        let _held = self.lock_for(admin)?;
+        let stored = StoredAccount { openid: None, ..self.managed_by(admin, name)? };
+        self.save_and_end_sessions(&stored)?;
+        Ok(stored.view())
+    }
+
+    /// Checks a user's credentials. `from` is the client address: wrong passwords increase the delay for that address
+    /// only.
+    pub(crate) async fn log_in(&self, login: &Login, from: u64) -> Result<Authenticated> {
+        let stored = match login {
+            Login::Password { name, password } => self.by_password(name, password, from).await?,
+            Login::OpenId { .. } => return Err(NodeError::new(Code::AccessLogin)),
+            Login::Badge { badge } => self.by_badge(badge)?,
+        };
+        let stored = stored.filter(|stored| !stored.is_closed).ok_or_else(|| NodeError::new(Code::AccessLogin))?;
+        // Badge logins do not require a password change.
+        let is_initial = stored.is_initial && matches!(login, Login::Password { .. });
+        Ok(Authenticated { caller: stored.caller(), is_initial, account: stored })
+    }
+
+    /// Logs in a user identified by the OpenID provider. The first login finds the account by name and links it to the
+    /// subject. Later logins use only the subject, because a provider may reassign a name.
+    pub(crate) fn log_in_with_identity(&self, Identity { subject, name }: Identity) -> Result<Authenticated> {
+        let _held = self.lock();
+        let linked = self.all()?.into_iter().find(|stored| stored.openid.as_ref() == Some(&subject));
+        let stored = if linked.is_some() { linked } else { self.find(&name)? };
+        let stored = stored.filter(|stored| !stored.is_closed);
+        let mut stored =
+            stored.ok_or_else(|| NodeError::new(Code::AccessLoginAccount).with("name", openid::printable(&name)))?;
+        match &stored.openid {
+            Some(linked) if *linked == subject => {}
+            Some(linked) if linked.issuer == subject.issuer => return Err(NodeError::new(Code::AccessLoginSubject)),
+            _ => {
+                stored.openid = Some(subject);
+                self.save(&stored)?;
+            }
+        }
+        Ok(Authenticated { caller: stored.caller(), is_initial: false, account: stored })
+    }
+
+    /// Changes a password for a caller who knows the old one, and ends the account's sessions.
+    pub(crate) async fn change_password(&self, request: &NewPassword, from: u64) -> Result {
+        let NewPassword { name, password, new } = request;
+        let stored = self.by_password(name, password, from).await?.filter(|stored| !stored.is_closed);
+        let stored = stored.ok_or_else(|| NodeError::new(Code::AccessLogin))?;
+        password::check(new, &stored.name, password)?;
+        let hash = self.hash(new).await?;
+        let _held = self.lock_if_unchanged(&stored)?;
+        self.save_and_end_sessions(&StoredAccount { password: hash, is_initial: false, ..stored })
+    }
+
+    /// Starts a session and returns its renewal secret.
+    pub(crate) fn begin(&self, authenticated: &Authenticated, now_ms: u64) -> Result<String> {
+        let _held = self.lock_if_unchanged(&authenticated.account)?;
+        self.sessions.begin(key(&authenticated.account.name), now_ms)
+    }
+
+    /// Renews a session and returns its caller, with the account's current roles.
+    pub(crate) fn renew(&self, renewal: &str, now_ms: u64) -> Result<Caller> {
+        let stored = self.read(&self.sessions.renew(renewal, now_ms)?)?.filter(|stored| !stored.is_closed);
+        Ok(stored.ok_or_else(|| NodeError::new(Code::TokenExpired))?.caller())
+    }
+
+    /// Ends a session.
+    pub(crate) fn end(&self, renewal: &str) {
+        self.sessions.end(renewal);
+    }
+
+    async fn by_password(&self, name: &str, password: &str, from: u64) -> Result<Option<StoredAccount>> {
+        let name = key(name);
+        let stored = self.read(&name)?;
+        // Use a dummy hash for unknown names, so that timing does not reveal which accounts exist.
+        let hash = stored.as_ref().map_or_else(Hash::dummy, |stored| stored.password.clone());
+        let (password, backoff, failures) =
+            (normalize_password(password), Arc::clone(&self.backoff), Arc::clone(&self.failures));
+        // Check and count under the permit: parallel guesses must not all pass before the first one is counted.
+        let is_correct = self.blocking(move || {
+            backoff.check(&name, from)?;
+            failures.check(from, Instant::now())?;
+            let is_correct = hash.matches(&password);
+            backoff.count(&name, from, is_correct);
+            if !is_correct {
+                failures.count(from, Instant::now());
+            }
+            Ok(is_correct)
+        });
+        Ok(if is_correct.await? { stored } else { None })
+    }
+
+    fn by_badge(&self, badge: &str) -> Result<Option<StoredAccount>> {
+        let (hash, mut badges) = (hash_of_badge(badge), self.badges());
+        if badges.is_none() {
+            *badges = Some(self.all()?.into_iter().filter_map(|stored| Some((stored.badge?, stored.name))).collect());
+        }
+        let Some(name) = badges.as_ref().and_then(|badges| badges.get(&hash)) else { return Ok(None) };
+        Ok(self.find(name)?.filter(|stored| stored.badge.as_ref() == Some(&hash)))
+    }
+
+    fn badges(&self) -> MutexGuard<'_, Option<HashMap<String, String>>> {
+        self.badges.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn hash(&self, password: &str) -> Result<Hash> {
+        let password = normalize_password(password);
+        self.blocking(move || Hash::new(&password)).await
+    }
+
+    /// Runs `work` with a hashing permit. The thread keeps the permit even if the caller disconnects.
+    async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+        let permit = Arc::clone(&self.hashing).acquire_owned().await.map_err(|_| NodeError::new(Code::NodeStopped))?;
+        let task = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            work()
+        });
+        task.await.map_err(|_| NodeError::new(Code::NodeBusy))?
+    }
+
+    fn managed_by(&self, admin: &Administrator<'_>, name: &str) -> Result<StoredAccount> {
+        let stored = self.find(name)?.filter(|stored| stored.member == admin.caller.member.0);
+        stored.ok_or_else(|| NodeError::new(Code::RequestNotFound))
+    }
+
+    fn save_and_end_sessions(&self, stored: &StoredAccount) -> Result {
+        self.save(stored)?;
+        self.sessions.end_all(&key(&stored.name));
+        Ok(())
+    }
+
+    fn all(&self) -> Result<Vec<StoredAccount>> {
+        let rows = self.rows.from(TABLE, &[], usize::MAX)?;
+        rows.iter().map(|(_, value)| decoded(value)).collect()
+    }
+
+    fn find(&self, name: &str) -> Result<Option<StoredAccount>> {
+        self.read(&key(name))
+    }
+
+    fn read(&self, key: &str) -> Result<Option<StoredAccount>> {
+        self.rows.get(TABLE, key.as_bytes())?.as_deref().map(decoded).transpose()
+    }
+
+    fn save(&self, stored: &StoredAccount) -> Result {
+        let value = serde_json::to_vec(stored).map_err(|_| damaged())?;
+        self.rows.put(vec![Change { table: TABLE, key: key(&stored.name).into_bytes(), value: Some(value) }])?;
+        *self.badges() = None;
+        Ok(())
+    }
+
+    /// Takes the lock, unless the administrator's access has ended since the request began.
+    fn lock_for(&self, admin: &Administrator<'_>) -> Result<MutexGuard<'_, ()>> {
+        let held = self.lock();
+        (admin.reauthenticate)().map(|()| held)
+    }
+
+    /// Takes the lock, unless the account has changed since its credentials were checked.
+    fn lock_if_unchanged(&self, checked: &StoredAccount) -> Result<MutexGuard<'_, ()>> {
+        let held = self.lock();
+        if self.find(&checked.name)?.as_ref() == Some(checked) {
+            Ok(held)
+        } else {
+            Err(NodeError::new(Code::AccessLogin))
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, ()> {
+        self.write_lock.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl StoredAccount {
+    fn view(&self) -> Account {
+        Account {
+            name: self.name.clone(),
+            staff: self.staff.iter().map(|role| role.name().to_owned()).collect(),
+            is_closed: self.is_closed,
+            has_badge: self.badge.is_some(),
+        }
+    }
+
+    fn caller(&self) -> Caller {
+        // Nurses and pharmacists get the treatment purpose. Emergency access needs a separate token.
+        let treats = self.staff.iter().any(|role| matches!(role, Staff::Nurse | Staff::Pharmacist));
+        let purpose = Some(if treats { Purpose::Treat } else { Purpose::Hoperat });
+        Caller { subject: self.name.clone(), member: MemberId(self.member), staff: self.staff.clone(), purpose }
+    }
+}
+
+/// Parses staff roles. Rejects `patient` and `machine`: patients use invitation codes and programs use API keys.
+fn staff(names: &[String]) -> Result<Vec<Staff>> {
+    let find = |name: &String| Staff::ALL.into_iter().find(|role| role.name() == name);
+    let staff: Option<Vec<Staff>> = names.iter().map(find).collect();
+    let fits = |staff: &Vec<Staff>| {
+        !staff.is_empty() && !staff.iter().any(|role| matches!(role, Staff::Patient | Staff::Machine))
+    };
+    staff.filter(fits).ok_or_else(|| NodeError::new(Code::AccountStaff))
+}
+
+fn decoded(value: &[u8]) -> Result<StoredAccount> {
+    serde_json::from_slice(value).map_err(|_| damaged())
+}
+
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeStore).with("cause", "an account is damaged")
+}
+
+/// Normalizes a name for lookup, ignoring letter case and Unicode composition.
+fn key(name: &str) -> String {
+    ComposingNormalizerBorrowed::new_nfkc().normalize(name.trim()).to_lowercase()
+}
+
+/// Normalizes a password to NFC, so that it matches on any keyboard.
+fn normalize_password(password: &str) -> String {
+    ComposingNormalizerBorrowed::new_nfc().normalize(password).into_owned()
+}
+
+const TABLE: &str = "account";
+
+/// Maximum name length, in characters.
+const MAX_NAME: usize = 64;
+
+/// Maximum number of concurrent password hashes. Each needs 19 MiB.
+const MAX_CONCURRENT_HASHES: usize = 2;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use crate::auth::types::api_key::NewApiKey;
+    use medproof_basics::rows::MemoryRows;
+    use std::sync::LazyLock;
+
+    const MEMBER: MemberId = MemberId(7);
+
+    static ADMIN: LazyLock<Caller> = LazyLock::new(|| admin_of(MEMBER));
+
+    fn admin_of(member: MemberId) -> Caller {
+        Caller { subject: "admin".into(), member, staff: vec![Staff::Admin], purpose: None }
+    }
+
+    fn active(caller: &Caller) -> Administrator<'_> {
+        Administrator { caller, reauthenticate: Box::new(|| Ok(())) }
+    }
+
+    async fn with_anna() -> (Accounts, String) {
+        let accounts = Accounts::new(Arc::new(MemoryRows::default()));
+        let result = accounts
+            .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "Anna Zhāng".into(), staff: vec!["nurse".into()] })
+            .await;
+        (accounts, result.expect("made").password.expect("a password"))
+    }
+
+    fn login(name: &str, password: &str) -> Login {
+        Login::Password { name: name.into(), password: password.into() }
+    }
+
+    fn code<T: std::fmt::Debug>(result: Result<T>) -> String {
+        result.expect_err("refused").code().as_str().to_owned()
+    }
+
+    #[tokio::test]
+    async fn names_are_normalized_but_passwords_must_match_exactly() {
+        let (accounts, password) = with_anna().await;
+        for name in ["Anna Zhāng", " anna zhāng", "ANNA ZHA\u{304}NG"] {
+            let authenticated = accounts.log_in(&login(name, &password), 1).await.expect("let in");
+            assert_eq!((authenticated.caller.subject.as_str(), authenticated.is_initial), ("Anna Zhāng", true));
+            assert_eq!((authenticated.caller.member, authenticated.caller.purpose), (MEMBER, Some(Purpose::Treat)));
+        }
+        for (name, tried) in [("Anna Zhāng", password.to_uppercase()), ("Anna", password.clone())] {
+            assert_eq!(code(accounts.log_in(&login(name, &tried), 1).await), "access.login");
+        }
+        let again = accounts
+            .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "anna zhāng".into(), staff: vec!["qa".into()] })
+            .await;
+        assert_eq!(code(again), "account.taken");
+    }
+
+    #[tokio::test]
+    async fn wrong_passwords_delay_only_the_same_address() {
+        let (accounts, password) = with_anna().await;
+        let wrong = login("Anna Zhāng", "wrong");
+        for _ in 0..5 {
+            assert_eq!(code(accounts.log_in(&wrong, 1).await), "access.login");
+        }
+        assert_eq!(code(accounts.log_in(&login("Anna Zhāng", &password), 1).await), "access.login-wait");
+        assert!(accounts.log_in(&login("Anna Zhāng", &password), 2).await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn changing_password_requires_the_old_one() {
+        let (accounts, first) = with_anna().await;
+        let request = |password: &str, new: &str| NewPassword {
+            name: "anna zhāng".into(),
+            password: password.into(),
+            new: new.into(),
+        };
+        assert_eq!(code(accounts.change_password(&request(&first, "short"), 1).await), "account.password");
+        assert_eq!(code(accounts.change_password(&request(&first, &first), 1).await), "account.password");
+        assert_eq!(code(accounts.change_password(&request("guess", "long enough words"), 1).await), "access.login");
+        assert_eq!(accounts.change_password(&request(&first, "long enough words"), 1).await, Ok(()));
+        let authenticated = accounts.log_in(&login("Anna Zhāng", "long enough words"), 1).await.expect("let in");
+        assert!(!authenticated.is_initial);
+        assert_eq!(code(accounts.log_in(&login("Anna Zhāng", &first), 1).await), "access.login");
+    }
+
+    #[tokio::test]
+    async fn new_badge_invalidates_the_old_one() {
+        let (accounts, _) = with_anna().await;
+        let badge = || AccountUpdate { new_badge: true, ..AccountUpdate::default() };
+        let first = accounts
+            .change(&active(&ADMIN), &Digest::ZERO, "anna zhāng", badge())
+            .await
+            .expect("changed")
+            .badge
+            .expect("a badge");
+        let shown = |badge: &str| Login::Badge { badge: badge.into() };
+        assert!(accounts.log_in(&shown(&first), 1).await.is_ok());
+        let second = accounts
+            .change(&active(&ADMIN), &Digest::ZERO, "anna zhāng", badge())
+            .await
+            .expect("changed")
+            .badge
+            .expect("a badge");
+        assert_eq!(code(accounts.log_in(&shown(&first), 1).await), "access.login");
+        assert!(accounts.log_in(&shown(&second), 1).await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn closing_an_account_blocks_login_and_ends_sessions() {
+        let (accounts, password) = with_anna().await;
+        let authenticated = accounts.log_in(&login("Anna Zhāng", &password), 1).await.expect("let in");
+        let renewal = accounts.begin(&authenticated, 0).expect("begun");
+        assert_eq!(accounts.renew(&renewal, 1), Ok(authenticated.caller));
+        let closed = AccountUpdate { closed: Some(true), ..AccountUpdate::default() };
+        assert_eq!(
+            code(accounts.change(&active(&admin_of(MemberId(8))), &Digest::ZERO, "Anna Zhāng", closed.clone()).await),
+            "request.not-found"
+        );
+        let result = accounts.change(&active(&ADMIN), &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
+        assert!(result.account.is_closed);
+        assert_eq!(code(accounts.renew(&renewal, 2)), "token.expired");
+        assert_eq!(code(accounts.log_in(&login("Anna Zhāng", &password), 1).await), "access.login");
+    }
+
+    #[tokio::test]
+    async fn a_login_that_races_with_a_change_gets_no_session() {
+        let (accounts, password) = with_anna().await;
+        let authenticated = accounts.log_in(&login("Anna Zhāng", &password), 1).await.expect("let in");
+        let closed = AccountUpdate { closed: Some(true), ..AccountUpdate::default() };
+        accounts.change(&active(&ADMIN), &Digest::ZERO, "Anna Zhāng", closed).await.expect("closed");
+        assert_eq!(code(accounts.begin(&authenticated, 0)), "access.login");
+    }
+
+    #[tokio::test]
+    async fn an_administrator_who_is_closed_during_a_request_changes_nothing() {
+        let (accounts, _) = with_anna().await;
+        let closed =
+            Administrator { caller: &ADMIN, reauthenticate: Box::new(|| Err(NodeError::new(Code::TokenRevoked))) };
+        let account = NewAccount { name: "Bo".into(), staff: vec!["admin".into()] };
+        let update = AccountUpdate { staff: Some(vec!["admin".into()]), ..AccountUpdate::default() };
+        let key = NewApiKey { name: "his".into(), staff: vec!["machine".into()], purpose: None };
+        let before = accounts.list(MEMBER);
+        assert_eq!(code(accounts.add(&closed, &Digest::ZERO, account).await), "token.revoked");
+        assert_eq!(code(accounts.change(&closed, &Digest::ZERO, "Anna Zhāng", update).await), "token.revoked");
+        assert_eq!(code(accounts.create_api_key(&closed, &Digest::ZERO, key).await), "token.revoked");
+        assert_eq!((accounts.list(MEMBER), accounts.api_keys(MEMBER)), (before, Ok(Vec::new())));
+    }
+
+    #[tokio::test]
+    async fn rejects_invalid_roles_and_names() {
+        let accounts = Accounts::new(Arc::new(MemoryRows::default()));
+        for staff in [&[][..], &["patient"], &["nurse", "machine"], &["doctor"]] {
+            let new = NewAccount { name: "A".into(), staff: staff.iter().map(ToString::to_string).collect() };
+            assert_eq!(code(accounts.add(&active(&ADMIN), &Digest::ZERO, new).await), "account.staff");
+        }
+        let new = NewAccount { name: " \n".into(), staff: vec!["nurse".into()] };
+        assert_eq!(code(accounts.add(&active(&ADMIN), &Digest::ZERO, new).await), "account.name");
+        assert_eq!(accounts.list(MEMBER), Ok(Vec::new()));
+    }
+}

@@ -1,0 +1,112 @@
+//! Validation of an ID token (OpenID Connect Core 1.0, section 3.1.3.7).
+
+use super::{provider_error, ring_provider};
+use jsonwebtoken::{
+    Algorithm, AlgorithmFamily, DecodingKey, Header, Validation,
+    errors::{Error, ErrorKind},
+    jwk::{Jwk, PublicKeyUse},
+};
+use medproof_basics::error::{NodeError, Result};
+use serde::Deserialize;
+use serde_json::{Map, Value};
+
+/// The provider's published keys. Each is parsed separately, so that an unknown key type does not hide the others.
+#[derive(Deserialize)]
+pub(super) struct KeySet {
+    keys: Vec<Value>,
+}
+
+/// The values that the token of one login must have.
+pub(super) struct Expected<'a> {
+    pub(super) issuer: &'a str,
+    pub(super) client: &'a str,
+    pub(super) nonce: &'a str,
+}
+
+/// The claims of a valid ID token.
+#[derive(Deserialize)]
+pub(super) struct Claims {
+    iss: String,
+    pub(super) sub: String,
+    aud: Audience,
+    azp: Option<String>,
+    nonce: Option<String>,
+    #[serde(flatten)]
+    pub(super) others: Map<String, Value>,
+}
+
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum Audience {
+    One(String),
+    Several(Vec<String>),
+}
+
+/// Returns the claims of `token` if one of `keys` signed it for this login and it has not expired.
+pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Result<Claims> {
+    ring_provider::install();
+    // The library has no algorithm `none`, so such a header does not parse.
+    let header = jsonwebtoken::decode_header(token).ok();
+    let header = header.filter(|header| header.alg.family() != AlgorithmFamily::Hmac && header.crit.is_none());
+    let header = header.ok_or_else(|| provider_error("its ID token is not signed with RSA, ECDSA or Ed25519"))?;
+    let validation = validation(header.alg, expected);
+    for key in keys.candidates(&header) {
+        match jsonwebtoken::decode::<Claims>(token, &key, &validation) {
+            Ok(data) => return data.claims.check(expected),
+            Err(error) if matches!(error.kind(), ErrorKind::InvalidSignature) => {}
+            Err(error) => return Err(invalid(&error)),
+        }
+    }
+    Err(provider_error("its ID token is not signed by any of its published keys"))
+}
+
+impl KeySet {
+    /// Returns the signing keys that match the header. A key inside the header is never used.
+    fn candidates(&self, header: &Header) -> impl Iterator<Item = DecodingKey> {
+        let matches = |jwk: &Jwk| {
+            (header.kid.is_none() || jwk.common.key_id == header.kid)
+                && jwk.common.public_key_use.as_ref().is_none_or(|usage| *usage == PublicKeyUse::Signature)
+                && jwk.common.key_algorithm.is_none_or(|algorithm| algorithm == header.alg.into())
+        };
+        let jwks = self.keys.iter().filter_map(|key| Jwk::deserialize(key).ok()).filter(matches);
+        jwks.filter_map(|jwk| DecodingKey::from_jwk(&jwk).ok()).filter(|key| key.family() == header.alg.family())
+    }
+}
+
+impl Claims {
+    /// Applies the rules that OpenID Connect adds to those of a JWT.
+    fn check(self, expected: &Expected<'_>) -> Result<Self> {
+        let is_only_audience = match &self.aud {
+            Audience::One(one) => one == expected.client,
+            Audience::Several(several) => *several == [expected.client],
+        };
+        let is_for_client = self.azp.as_ref().map_or(is_only_audience, |party| party == expected.client);
+        let is_for_login = self.iss == expected.issuer && self.nonce.as_deref() == Some(expected.nonce);
+        if is_for_client && is_for_login && !self.sub.is_empty() {
+            return Ok(self);
+        }
+        Err(provider_error("its ID token is for another login"))
+    }
+}
+
+fn validation(algorithm: Algorithm, expected: &Expected<'_>) -> Validation {
+    let mut validation = Validation::new(algorithm);
+    validation.set_required_spec_claims(&["iss", "sub", "aud", "exp"]);
+    validation.set_issuer(&[expected.issuer]);
+    validation.set_audience(&[expected.client]);
+    (validation.validate_nbf, validation.leeway) = (true, CLOCK_TOLERANCE_S);
+    validation
+}
+
+fn invalid(error: &Error) -> NodeError {
+    match error.kind() {
+        ErrorKind::ExpiredSignature | ErrorKind::ImmatureSignature => {
+            provider_error("its ID token has expired or is not valid yet; check both clocks")
+        }
+        ErrorKind::InvalidIssuer => provider_error("its ID token names another issuer"),
+        ErrorKind::InvalidAudience => provider_error("its ID token is for another client"),
+        _ => provider_error(format!("its ID token cannot be read: {error}")),
+    }
+}
+
+const CLOCK_TOLERANCE_S: u64 = 60;

@@ -1,0 +1,70 @@
+//! Logging in, and issuing the tokens of a session.
+
+use super::{
+    accounts::{Authenticated, session_id},
+    token::{Scope, issuer},
+};
+use crate::{
+    access::Caller,
+    audit::service::{Decision, Entry, LOGIN_ACTION, actor},
+    auth::types::account::{Login, Session},
+    services::Services,
+};
+use medproof_basics::{clock::Clock, error::Result};
+use tokio::task::block_in_place;
+
+/// Checks the credentials, and records a failure in the audit log. Failures count against `address`.
+pub(crate) async fn authenticate(services: &Services, login: &Login, address: u64) -> Result<Authenticated> {
+    let accounts = &services.accounts;
+    let entered = match login {
+        Login::OpenId { code, state } => {
+            block_in_place(|| accounts.log_in_with_identity(services.openid.identify(code, state)?))
+        }
+        _ => accounts.log_in(login, address).await,
+    };
+    entered.inspect_err(|fault| {
+        let actor = match login {
+            // Log only existing names, because people sometimes type their password into the name field.
+            Login::Password { name, .. } if accounts.member_of(name).is_some() => name.as_str(),
+            _ => "",
+        };
+        services.audit.refused(actor, LOGIN_ACTION, fault.code().as_str());
+    })
+}
+
+/// Starts a session, and records the login in the audit log.
+pub(crate) fn start_session(services: &Services, entered: &Authenticated) -> Result<Session> {
+    // Tokens follow the wall clock, even on a demonstration chain with a simulated time.
+    let renewal = services.accounts.begin(entered, Clock::wall().now().0)?;
+    block_in_place(|| services.audit.record(logged_in(services, &entered.caller), Vec::new()))?;
+    session(services, &entered.caller, renewal, entered.is_initial)
+}
+
+/// Issues a new token for an open session.
+pub(crate) fn renew_session(services: &Services, renewal: String) -> Result<Session> {
+    let caller = services.accounts.renew(&renewal, Clock::wall().now().0)?;
+    session(services, &caller, renewal, false)
+}
+
+fn session(services: &Services, caller: &Caller, renewal: String, is_initial: bool) -> Result<Session> {
+    let now = Clock::wall().now();
+    let scope = Scope { session: Some(session_id(&renewal)), is_operator: false };
+    let token = block_in_place(|| issuer(&services.node)?.issue_scoped(caller, scope, now, HOURS))?;
+    let until_ms = now.0 + u64::from(HOURS) * 3_600_000;
+    Ok(Session { token, until_ms, renewal, name: caller.subject.clone(), is_initial })
+}
+
+fn logged_in(services: &Services, caller: &Caller) -> Entry {
+    Entry {
+        time_ms: services.node.clock().now().0,
+        actor: actor(caller),
+        action: LOGIN_ACTION.into(),
+        decision: Decision::Done,
+        code: String::new(),
+        count: 1,
+        request: String::new(),
+    }
+}
+
+/// Lifetime of a session token, equal to the idle timeout of a session.
+const HOURS: u8 = 1;

@@ -1,0 +1,5 @@
+//! Accounts, sessions and tokens.
+
+pub mod accounts;
+pub(crate) mod login;
+pub mod token;

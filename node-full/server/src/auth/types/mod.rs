@@ -1,0 +1,4 @@
+//! Request and response types for accounts and API keys.
+
+pub mod account;
+pub mod api_key;

@@ -1,0 +1,166 @@
+//! Synchronizes patient records with the dispensings and returns on the ledger.
+//!
+//! A request updates its own record before it responds. A background task also reads the log from a stored cursor. It covers
+//! events that arrive after a crash or a timeout, and undos that were sent through another node. Updates are idempotent, so
+//! the two need no coordination.
+
+use crate::{
+    dispensing::service::actor::Actor,
+    packs::service::history::{Dispensing, HistoryReader},
+    services::Services,
+};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    rows::Change,
+};
+use medproof_core::{
+    event::EventKind,
+    hash::Digest,
+    identity::{MemberId, PackId},
+    leaf::Leaf,
+    log::LeafIndex,
+};
+use medproof_ledger::{index::Index, items, items::Canonical};
+use medproof_records::{AccessContext, DispensedPack, DispensingKey, Id};
+use medproof_rules::body::{Body, number};
+use serde_json::{Value, json};
+use std::{sync::Arc, time::Duration};
+use tokio::task::block_in_place;
+
+/// Reads the log from the stored cursor to its end, and updates the records.
+pub fn catch_up(services: &Services) -> Result {
+    let stored = services.rows.get(CURSOR, &[])?.and_then(|bytes| bytes.try_into().ok());
+    let mut cursor = stored.map_or(0, u64::from_be_bytes);
+    // Take the view first: a link is stored before its event, so no event in the view can have a link that is missed.
+    let view = services.node.view();
+    if !services.records.has_links()? {
+        let end = view.log_size().0;
+        return if end.saturating_sub(cursor) < BATCH as u64 { Ok(()) } else { save_cursor(services, end) };
+    }
+    loop {
+        let batch = Index::new(&view).of_kinds_since(&KINDS, LeafIndex(cursor), BATCH)?;
+        let Some(last) = batch.last() else { return Ok(()) };
+        apply(services, &batch)?;
+        cursor = last.0 + 1;
+        save_cursor(services, cursor)?;
+    }
+}
+
+/// Runs [`catch_up`] at the start and after new blocks, until the node stops.
+pub async fn run(services: Arc<Services>) {
+    let mut tip = services.node.ledger().tip();
+    loop {
+        let result = block_in_place(|| catch_up(&services));
+        if let Err(error) = &result {
+            tracing::error!(code = error.code().as_str(), "patients' records lag behind the ledger");
+        }
+        tokio::time::sleep(if result.is_ok() { INTERVAL } else { RETRY_INTERVAL }).await;
+        if result.is_ok() && tip.changed().await.is_err() {
+            return;
+        }
+    }
+}
+
+/// Updates the records that these events affect.
+pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
+    let (view, members) = (services.node.view(), services.node.author().members());
+    let index = Index::new(&view);
+    for event in events {
+        let Some(event) = index.event(*event)?.filter(|event| members.contains(&event.head().member)) else { continue };
+        let (head, mut reader) = (event.head(), HistoryReader::new(&index));
+        let Ok(body) = Body::decode(head.kind, event.body()) else { continue };
+        let is_reversal = matches!(head.kind, number::UNDO | number::DISPENSE_RETURN);
+        for item in items::affected_by(&body.act) {
+            let Canonical::Pack(pack) = item else { continue };
+            let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
+            if !is_reversal && !services.records.is_linked(&key)? {
+                continue;
+            }
+            let is_affected =
+                |one: &&Dispensing| if is_reversal { one.returned > 0 } else { one.id == body.idempotency };
+            for dispensing in reader.read(&pack)?.dispensings.iter().filter(is_affected) {
+                update_record(services, &index, &pack, dispensing)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Writes the record of a dispensing and its returns. Returns its id, or `None` if the dispensing is linked to no patient.
+pub(super) fn update_record(
+    services: &Services,
+    index: &Index<'_>,
+    pack: &PackId,
+    dispensing: &Dispensing,
+) -> Result<Option<Id>> {
+    let (records, member, now) = (&services.records, dispensing.head.member, services.node.clock().now());
+    let key = DispensingKey::new(member, &dispensing.id, &index.paths().pack(pack));
+    if !records.is_linked(&key)? {
+        return Ok(None);
+    }
+    let caller = actor_of(services, member, &dispensing.id)?.caller(member);
+    let build = |patient| resource(index, pack, dispensing, patient);
+    let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
+    if let Some(request) = &dispensing.returned_by {
+        let actor = actor_of(services, member, request)?;
+        let is_mistake = dispensing.outstanding() == 0 && !actor.is_return;
+        let outstanding = Some(dispensing.outstanding()).filter(|_| !is_mistake);
+        records.record_return(
+            AccessContext { caller: &actor.caller(member), now },
+            &key,
+            dispensing.returned,
+            outstanding,
+        )?;
+    }
+    Ok(record)
+}
+
+/// Returns the actor that the patient's access log names for a request.
+fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<Actor> {
+    let unknown = || Actor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
+    Ok(Actor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
+}
+
+/// Builds the `MedicationDispense` from the ledger's own data, so that a recall of the lot finds it.
+fn resource(index: &Index<'_>, pack: &PackId, dispensing: &Dispensing, patient: Id) -> Result<Value> {
+    let (path, missing) = (index.paths().pack(pack), || NodeError::new(Code::NodeState).with("leaf", "lot"));
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(missing()) };
+    let Some(Leaf::Lot(lot)) = index.leaf(&leaf.lot.path(&path))? else { return Err(missing()) };
+    let words =
+        index.product_info(&pack.product)?.into_iter().flat_map(|info| [info.name_zh, info.name_en, info.strength]);
+    let name = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+    let (patient, time) = (patient.to_string(), dispensing.head.time);
+    let given = DispensedPack {
+        patient: &patient,
+        pack,
+        name: &name,
+        lot: Some(lot.lot.as_str()),
+        expiry: Some(lot.expiry),
+        time,
+    };
+    let mut resource = given.to_fhir();
+    if let Value::Object(members) = &mut resource {
+        members.insert("quantity".into(), json!({ "value": dispensing.amount }));
+    }
+    Ok(resource)
+}
+
+fn save_cursor(services: &Services, next: u64) -> Result {
+    services.rows.put(vec![Change { table: CURSOR, key: Vec::new(), value: Some(next.to_be_bytes().into()) }])
+}
+
+const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];
+
+/// Single-row table that holds the index of the first unread event.
+const CURSOR: &str = "dispensing-cursor";
+
+/// Events between two writes of the cursor.
+const BATCH: usize = 1_000;
+
+/// Minimum time between two runs, so that a busy node does not write the cursor for every block.
+const INTERVAL: Duration = Duration::from_millis(500);
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+
+/// Name in the access log for an undo that was not requested at this node.
+const UNKNOWN_ACTOR: &str = "ledger";

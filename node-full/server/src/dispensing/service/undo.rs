@@ -1,0 +1,170 @@
+//! Reversing one dispensing, or a part of it, on the ledger and in the patient's record.
+//!
+//! An undo (kind 1006) reverses a pack's newest dispensing in full, and exists in every rules version. Anything else
+//! needs a return (kind 1008) and rules version 3. Older chains reject such a request, because an undo would change the
+//! count by the wrong amount.
+
+use super::{completed, scanned_pack, sync};
+use crate::{
+    access::Caller,
+    api::{names::parameter, problem::Problem},
+    dispensing::{
+        service::{actor, actor::Actor},
+        types::{Dispensing, UndoDispensing},
+    },
+    events::service::call::{MemberRequest, event_with_receipt},
+    packs::{
+        service as packs,
+        service::{ActionRequest, ActionResult, Item, action::ActionParams, history::HistoryReader},
+    },
+    services::Services,
+};
+use medproof_basics::{clock::day_of, code::Code, error::NodeError, keyring::from_hex};
+use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
+use medproof_ledger::{
+    index::Index,
+    items,
+    items::{Canonical, Subject},
+    node::SubmitStatus,
+    pool::Receipt,
+};
+use medproof_rules::{
+    Rule,
+    body::{Act, Body, Capacity, DispenseReturn, Site, Undo, number},
+    kind,
+};
+use std::num::NonZeroU16;
+use tokio::task::block_in_place;
+
+/// Units of one dispensing that go back into the pack.
+struct Reversal {
+    pack: PackId,
+    dispensing: Digest,
+    /// `None` for all that the patient still has.
+    amount: Option<NonZeroU16>,
+    site: Site,
+}
+
+/// Reverses the dispensing that the request names, and updates its record.
+pub(crate) async fn undo(
+    services: &Services,
+    call: MemberRequest<'_>,
+    site: Site,
+    request: &UndoDispensing,
+) -> Result<Dispensing, Problem> {
+    let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
+    let pack = scanned_pack(&Index::new(&services.node.view()), &request.code)?;
+    let reversal = Reversal { pack, dispensing, amount: request.amount, site };
+    reversal.send(services, actor::ensure_request_id(call)?).await?;
+    // Quality assurance may undo, but may not see whose record it is.
+    Ok(Dispensing { record: None, ..block_in_place(|| completed(services, &reversal.pack, &dispensing))? })
+}
+
+/// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's newest.
+///
+/// Also returns the kind of event that was used.
+pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
+    services: &Services,
+    action_request: ActionRequest<'_, S>,
+    items: Vec<Item>,
+) -> Result<(EventKind, ActionResult), Problem> {
+    let (call, params) = (actor::ensure_request_id(action_request.call)?, action_request.params);
+    let single = if let [item] = items.as_slice() { Some(item.clone()) } else { None };
+    let mut done = packs::act(services, ActionRequest { call, ..action_request }, items).await?;
+    let needs_return = done.left_out.iter().flatten().any(|problem| problem.known() == Some(Code::NodeUndoSingle));
+    if let Some(item) = single.filter(|_| needs_return) {
+        let reversal = block_in_place(|| Reversal::by_default(services, &call, &item, params.site()?))?;
+        done = match reversal.send(services, call).await {
+            Ok(receipt) => ActionResult { acted: Some(SubmitStatus::Accepted(receipt)), left_out: vec![None] },
+            Err(problem) if problem.status().is_client_error() => {
+                ActionResult { acted: None, left_out: vec![Some(problem)] }
+            }
+            Err(problem) => return Err(problem),
+        };
+    }
+    let Some(SubmitStatus::Accepted(receipt)) = &done.acted else { return Ok((number::UNDO, done)) };
+    if let Err(error) = block_in_place(|| sync::apply(services, &[receipt.index])) {
+        // The undo is on the ledger, and the background task updates the records as soon as it can.
+        tracing::error!(code = error.code().as_str(), "patients' records were not updated after an undo");
+    }
+    Ok((event_with_receipt(services, receipt.index)?.0.head().kind, done))
+}
+
+/// Returns the default kind to undo. For a single pack, this is the kind of the dispensing that would be reversed.
+pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Item]) -> EventKind {
+    let [item] = items else { return number::DISPENSE };
+    let view = services.node.view();
+    let index = Index::new(&view);
+    // The undo itself reports whatever goes wrong here.
+    let history = scanned_pack(&index, &item.code).ok().and_then(|pack| HistoryReader::new(&index).read(&pack).ok());
+    let target = history.as_ref().and_then(|history| history.default_target(&*services.rows, caller).ok()?);
+    target.map_or(number::DISPENSE, |target| target.head.kind)
+}
+
+impl Reversal {
+    fn by_default(services: &Services, call: &MemberRequest<'_>, item: &Item, site: Site) -> Result<Self, Problem> {
+        let view = services.node.view();
+        let index = Index::new(&view);
+        let pack = scanned_pack(&index, &item.code)?;
+        let history = HistoryReader::new(&index).read(&pack)?;
+        let target = history.default_target(&*services.rows, call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
+        Ok(Self { pack, dispensing: target.id, amount: item.amount, site })
+    }
+
+    async fn send(&self, services: &Services, call: MemberRequest<'_>) -> Result<Receipt, Problem> {
+        if let Some((_, receipt)) = call.sent_before(services)? {
+            return Ok(receipt);
+        }
+        let _held = services.outbox.hold(&[Canonical::Pack(self.pack.clone())]).await?;
+        let act = match block_in_place(|| self.plan(services, &call)) {
+            Ok(act) => act,
+            // An attempt from before a restart may have reached the ledger since the check above.
+            Err(problem) => return call.sent_before(services)?.map(|(_, receipt)| receipt).ok_or(problem),
+        };
+        block_in_place(|| Actor::save(&*services.rows, &call, self.amount.is_some()))?;
+        let capacity = act.items().map(|items| items.capacity);
+        call.send(services, Body::new(call.id, act), capacity).await
+    }
+
+    /// Builds the event from the pack's history. The rules refuse both kinds if the history changes before the block.
+    fn plan(&self, services: &Services, call: &MemberRequest<'_>) -> Result<Act, Problem> {
+        let (view, ledger) = (services.node.view(), services.node.ledger());
+        let index = Index::new(&view);
+        let history = HistoryReader::new(&index).read(&self.pack)?;
+        let own = history.find(&self.dispensing).filter(|found| found.head.member == call.caller.member);
+        let dispensing = own.ok_or(Problem::new(Code::NodeUndoUnknown))?;
+        let outstanding = NonZeroU16::new(dispensing.outstanding()).ok_or(Problem::new(Rule::UndoNothing))?;
+        let amount = self.amount.unwrap_or(outstanding);
+        if amount > outstanding {
+            return Err(Problem::new(Rule::QuantityOver));
+        }
+        let items =
+            |capacity| Ok::<_, NodeError>(items::resolve(&index, capacity, &[Subject::Pack(self.pack.clone())])?.items);
+        if history.is_undo_exact(dispensing, Some(amount)) {
+            return Ok(Act::Undo(Undo {
+                undone: dispensing.head.kind,
+                site: self.site,
+                items: items(Capacity::Shipper)?,
+            }));
+        }
+        let version = ledger.rules_version(&view)?;
+        if kind::find(number::DISPENSE_RETURN).is_none_or(|kind| version < kind.rules_version) {
+            return Err(Problem::new(Code::NodeUndoOldRules));
+        }
+        if dispensing.site != Some(self.site) {
+            return Err(Problem::new(Rule::UndoPlace));
+        }
+        let last_day = dispensing.head.day.0.saturating_add(ledger.parameters(&view)?.undo_days.into());
+        if day_of(services.node.clock().now()).0 > last_day {
+            return Err(Problem::new(Rule::UndoDays));
+        }
+        Ok(Act::DispenseReturn(DispenseReturn {
+            site: self.site,
+            dispensing: dispensing.head.id(),
+            events: history.leaf.events,
+            left: history.leaf.quantity_left,
+            amount,
+            items: items(Capacity::Holder)?,
+        }))
+    }
+}

@@ -1,0 +1,5 @@
+//! EPCIS 2.0: capture, queries and subscriptions.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub mod service;

@@ -1,0 +1,117 @@
+//! Proof that an EPCIS event is anchored on the ledger. Verifying it needs only the chain's trust anchor.
+//!
+//! ```text
+//! the event's bytes ‖ salt ─► commitment ─► body of the ledger's event ─► log entry ─► inclusion ─► header ─► quorum
+//! ```
+
+use super::{commitment, storage::CapturedEvent};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    keyring,
+};
+use medproof_core::{
+    anchor::Anchor,
+    client::{Client, Update},
+    encoding::{DecodeError, Message, Wire},
+    event::Event,
+    hash::Digest,
+    header::{Height, UnixMillis},
+    identity::{Day, MemberId},
+    log::{LeafIndex, LogHash, LogProof, TreeSize, verify_inclusion},
+};
+use medproof_ledger::{index::Index, proofs};
+use medproof_rules::body::{Act, Body};
+use medproof_store::View;
+use serde::{Deserialize, Serialize};
+
+/// An anchoring proof. It contains the event itself, so the member decides who receives it.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct AnchoringProof {
+    /// The event, byte for byte as it was received.
+    pub event: String,
+    /// The salt of its commitment, in hex.
+    pub salt: String,
+    /// The log index of the ledger event that carries the commitment.
+    pub index: u64,
+    /// The ledger event with its body and signature (FORMAT.md section 8), base64.
+    pub ledger_event: String,
+    /// The inclusion proof of its entry (section 7), base64.
+    pub inclusion: String,
+    /// The header that the proof leads to, with hand-overs and certificate (section 4), base64.
+    pub update: String,
+}
+
+/// The facts established by a verified anchoring proof.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct VerifiedAnchoring {
+    /// The member that signed the ledger event.
+    pub member: MemberId,
+    /// The day stated in the ledger event.
+    pub day: Day,
+    /// The height of a header whose log includes the event.
+    pub height: Height,
+    /// The time of that header.
+    pub time: UnixMillis,
+}
+
+impl AnchoringProof {
+    /// Builds the proof for `stored`, from `anchor` to the newest header. Returns `None` if the event is not anchored
+    /// yet.
+    pub fn build(view: &View, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
+        let Some(index) = stored.done.anchored else { return Ok(None) };
+        let Some(event) = Index::new(view).event(LeafIndex(index))? else { return Ok(None) };
+        let update = proofs::update(view, anchor.header().height(), Some(TreeSize(0)))?;
+        let Some((size, _)) = update.header.log() else { return Ok(None) };
+        let Some(inclusion) = view.inclusion(LeafIndex(index), size)? else { return Ok(None) };
+        Ok(Some(Self {
+            event: stored.bytes.clone(),
+            salt: stored.salt.clone(),
+            index,
+            ledger_event: STANDARD.encode(event.to_bytes()),
+            inclusion: STANDARD.encode(inclusion.to_wire()),
+            update: STANDARD.encode(update.to_bytes()),
+        }))
+    }
+
+    /// Verifies every step from the event's bytes to `anchor`, trusting nothing else.
+    pub fn verify(&self, anchor: Anchor, now: UnixMillis) -> Result<VerifiedAnchoring> {
+        let salt = keyring::from_hex::<32>(&self.salt).ok_or_else(|| malformed("salt"))?;
+        let event = Event::from_bytes(&bytes(&self.ledger_event)?).map_err(decode_error)?;
+        if !commits(&event, &commitment(&salt, &self.event)) {
+            return Err(NodeError::new(Code::NodeAnchoredOtherEvent));
+        }
+        let update = Update::from_bytes(&bytes(&self.update)?).map_err(decode_error)?;
+        Client::new(anchor).advance(&update, now).map_err(NodeError::new)?;
+        let (size, root) = update.header.log().ok_or_else(|| malformed("header"))?;
+        let inclusion = LogProof::from_wire(&bytes(&self.inclusion)?).map_err(decode_error)?;
+        let entry = LogHash::leaf(&event.log_entry().to_wire());
+        verify_inclusion(&entry, LeafIndex(self.index), size, &inclusion, &root).map_err(NodeError::new)?;
+        let (head, header) = (event.head(), &update.header);
+        Ok(VerifiedAnchoring { member: head.member, day: head.day, height: header.height(), time: header.time() })
+    }
+}
+
+/// Returns true if `event` carries the commitment, either as an attached document or as a stored one.
+fn commits(event: &Event, commitment: &Digest) -> bool {
+    let Ok(body) = Body::decode(event.head().kind, event.body()) else { return false };
+    match &body.act {
+        Act::DocumentStore(fields) => fields.documents.contains(commitment),
+        _ => body.documents.contains(commitment),
+    }
+}
+
+fn bytes(text: &str) -> Result<Vec<u8>> {
+    STANDARD.decode(text).map_err(|_| malformed("base64"))
+}
+
+fn decode_error(error: DecodeError) -> NodeError {
+    NodeError::new(error)
+}
+
+fn malformed(cause: &str) -> NodeError {
+    NodeError::new(Code::NodeAnchoredBroken).with("cause", cause)
+}

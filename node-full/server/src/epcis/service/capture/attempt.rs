@@ -1,0 +1,44 @@
+//! Counts crashes during a job, so that one document cannot cause a crash loop.
+//!
+//! The count is incremented on disk before the work starts, and decremented when the work ends or is cancelled. Only a
+//! crash, a kill or a panic leaves it incremented.
+
+use super::{request::CaptureRequest, storage};
+use medproof_basics::{
+    error::Result,
+    rows::{Change, Rows},
+};
+
+/// A run of a job. It counts as a crash until it is finished or dropped.
+pub(super) struct Attempt<'r> {
+    rows: &'r dyn Rows,
+    /// The row that restores the earlier count.
+    restore: Option<Change>,
+}
+
+impl<'r> Attempt<'r> {
+    /// Records one more run of a job that has crashed `crashes` times.
+    pub(super) fn begin(rows: &'r dyn Rows, request: &CaptureRequest, crashes: u8) -> Result<Self> {
+        rows.put(vec![storage::crashes_row(request, crashes.saturating_add(1))])?;
+        Ok(Self { rows, restore: Some(storage::crashes_row(request, crashes)) })
+    }
+
+    /// Writes the rows that end the job, which include removing its count.
+    pub(super) fn finish(mut self, changes: Vec<Change>) -> Result {
+        self.rows.put(changes)?;
+        self.restore = None;
+        Ok(())
+    }
+}
+
+impl Drop for Attempt<'_> {
+    fn drop(&mut self) {
+        let Some(restore) = self.restore.take().filter(|_| !std::thread::panicking()) else { return };
+        if let Err(error) = self.rows.put(vec![restore]) {
+            tracing::error!(code = error.code().as_str(), "a stopped capture job will count as a crash");
+        }
+    }
+}
+
+/// Number of crashes after which a job is abandoned.
+pub(super) const MAX_CRASHES: u8 = 2;

@@ -1,0 +1,373 @@
+//! EPCIS capture: stores a member's events as received, anchors them, and converts them to ledger events.
+//!
+//! ```text
+//! document ─► request on disk ─► plan: a chain of signed events ─► one block ─► events and job on disk
+//!                 ▲                          │        ▲                   │
+//!        resumed after a restart             │        └─ retried after a conflict
+//!                                            └─ rejected with rollback: nothing is stored
+//! ```
+//!
+//! The whole document is planned against the newest state before anything is sent, and it goes into a block atomically.
+//! `rollback` therefore also covers rejections by the rules. A document too large for one block is split with `proceed`
+//! and rejected with `rollback`. The request is saved before the node responds, and the signed events are saved before
+//! they are sent, so an interrupted job resumes with the same bytes. A job is abandoned if the node crashes twice while
+//! running it.
+
+mod action;
+mod anchored;
+mod arrival;
+mod attempt;
+mod event_id;
+mod job;
+mod matching;
+mod permission;
+mod plan;
+mod registry;
+mod request;
+mod storage;
+
+pub use anchored::{AnchoringProof, VerifiedAnchoring};
+pub(crate) use arrival::{events_since, next_arrival, number_legacy_events, row as arrival_row};
+pub use job::{EventOutcome, Job};
+pub(crate) use matching::corrupt_event;
+pub use request::CaptureRequest;
+pub(crate) use storage::owners;
+pub use storage::{CapturedEvent, event_key, job as find_job, list_event_keys, load_event};
+
+use crate::{access::Caller, api::problem::Problem};
+use attempt::{Attempt, MAX_CRASHES};
+use medproof_basics::{
+    clock,
+    code::Code,
+    error::{NodeError, Result},
+    keyring,
+    rows::{Change, Rows},
+};
+use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
+use medproof_epcis::{
+    document::{Document, Limits, ReceivedEvent},
+    error::DocumentError as EventFault,
+};
+use medproof_ledger::{
+    index::Index,
+    node::Node,
+    pool::{Bundle, Outcome},
+};
+use plan::{Plan, Prepared};
+use serde_json::{Value, json};
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
+use tokio::{sync::Mutex as AsyncMutex, task::block_in_place};
+
+/// The capture service. It processes each member's documents one at a time.
+pub struct Captures {
+    node: Arc<Node>,
+    rows: Arc<dyn Rows>,
+    member_locks: Mutex<HashMap<MemberId, Arc<AsyncMutex<()>>>>,
+    /// Jobs that were running at a crash are retried one at a time, so that a second crash counts against only one.
+    retry_lock: AsyncMutex<()>,
+}
+
+impl Captures {
+    /// Creates the service for `node`, with storage in `rows`.
+    pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
+        Self { node, rows, member_locks: Mutex::default(), retry_lock: AsyncMutex::new(()) }
+    }
+
+    /// Parses a document. With `proceed`, errors in individual events do not reject the others.
+    pub fn check(bytes: &[u8], proceed: bool) -> std::result::Result<Document<'_>, Vec<EventFault>> {
+        let document = Document::read(bytes, &limits())?;
+        let errors = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
+        let errors: Vec<EventFault> = errors.cloned().collect();
+        if errors.is_empty() || proceed { Ok(document) } else { Err(errors) }
+    }
+
+    /// Returns the events of a document whose ID the member has already used for a different event.
+    pub fn conflicting_events<'d>(
+        &self,
+        member: MemberId,
+        document: &'d Document<'d>,
+    ) -> Result<Vec<&'d ReceivedEvent<'d>>> {
+        event_id::conflicts(&*self.rows, member, document)
+    }
+
+    /// Accepts and saves a capture request. From here on the job survives a restart or crash.
+    pub fn begin(&self, caller: &Caller, proceed: bool, bytes: &[u8]) -> Result<CaptureRequest> {
+        let request = CaptureRequest::new(caller, proceed, self.now_text())?;
+        self.rows.put(vec![
+            storage::job_row(request.member(), &request.job, request.initial_job().to_json().to_string().into_bytes()),
+            storage::request_row(&request, bytes)?,
+        ])?;
+        Ok(request)
+    }
+
+    /// Starts a background job for a document and returns its id. Without `proceed`, rejects event ids that are already in use.
+    pub(crate) fn spawn_job(
+        self: &Arc<Self>,
+        caller: &Caller,
+        proceed: bool,
+        document: &Document<'_>,
+        bytes: &[u8],
+    ) -> std::result::Result<String, Problem> {
+        let taken = if proceed { None } else { self.conflicting_events(caller.member, document)?.into_iter().next() };
+        if let Some(event) = taken {
+            return Err(Problem::new(Code::RequestEventId).extra("pointer", event.pointer.clone()));
+        }
+        let request = self.begin(caller, proceed, bytes)?;
+        let (job, captures) = (request.job.clone(), Arc::clone(self));
+        tokio::spawn(async move { captures.run_to_end(request).await });
+        Ok(job)
+    }
+
+    /// Resumes the jobs that were interrupted when the node stopped.
+    pub fn resume(self: &Arc<Self>) -> Result {
+        for request in storage::pending_requests(&*self.rows)? {
+            tracing::info!(job = request.job, "a capture job is taken up again");
+            let captures = Arc::clone(self);
+            tokio::spawn(async move { captures.run_to_end(request).await });
+        }
+        Ok(())
+    }
+
+    /// Runs a job like [`Self::run`], in the background. The document stays on disk until the job starts, so queued
+    /// documents use no memory.
+    pub async fn run_to_end(&self, request: CaptureRequest) {
+        let lock = self.member_lock(request.member());
+        let lock = lock.lock().await;
+        let done = match storage::document(&*self.rows, &request) {
+            Ok(bytes) => self.run_locked(request, &bytes).await.map(|_| ()),
+            Err(error) => Err(error),
+        };
+        drop(lock);
+        if let Err(error) = done {
+            tracing::error!(code = error.code().as_str(), "a capture job was cut off");
+        }
+    }
+
+    /// Processes the document and saves the job.
+    pub async fn run(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
+        let lock = self.member_lock(request.member());
+        let _guard = lock.lock().await;
+        self.run_locked(request, bytes).await
+    }
+
+    async fn run_locked(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
+        let mut job = request.initial_job();
+        let crashes = storage::crashes(&*self.rows, &request)?;
+        if crashes >= MAX_CRASHES {
+            job.refuse("", NodeError::new(Code::NodeCaptureCrashed));
+            return self.abandon(&request, bytes, job);
+        }
+        let _retry_guard = if crashes > 0 { Some(self.retry_lock.lock().await) } else { None };
+        let attempt = Attempt::begin(&*self.rows, &request, crashes)?;
+        let document = match block_in_place(|| Self::check(bytes, request.proceed)) {
+            Ok(document) => document,
+            // An earlier version, with other limits, accepted the document.
+            Err(errors) => {
+                drop(attempt);
+                job.errors.extend(errors.iter().map(error_view));
+                job.refused = errors.first().map(|error| NodeError::new(error.rule));
+                return self.abandon(&request, bytes, job);
+            }
+        };
+        job.header = header(&document);
+        for received in &document.events {
+            let errors = received.event.as_ref().err();
+            job.errors.extend(errors.into_iter().flatten().map(error_view));
+        }
+        let prepared = block_in_place(|| self.prepare(&document, &request, &mut job));
+        let done = match &prepared {
+            Ok(prepared) => self.process_parts(&request, prepared, &mut job).await,
+            Err(error) => Err(error.clone()),
+        };
+        match done {
+            Err(error) if error.code() == Code::NodeStopped => return Err(error),
+            Err(error) => job.fail("", error),
+            Ok(()) => {}
+        }
+        attempt.finish(self.end(&request, &mut job))?;
+        Ok(job)
+    }
+
+    /// Ends a job that cannot be run, and preserves its document.
+    fn abandon(&self, request: &CaptureRequest, bytes: &[u8], mut job: Job) -> Result<Job> {
+        let code = job.refused.as_ref().map(|error| error.code().as_str());
+        tracing::error!(job = job.id, code, "a capture job was set aside");
+        let mut rows = self.end(request, &mut job);
+        rows.push(storage::abandoned_row(request, bytes)?);
+        self.rows.put(rows)?;
+        Ok(job)
+    }
+
+    /// Marks `job` as ended, and returns the rows that record this.
+    fn end(&self, request: &CaptureRequest, job: &mut Job) -> Vec<Change> {
+        job.is_running = false;
+        job.finished = Some(self.now_text());
+        let mut rows = storage::delete_request(request);
+        rows.push(storage::job_row(request.member(), &job.id, job.to_json().to_string().into_bytes()));
+        rows
+    }
+
+    /// Returns the events to plan. If an event ID conflicts, returns no events, or with `proceed` all the others.
+    fn prepare<'d>(
+        &self,
+        document: &'d Document<'d>,
+        request: &CaptureRequest,
+        job: &mut Job,
+    ) -> Result<Vec<Prepared<'d>>> {
+        let mut prepared = Prepared::all(document, request);
+        for conflict in self.conflicting_events(request.member(), document)? {
+            prepared.retain(|event| request.proceed && event.pointer != conflict.pointer);
+            let error = NodeError::new(Code::RequestEventId);
+            if request.proceed { job.fail(&conflict.pointer, error) } else { job.refuse(&conflict.pointer, error) }
+        }
+        Ok(prepared)
+    }
+
+    /// Plans, submits and stores the document in block-sized parts. Usually there is only one.
+    async fn process_parts(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], job: &mut Job) -> Result {
+        let mut from = 0;
+        if let Some((plan, bundle)) = storage::plan(&*self.rows, request)? {
+            // Resend the same bytes, because other validators may already have them.
+            if let Some(receipts) = self.send(bundle, true).await? {
+                block_in_place(|| self.store_part(request, prepared, plan, &receipts, &mut request.initial_job()))?;
+            }
+        }
+        let mut tries = 0;
+        while from < prepared.len() {
+            let (plan, bundle) = block_in_place(|| self.plan(request, prepared, from))?;
+            if let Some((pointer, error)) = plan.refused {
+                job.refuse(&pointer, error);
+                return Ok(());
+            }
+            let end = plan.end;
+            let Some(receipts) = self.send(bundle, tries < MAX_SLOW_RETRIES).await? else {
+                tries += 1;
+                if tries > MAX_RETRIES {
+                    return Err(NodeError::new(Code::NodeBusy));
+                }
+                continue;
+            };
+            block_in_place(|| self.store_part(request, prepared, plan, &receipts, job))?;
+            (from, tries) = (end, 0);
+        }
+        Ok(())
+    }
+
+    /// Plans the events starting at `from`. Saves the plan and its signed events before returning.
+    fn plan(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], from: usize) -> Result<(Plan, Bundle)> {
+        let (plan, bundle) = plan::build(&self.node, &*self.rows, request, prepared, from)?;
+        if !bundle.events().is_empty() && plan.refused.is_none() {
+            self.rows.put(vec![storage::plan_row(request, &plan, &bundle)?])?;
+        }
+        Ok((plan, bundle))
+    }
+
+    /// Submits signed events and returns their log indexes. Returns `None` after a conflict, or if this node was too
+    /// slow and `may_be_slow` is set. In that case other validators may still accept them.
+    async fn send(&self, bundle: Bundle, may_be_slow: bool) -> Result<Option<Vec<LeafIndex>>> {
+        if let Some(receipts) = self.sent_before(&bundle)? {
+            return Ok(Some(receipts));
+        }
+        loop {
+            match self.node.submit_bundle(bundle.clone()).await {
+                Ok(Outcome::Accepted(receipts)) => {
+                    return Ok(Some(receipts.iter().map(|receipt| receipt.index).collect()));
+                }
+                Ok(Outcome::Refused(_, error)) => match self.sent_before(&bundle)? {
+                    None if error.code() == Code::NodeCaptureBlock && !may_be_slow => return Err(error),
+                    sent => return Ok(sent),
+                },
+                Err(error) if error.code() == Code::NodeBusy => tokio::time::sleep(BUSY_RETRY_DELAY).await,
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// Returns the log indexes of the events if all of them are on the ledger.
+    fn sent_before(&self, bundle: &Bundle) -> Result<Option<Vec<LeafIndex>>> {
+        let view = self.node.view();
+        let index = Index::new(&view);
+        bundle.events().iter().map(|event| index.event_index(&event.head().id())).collect()
+    }
+
+    /// Stores the events of one part with their outcomes.
+    fn store_part(
+        &self,
+        request: &CaptureRequest,
+        prepared: &[Prepared<'_>],
+        plan: Plan,
+        receipts: &[LeafIndex],
+        job: &mut Job,
+    ) -> Result {
+        let now = self.node.clock().now();
+        let (mut changes, mut arrival) = (Vec::new(), next_arrival(&*self.rows, request.member())?);
+        for planned in plan.events {
+            let Some(event) = prepared.get(planned.place) else { continue };
+            let known_as = planned.known_as.clone();
+            let done = planned.into_outcome(receipts);
+            job.events.push(done.to_json(event.pointer, known_as.as_deref().unwrap_or(&event.id)));
+            if known_as.is_none() {
+                let stored = event.to_stored(now, done, arrival);
+                changes.extend(storage::rows(request.member(), &event.key, event.event, &event.id, &stored)?);
+                changes.push(arrival::row(request.member(), arrival, &event.key));
+                arrival += 1;
+            }
+        }
+        changes.push(storage::delete_plan(request));
+        self.rows.put(changes)
+    }
+
+    /// Returns the lock that serializes a member's documents.
+    fn member_lock(&self, member: MemberId) -> Arc<AsyncMutex<()>> {
+        let mut locks = self.member_locks.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(locks.entry(member).or_default())
+    }
+
+    fn now_text(&self) -> String {
+        clock::format_time(self.node.clock().now())
+    }
+}
+
+/// Returns the document's header if it has more than a version and a date.
+fn header(document: &Document<'_>) -> Option<Value> {
+    let header: Value = serde_json::from_str(&document.header.to_string()).ok()?;
+    header.as_object()?.keys().any(|key| !matches!(key.as_str(), "schemaVersion" | "creationDate")).then_some(header)
+}
+
+/// Returns the parser limits.
+pub fn limits() -> Limits {
+    Limits::default()
+}
+
+/// Formats a document error for problem responses and jobs.
+pub fn error_view(error: &EventFault) -> Value {
+    json!({
+        "pointer": error.pointer,
+        "code": error.rule.code(),
+        "expected": error.expected,
+        "found": error.found,
+    })
+}
+
+/// Computes the commitment to an event's bytes.
+fn commitment(salt: &[u8; 32], bytes: &str) -> Digest {
+    medproof_rules::body::document(salt, bytes.as_bytes())
+}
+
+/// Returns 32 random bytes in hex, for job IDs and secrets.
+fn secret() -> Result<String> {
+    Ok(keyring::to_hex(&keyring::random()?))
+}
+
+/// Maximum number of times a document is replanned after a conflict.
+const MAX_RETRIES: u32 = 20;
+
+/// Maximum number of times a document is replanned because this node was too slow.
+const MAX_SLOW_RETRIES: u32 = 3;
+
+/// Retry delay when the pool is full.
+const BUSY_RETRY_DELAY: Duration = Duration::from_millis(100);

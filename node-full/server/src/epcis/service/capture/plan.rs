@@ -1,0 +1,336 @@
+//! Plans a document's ledger events against the newest state before anything is sent.
+
+use super::{
+    action, commitment,
+    job::EventOutcome,
+    permission,
+    registry::LedgerRegistry,
+    request::CaptureRequest,
+    storage::{self, CapturedEvent},
+};
+use crate::{access::Caller, events::service::role};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    keyring,
+    rows::Rows,
+};
+use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId, log::LeafIndex};
+use medproof_epcis::{
+    document::Document,
+    event::Event,
+    mapping::{self, Intent},
+};
+use medproof_ledger::{
+    chain::{MAX_BLOCK_LEAVES, ViewState, is_alone},
+    draft::Draft,
+    genesis_file::Role,
+    index::Index,
+    node::Node,
+    pool::Bundle,
+};
+use medproof_rules::body::{self, Act, Body, DocumentStore};
+use medproof_store::View;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::HashSet,
+    time::{Duration, Instant},
+};
+
+/// A valid, deduplicated event of a document.
+pub(super) struct Prepared<'d> {
+    pub(super) pointer: &'d str,
+    pub(super) event: &'d Event<'d>,
+    pub(super) key: [u8; 32],
+    pub(super) id: String,
+    bytes: &'d str,
+    salt: [u8; 32],
+}
+
+/// The outcomes that part of a document will have once its bundle is accepted.
+#[derive(Debug, Default, Deserialize, Serialize)]
+pub(super) struct Plan {
+    /// The events.
+    pub(super) events: Vec<Planned>,
+    /// The index at which the next part of the document starts.
+    pub(super) end: usize,
+    /// The pointer to the event that rejects the whole document, and the error.
+    #[serde(skip)]
+    pub(super) refused: Option<(String, NodeError)>,
+}
+
+/// The planned outcome of one event.
+#[derive(Debug, Deserialize, Serialize)]
+pub(super) struct Planned {
+    /// The index among the prepared events.
+    pub(super) place: usize,
+    /// The ID under which the event is already stored, if any.
+    pub(super) known_as: Option<String>,
+    /// The outcome so far.
+    done: EventOutcome,
+    /// The kind and bundle index of each action.
+    #[serde(rename = "deeds")]
+    actions: Vec<(u16, usize)>,
+    /// The bundle index of the event that carries the commitment, if none of the actions does.
+    carrier: Option<usize>,
+}
+
+/// The state used while building a plan.
+struct Planner<'a> {
+    node: &'a Node,
+    view: &'a View,
+    draft: Draft<'a>,
+    request: &'a CaptureRequest,
+    caller: Caller,
+    roles: Vec<Role>,
+    plan: Plan,
+    /// Commitments that no action carries, each with its event's index in the plan.
+    unanchored: Vec<(Digest, usize)>,
+}
+
+/// The reason why an event could not be planned.
+enum PlanError {
+    /// The node failed.
+    Internal(NodeError),
+    /// The rules or the permission table rejected the event.
+    Refused(NodeError),
+}
+
+impl<'d> Prepared<'d> {
+    /// Returns the valid events of a document, keeping the first of any duplicates.
+    pub(super) fn all(document: &'d Document<'d>, request: &CaptureRequest) -> Vec<Self> {
+        let mut seen = HashSet::with_capacity(document.events.len());
+        let mut prepared = Vec::with_capacity(document.events.len());
+        for received in &document.events {
+            let Ok(event) = &received.event else { continue };
+            let (key, id) = storage::key_and_id(event);
+            if seen.insert(key) {
+                let (pointer, bytes) = (received.pointer.as_str(), received.bytes);
+                prepared.push(Self { pointer, event, key, id, bytes, salt: request.salt(&key) });
+            }
+        }
+        prepared
+    }
+
+    /// Converts the event to its stored form.
+    pub(super) fn to_stored(&self, now: UnixMillis, done: EventOutcome, arrival: u64) -> CapturedEvent {
+        CapturedEvent {
+            id: self.id.clone(),
+            record_ms: now.0,
+            event_ms: self.event.event_time.unix_millis(),
+            context: self.event.context.to_json().to_string(),
+            bytes: self.bytes.to_owned(),
+            salt: keyring::to_hex(&self.salt),
+            done,
+            arrival: Some(arrival),
+        }
+    }
+
+    fn commitment(&self) -> Digest {
+        commitment(&self.salt, self.bytes)
+    }
+}
+
+impl Planned {
+    /// Returns the event's outcome, given the log indexes of the bundle's events.
+    pub(super) fn into_outcome(self, receipts: &[LeafIndex]) -> EventOutcome {
+        let mut done = self.done;
+        let placed = |place: usize| receipts.get(place).map(|index| index.0);
+        for (kind, place) in self.actions {
+            placed(place).into_iter().for_each(|index| done.accept(kind, index));
+        }
+        if let Some(index) = self.carrier.and_then(placed) {
+            done.anchored.get_or_insert(index);
+        }
+        done
+    }
+}
+
+/// Plans as many events as fit into one block, starting at `from`.
+pub(super) fn build(
+    node: &Node,
+    rows: &dyn Rows,
+    request: &CaptureRequest,
+    prepared: &[Prepared<'_>],
+    from: usize,
+) -> Result<(Plan, Bundle)> {
+    let view = node.view();
+    let state = ViewState(&view);
+    let member = request.member();
+    let draft = Draft::new(node, &view, &state, member)?;
+    let (caller, roles) = (request.caller(), node.roles(member)?);
+    let plan = Plan { end: from, ..Plan::default() };
+    let start = Instant::now();
+    let mut planner = Planner { node, view: &view, draft, request, caller, roles, plan, unanchored: Vec::new() };
+    for (place, event) in prepared.iter().enumerate().skip(from) {
+        if let Some(stored) = find_stored(rows, member, event)? {
+            planner.add_stored(place, stored);
+        } else if !planner.has_room(event) || (!planner.plan.is_all_known() && planner.is_too_long(start)?) {
+            if !request.proceed {
+                planner.plan.refused = Some((String::new(), NodeError::new(Code::NodeCaptureBlock)));
+            }
+            break;
+        } else {
+            planner.add_event(place, event)?;
+        }
+        if planner.plan.refused.is_some() {
+            break;
+        }
+        planner.plan.end = place + 1;
+    }
+    planner.anchor_remaining()?;
+    Ok((planner.plan, planner.draft.into_bundle()))
+}
+
+/// Looks up the event in the store.
+fn find_stored(rows: &dyn Rows, member: MemberId, event: &Prepared<'_>) -> Result<Option<CapturedEvent>> {
+    match (storage::load_event(rows, member, &event.key)?, storage::legacy_key(event.event)) {
+        (None, Some(earlier)) => storage::load_event(rows, member, &earlier),
+        (stored, _) => Ok(stored),
+    }
+}
+
+impl Planner<'_> {
+    /// Adds an event that is already stored.
+    fn add_stored(&mut self, place: usize, stored: CapturedEvent) {
+        let known_as = Some(stored.id);
+        self.plan.events.push(Planned { place, known_as, done: stored.done, actions: Vec::new(), carrier: None });
+    }
+
+    /// Returns true if the event still fits into the block. The first new event always fits.
+    fn has_room(&self, event: &Prepared<'_>) -> bool {
+        let len_bytes =
+            2 * event.bytes.len() + ACTION_OVERHEAD_BYTES + (self.unanchored.len() + 1) * size_of::<Digest>();
+        self.plan.is_all_known() || self.draft.has_room(MAX_ACTIONS, len_bytes)
+    }
+
+    /// Returns true if a larger block would take other validators too long. Planning does the same work as executing
+    /// the block, which must also hash its leaves.
+    fn is_too_long(&self, start: Instant) -> Result<bool> {
+        Ok((self.draft.touched() > MAX_BLOCK_LEAVES || start.elapsed() > MAX_PLAN_TIME) && !is_alone(self.view)?)
+    }
+
+    /// Plans one event.
+    fn add_event(&mut self, place: usize, event: &Prepared<'_>) -> Result {
+        let mut planned =
+            Planned { place, known_as: None, done: EventOutcome::default(), actions: Vec::new(), carrier: None };
+        match self.sign_actions(event, &mut planned) {
+            Ok(()) => {}
+            Err(PlanError::Internal(error)) => return Err(error),
+            Err(PlanError::Refused(error)) if self.request.proceed => {
+                planned.done.reason = Some(error.code().as_str().into())
+            }
+            Err(PlanError::Refused(error)) => {
+                self.plan.refused = Some((event.pointer.to_owned(), error));
+                return Ok(());
+            }
+        }
+        if planned.actions.is_empty() && planned.done.anchored.is_none() {
+            self.unanchored.push((event.commitment(), self.plan.events.len()));
+        }
+        self.plan.events.push(planned);
+        Ok(())
+    }
+
+    /// Signs the event's actions in order. If one is rejected, the earlier ones remain.
+    fn sign_actions(&mut self, event: &Prepared<'_>, planned: &mut Planned) -> std::result::Result<(), PlanError> {
+        let sent = self.sent_before(event).map_err(PlanError::Internal)?;
+        if !sent.kinds.is_empty() {
+            planned.done = sent;
+            return Ok(());
+        }
+        let registry = LedgerRegistry { index: self.draft.index(), sender: self.request.member(), roles: &self.roles };
+        let mapped = mapping::map(event.event, &registry).map_err(PlanError::Internal)?;
+        if let Some(why) = &mapped.stored_only {
+            planned.done.set_reason(why);
+        }
+        for (number, intent) in (0..).zip(&mapped.wishes) {
+            let call = self.request_id(event, number);
+            planned.actions.push((intent.kind.number(), self.sign_action(event, intent, mapped.site, call)?));
+        }
+        Ok(())
+    }
+
+    /// Derives the request ID for the event's action with this number.
+    fn request_id(&self, event: &Prepared<'_>, number: u16) -> Digest {
+        body::idempotency(self.request.member(), &event.key, &number.to_be_bytes())
+    }
+
+    /// Returns the actions that the ledger already has for this event, sent by another of the member's nodes or by this
+    /// one before it lost its data. Mapping the event again on the newer state could give different actions.
+    fn sent_before(&self, event: &Prepared<'_>) -> Result<EventOutcome> {
+        let (index, mut done) = (Index::new(self.view), EventOutcome::default());
+        for number in 0.. {
+            let Some(place) = index.find_by_request(self.request.member(), &self.request_id(event, number))? else {
+                break;
+            };
+            let found = index.event(place)?.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", "events"))?;
+            let body = Body::decode(found.head().kind, found.body());
+            done.kinds.push((found.head().kind.0, place.0));
+            // Only the node that made a commitment can open it.
+            if body.is_ok_and(|body| body.documents.contains(&event.commitment())) {
+                done.anchored.get_or_insert(place.0);
+            }
+        }
+        Ok(done)
+    }
+
+    fn sign_action(
+        &mut self,
+        event: &Prepared<'_>,
+        intent: &Intent,
+        site: Option<u64>,
+        call: Digest,
+    ) -> std::result::Result<usize, PlanError> {
+        permission::check(intent.kind, &self.caller, &self.roles).map_err(PlanError::Refused)?;
+        let act = action::act(&self.draft.index(), intent, site)?;
+        let body = Body::new(call, act).with_documents(vec![event.commitment()]);
+        let capacity = body.act.items().map(|items| items.capacity);
+        let role = role::allowed(self.node, &self.caller, body.kind(), capacity)?;
+        Ok(self.draft.add(role, &body)?)
+    }
+
+    /// Signs one event that carries all commitments not carried by an action.
+    fn anchor_remaining(&mut self) -> Result {
+        if self.unanchored.is_empty() || self.plan.refused.is_some() {
+            return Ok(());
+        }
+        let mut documents: Vec<Digest> = self.unanchored.iter().map(|(commitment, _)| *commitment).collect();
+        documents.sort_unstable();
+        let body = Body::new(Digest::ZERO, Act::DocumentStore(DocumentStore { documents }));
+        let role = role::allowed(self.node, &self.caller, body.kind(), None)?;
+        let carrier = self.draft.add(role, &body)?;
+        for (_, place) in &self.unanchored {
+            if let Some(planned) = self.plan.events.get_mut(*place) {
+                planned.carrier = Some(carrier);
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Plan {
+    /// Returns true if the plan has no new events yet.
+    fn is_all_known(&self) -> bool {
+        self.events.iter().all(|planned| planned.known_as.is_some())
+    }
+}
+
+/// Read and signing errors are the node's own. Errors from the rules, the mapping and the permission table reject the
+/// event.
+impl From<NodeError> for PlanError {
+    fn from(error: NodeError) -> Self {
+        let is_about_event =
+            matches!(error.code(), Code::Rule(_) | Code::Epcis(_) | Code::AccessStaffRole | Code::NodeItemTwice);
+        if is_about_event { Self::Refused(error) } else { Self::Internal(error) }
+    }
+}
+
+/// Estimated maximum actions per event: a lot, its packs in batches of 10,000, and readings.
+const MAX_ACTIONS: usize = 16;
+
+/// Time limit for planning a block on a chain with several validators.
+const MAX_PLAN_TIME: Duration = Duration::from_secs(1);
+
+/// Size of an action, excluding the items that the event lists.
+const ACTION_OVERHEAD_BYTES: usize = 4_096;

@@ -1,0 +1,31 @@
+//! Endpoints for signed events, the event stream and the outbox.
+
+use crate::{
+    access::Staff::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
+    events::{handlers, handlers::outbox, types::Recorded},
+    http::{
+        params::optional,
+        response::EVENT,
+        route::{MIB, Route},
+    },
+    packs::types::Outbox,
+};
+use axum::routing::on;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::post("/v1/events", |method| on(method, handlers::submit))
+        .summary("Submits an event that the member has signed itself")
+        .staff(&[Machine])
+        .max_body(2 * MIB)
+        .accepts(&[EVENT])
+        .returns::<Recorded>(),
+    Route::get("/v1/events/stream", |method| on(method, handlers::stream))
+        .summary("Streams events as they are committed")
+        .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Admin, Regulator, Machine])
+        .query(&[optional("after", "the id of the last event received")])
+        .produces(&["text/event-stream"]),
+    Route::get("/v1/outbox", |method| on(method, outbox::list))
+        .summary("Lists dispensings and quarantines that are waiting for the ledger")
+        .staff(&[Nurse, Pharmacist, Qa, Auditor, Machine])
+        .returns::<Outbox>(),
+];

@@ -1,0 +1,109 @@
+//! Requests made on behalf of a member. Each is signed and submitted only once, however often it is retried.
+
+use super::role;
+use crate::{access::Caller, api::problem::Problem, events::types::Recorded, services::Services};
+use medproof_basics::{code::Code, error::NodeError, keyring::to_hex, text};
+use medproof_core::{
+    encoding::Message,
+    event::{Event, EventKind},
+    hash::Digest,
+    log::LeafIndex,
+};
+use medproof_ledger::{genesis_file::Role, index::Index, pool::Receipt};
+use medproof_rules::body::{Act, Body, Capacity};
+use std::time::Duration;
+
+/// An authenticated request made on behalf of a member.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MemberRequest<'a> {
+    pub(crate) caller: &'a Caller,
+    /// The member role that the caller requested, if any.
+    pub(crate) role: Option<&'a str>,
+    /// The request ID stored in the event body. All zero if there is no idempotency key.
+    pub(crate) id: Digest,
+}
+
+impl MemberRequest<'_> {
+    /// Chooses the member role for sending an event of `kind`.
+    pub(crate) fn role(
+        &self,
+        services: &Services,
+        kind: EventKind,
+        capacity: Option<Capacity>,
+    ) -> Result<Role, Problem> {
+        Ok(role::named_or_allowed(&services.node, self.caller, self.role, kind, capacity)?)
+    }
+
+    /// Validates the text in an action, then signs and sends it.
+    pub(crate) async fn submit(&self, services: &Services, act: Act) -> Result<Recorded, Problem> {
+        text::check_act(&act)?;
+        Ok(recorded(&self.send(services, Body::new(self.id, act), None).await?))
+    }
+
+    /// Signs and sends a body.
+    pub(crate) async fn send(
+        &self,
+        services: &Services,
+        body: Body,
+        capacity: Option<Capacity>,
+    ) -> Result<Receipt, Problem> {
+        self.send_as(services, body, |kind| self.role(services, kind, capacity)).await
+    }
+
+    /// Like [`Self::send`], but uses `role` to choose the member role.
+    pub(crate) async fn send_as(
+        &self,
+        services: &Services,
+        body: Body,
+        role: impl FnOnce(EventKind) -> Result<Role, Problem>,
+    ) -> Result<Receipt, Problem> {
+        let kind = body.kind();
+        if let Some((_, receipt)) = self.sent_before(services)? {
+            return Ok(receipt);
+        }
+        let role = role(kind)?;
+        let sent =
+            services.sent.send(&services.node, (self.caller.member, role), &body, commit_timeout(services)).await;
+        // An attempt from before a restart may have been committed in the meantime.
+        if sent.is_err()
+            && let Some((_, receipt)) = self.sent_before(services)?
+        {
+            return Ok(receipt);
+        }
+        sent.map_err(|error| match error.code() {
+            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),
+            _ => Problem::from(error).of_kind(kind),
+        })
+    }
+
+    /// Returns this request's event if it is already on the ledger. That happens if the node crashed between committing
+    /// and responding, or if another of the member's nodes handled the request first.
+    pub(crate) fn sent_before(&self, services: &Services) -> Result<Option<(Event, Receipt)>, Problem> {
+        let index = Index::new(&services.node.view()).find_by_request(self.caller.member, &self.id)?;
+        index.map(|index| event_with_receipt(services, index)).transpose()
+    }
+}
+
+/// Returns the event at a log index, with its receipt.
+pub(crate) fn event_with_receipt(services: &Services, index: LeafIndex) -> Result<(Event, Receipt), Problem> {
+    let view = services.node.view();
+    let to_problem = |cause| Problem::from(NodeError::from(cause));
+    let placed = view.event(index).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+    let header = view.header(placed.height).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+    let event = Event::from_bytes(&placed.event).map_err(|_| Problem::new(Code::NodeIndex))?;
+    let receipt = Receipt { id: event.head().id(), height: placed.height, time: header.time(), index };
+    Ok((event, receipt))
+}
+
+/// Converts a receipt to its JSON form.
+pub(crate) fn recorded(receipt: &Receipt) -> Recorded {
+    Recorded { event: to_hex(&receipt.id.0), height: receipt.height.0, index: receipt.index.0, time_ms: receipt.time.0 }
+}
+
+/// Returns how long a request waits for the ledger.
+pub(crate) fn commit_timeout(services: &Services) -> Duration {
+    services.node.config().api.timeouts.change_s.duration()
+}
+
+/// The suggested retry delay, in seconds.
+pub(crate) const RETRY_S: u64 = 10;

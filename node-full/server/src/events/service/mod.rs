@@ -1,0 +1,65 @@
+//! Submitting events that a member signed itself, and reading committed and pending events.
+
+pub(crate) mod call;
+pub mod in_flight;
+pub mod outbox;
+pub(crate) mod queued;
+pub mod role;
+
+use crate::{
+    api::{names::parameter, problem::Problem},
+    events::types::Recorded,
+    packs::types::Outbox,
+    public::{service::timeline::entry_view, types::proof::StreamedEvent},
+    services::Services,
+};
+use call::{event_with_receipt, recorded};
+use medproof_basics::{code::Code, error::NodeError, text};
+use medproof_core::{encoding::Message, event::Event, header::Height, identity::MemberId, log::LeafIndex};
+use medproof_ledger::{index::Index, node::Node};
+use medproof_rules::body::Body;
+
+/// Submits an event that `member` signed. Submitting it again returns the same receipt.
+pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) -> Result<Recorded, Problem> {
+    if event.head().member != member {
+        return Err(Problem::new(Code::AccessMemberOther));
+    }
+    let (id, kind) = (event.head().id(), event.head().kind);
+    // The rules refuse a body that cannot be decoded.
+    if let Ok(body) = Body::decode(kind, event.body()) {
+        text::check_act(&body.act)?;
+    }
+    let receipt = match services.node.submit(event).await {
+        Ok(receipt) => receipt,
+        Err(fault) => match Index::new(&services.node.view()).event_index(&id)? {
+            // The event is already committed, so this is a retry.
+            Some(index) => event_with_receipt(services, index)?.1,
+            None => return Err(Problem::from(fault).of_kind(kind)),
+        },
+    };
+    Ok(recorded(&receipt))
+}
+
+/// Lists a member's events that wait in the outbox for a quorum.
+pub(crate) fn pending(services: &Services, member: MemberId) -> Result<Outbox, Problem> {
+    let pending = services.outbox.of_member(member)?;
+    Ok(Outbox { waiting: pending.iter().map(|entry| queued::view(&entry.event, Some(entry.since))).collect() })
+}
+
+/// Returns the log index at which a stream starts: after the event with the stream id `last_id`, or at the end of the log.
+pub(crate) fn stream_start(node: &Node, last_id: Option<&str>) -> Result<u64, Problem> {
+    let Some(id) = last_id else { return Ok(node.view().log_size().0) };
+    let numbers =
+        id.split_once('.').and_then(|(height, place)| Some((Height(height.parse().ok()?), place.parse::<u64>().ok()?)));
+    let (height, place) = numbers.ok_or_else(|| parameter("after"))?;
+    let entries = node.view().block_entries(height).map_err(NodeError::from)?.ok_or_else(|| parameter("after"))?;
+    Ok(entries.start.saturating_add(place).saturating_add(1))
+}
+
+/// Returns the event at `index`, if there is one yet, with its stream id: `<height>.<position in the block>`.
+pub(crate) fn streamed(node: &Node, index: LeafIndex) -> Result<Option<(String, StreamedEvent)>, NodeError> {
+    let Some(placed) = node.view().event(index)? else { return Ok(None) };
+    let event = Event::from_bytes(&placed.event).map_err(|_| NodeError::new(Code::NodeStore))?;
+    let (entry, member, height) = (entry_view(&event.log_entry()), event.head().member.0, placed.height.0);
+    Ok(Some((format!("{height}.{}", placed.place), StreamedEvent { entry, member, height, index: index.0 })))
+}

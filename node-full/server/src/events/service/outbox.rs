@@ -1,0 +1,396 @@
+//! A durable queue for dispensing, quarantine and lock events made while there is no quorum.
+//!
+//! | table | key | value |
+//! |---|---|---|
+//! | outbox | event id 32 | since, ms, u64 ‖ the signed event |
+//! | outbox-pack | path of a pack or unit 32 | the event's kind, u16; older versions stored the id of a dispensing |
+//!
+//! ```text
+//! queued ─► resent with the same bytes ─► on the ledger: removed
+//!   ▲                                  ├─► number taken, or header time past its not-after: signed again
+//!   └──────────────────────────────────┘
+//!                                      └─► rejected: removed and reported for review
+//! ```
+//!
+//! An item with a queued event cannot be dispensed, whether it was already dispensed or put on hold. While a request
+//! dispenses or holds items, other requests for those items send nothing until its outcome is known. An event is saved
+//! before other validators see it, so after a crash the node knows what is in flight.
+
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    rows::{Change, Rows},
+};
+use medproof_core::{
+    encoding::Message,
+    event::{Event, EventKind},
+    hash::Digest,
+    header::{Height, UnixMillis},
+    identity::MemberId,
+    state::Path,
+};
+use medproof_ledger::{
+    chain,
+    genesis_file::Role,
+    index::Index,
+    items,
+    items::Canonical,
+    node,
+    node::{Node, SubmitStatus},
+};
+use medproof_rules::{
+    Rule,
+    body::{Act, Body, number},
+};
+use std::{
+    collections::{HashMap, HashSet},
+    num::NonZeroU16,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use tokio::{sync::Notify, task::JoinSet, time::timeout};
+
+/// The on-disk queue of events that are waiting for a quorum.
+pub struct Outbox {
+    node: Arc<Node>,
+    rows: Arc<dyn Rows>,
+    /// Packs and units that requests have currently locked.
+    held: Mutex<HashSet<Path>>,
+    /// Notified when items are unlocked.
+    freed: Notify,
+    /// The ledger height at which each queued event was first resubmitted.
+    resubmitted_at: Mutex<HashMap<Digest, Height>>,
+    /// Height of the block that a node without peers was deciding when it stopped.
+    interrupted: Option<Height>,
+}
+
+/// A lock on the items of one request. Other requests for them wait until it is dropped.
+pub struct ItemGuard<'a> {
+    outbox: &'a Outbox,
+    items: Vec<Path>,
+}
+
+/// A queued event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct QueuedEvent {
+    /// The time at which it was queued.
+    pub since: UnixMillis,
+    /// The event with its current signature.
+    pub event: Event,
+}
+
+impl Outbox {
+    /// Opens the outbox of `node`, stored in `rows`.
+    pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
+        let standing =
+            chain::standing(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
+        let interrupted = standing.map(|standing| standing.next.height);
+        Self { node, rows, held: Mutex::default(), freed: Notify::new(), resubmitted_at: Mutex::default(), interrupted }
+    }
+
+    /// Locks `items`, waiting until no other request holds any of them. Fails with the item's index if one has a queued
+    /// event.
+    pub async fn hold(&self, items: &[Canonical]) -> Result<ItemGuard<'_>> {
+        if let Some(height) = self.interrupted {
+            // The interrupted block may change these items, and on a node without peers its events are not in the
+            // outbox.
+            let mut tip = self.node.ledger().tip();
+            let _ = timeout(RESUME_TIMEOUT, tip.wait_for(|header| header.height() >= height)).await;
+        }
+        let items = self.paths(items);
+        loop {
+            let freed = self.freed.notified();
+            {
+                let mut held = self.held();
+                if items.iter().all(|item| !held.contains(item)) {
+                    for (place, item) in items.iter().enumerate() {
+                        if let Some(kind) = self.kind_of(item)? {
+                            return Err(refusal(kind).with("item", place));
+                        }
+                    }
+                    held.extend(&items);
+                    return Ok(ItemGuard { outbox: self, items });
+                }
+            }
+            freed.await;
+        }
+    }
+
+    /// Submits an action on the locked items. If the ledger does not accept it within `commit_timeout`, the event stays
+    /// queued.
+    pub async fn submit(
+        &self,
+        _: &ItemGuard<'_>,
+        (member, role): (MemberId, Role),
+        body: &Body,
+        commit_timeout: Duration,
+    ) -> Result<SubmitStatus> {
+        let since = self.node.clock().now();
+        let saved: Mutex<Option<Event>> = Mutex::default();
+        let save = |event: &Event| -> Result {
+            let before = saved.lock().unwrap_or_else(PoisonError::into_inner).replace(event.clone());
+            let mut changes = before.map_or_else(|| Ok(Vec::new()), |before| self.delete_changes(&before))?;
+            changes.extend(self.insert_changes(&QueuedEvent { since, event: event.clone() })?);
+            self.rows.put(changes)
+        };
+        let before_send = |event: &Event| if self.node.is_alone() { Ok(()) } else { save(event) };
+        let acted = self.node.act_within(member, role, body, commit_timeout, &before_send).await;
+        match &acted {
+            Ok(SubmitStatus::Waiting(event)) => save(event)?,
+            // The node may be stopping, for example. Leave the event queued, because other validators may have it.
+            Err(error) if !is_final(error) => {}
+            _ => saved
+                .into_inner()
+                .unwrap_or_else(PoisonError::into_inner)
+                .map_or(Ok(()), |event| self.remove(&event))?,
+        }
+        acted
+    }
+
+    /// Returns the kind of the queued event for an item, or for a case or pallet that contains it.
+    pub fn waiting(&self, item: &Canonical) -> Result<Option<EventKind>> {
+        let view = self.node.view();
+        let index = Index::new(&view);
+        let mut next = Some(item.path(&index.paths()));
+        while let Some(path) = next {
+            // While a request holds the item, its response reports the outcome.
+            let is_held = self.held().contains(&path);
+            if !is_held && let Some(kind) = self.kind_of(&path)? {
+                return Ok(Some(kind));
+            }
+            next = index.packed_in(&path)?;
+        }
+        Ok(None)
+    }
+
+    fn kind_of(&self, path: &Path) -> Result<Option<EventKind>> {
+        let kind = self.rows.get(ITEM, path.as_bytes())?;
+        Ok(kind.map(|kind| kind.try_into().map_or(number::DISPENSE, |bytes| EventKind(u16::from_be_bytes(bytes)))))
+    }
+
+    /// Returns the queued events of `member`.
+    pub fn of_member(&self, member: MemberId) -> Result<Vec<QueuedEvent>> {
+        Ok(self.all()?.into_iter().filter(|waiting| waiting.event.head().member == member).collect())
+    }
+
+    /// Returns the queued event of `member` with this request ID.
+    pub fn find_by_request(&self, member: MemberId, call: &Digest) -> Result<Option<Event>> {
+        let of_member = self.of_member(member)?.into_iter().map(|waiting| waiting.event);
+        Ok(of_member.filter(|_| *call != Digest::ZERO).find(|event| is_of_call(event, call)))
+    }
+
+    /// Resubmits all queued events. Removes and returns those that the rules rejected.
+    ///
+    /// The rows that `on_refusal` builds for a rejection are written in the same transaction as the removal, so they cannot
+    /// be lost.
+    pub async fn retry_all(
+        &self,
+        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<Change>>,
+    ) -> Result<Vec<(Event, NodeError)>> {
+        let mut running = JoinSet::new();
+        let mut all = self.all()?;
+        all.retain(|waiting| !self.is_being_submitted(&waiting.event));
+        self.resubmitted_at().retain(|id, _| all.iter().any(|waiting| waiting.event.head().id() == *id));
+        // Send in counter order, because an event that is too far ahead must wait for earlier ones.
+        all.sort_by_key(|waiting| waiting.event.head().counter);
+        for waiting in all {
+            if self.rows.get(OUTBOX, &waiting.event.head().id().0)?.is_none() {
+                // The original request got its outcome after the queue was read.
+                continue;
+            }
+            if self.is_on_ledger(&waiting.event)? {
+                self.remove(&waiting.event)?;
+            } else if waiting.event.head().not_after < chain::tip(&self.node.view())?.time() {
+                self.renew(waiting);
+            } else {
+                let node = Arc::clone(&self.node);
+                self.resubmitted_at().entry(waiting.event.head().id()).or_insert(chain::tip(&node.view())?.height());
+                running.spawn(async move {
+                    let sent = timeout(RESUBMIT_TIMEOUT, node.submit(waiting.event.clone())).await;
+                    (waiting, sent)
+                });
+            }
+        }
+        let mut refused = Vec::new();
+        while let Some(ended) = running.join_next().await {
+            let (waiting, sent) = ended.map_err(|cause| NodeError::new(Code::NodeStopped).caused_by(cause))?;
+            let sent = match sent {
+                Ok(sent) => sent.map(|_| ()),
+                Err(_) => match self.skip_reason(&waiting.event)? {
+                    Some(error) => Err(error),
+                    // There is still no quorum.
+                    None => continue,
+                },
+            };
+            match sent {
+                Ok(()) => self.remove(&waiting.event)?,
+                // The event was committed between the check and the submission.
+                Err(_) if self.is_on_ledger(&waiting.event)? => self.remove(&waiting.event)?,
+                // It becomes valid once the earlier events are committed. Signing it again could apply it twice.
+                Err(error) if node::is_ahead(&error) => {}
+                Err(error) if node::is_counter_error(&error) || FIXED_BY_SIGNING_AGAIN.contains(&error.code()) => {
+                    self.renew(waiting)
+                }
+                Err(error) if is_final(&error) => {
+                    self.node.author().release_counter(waiting.event.head());
+                    let mut changes = self.delete_changes(&waiting.event)?;
+                    changes.extend(on_refusal(&waiting.event, &error)?);
+                    self.rows.put(changes)?;
+                    refused.push((waiting.event, error));
+                }
+                // A temporary error, such as a full pool.
+                Err(_) => {}
+            }
+        }
+        Ok(refused)
+    }
+
+    /// Returns the reason why blocks since the resubmission skipped `event`, if the newest state rejects it. Proposers
+    /// do not report the events they drop.
+    fn skip_reason(&self, event: &Event) -> Result<Option<NodeError>> {
+        let resubmitted_at = self.resubmitted_at().get(&event.head().id()).copied();
+        let height = chain::tip(&self.node.view())?.height();
+        if resubmitted_at.is_none_or(|before| height <= before) { Ok(None) } else { self.node.refusal(event) }
+    }
+
+    /// Signs a queued event again, because the old one can never be accepted. If signing fails, the event stays queued.
+    fn renew(&self, waiting: QueuedEvent) {
+        if let Err(error) = self.sign_again(waiting) {
+            tracing::error!(code = error.code().as_str(), "what waits for the ledger was not signed anew");
+        }
+    }
+
+    fn sign_again(&self, waiting: QueuedEvent) -> Result {
+        let head = waiting.event.head();
+        let role = Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?;
+        let body = Body::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
+        // Release the old number for reuse. Hundreds of gaps would put all later events too far ahead.
+        self.node.author().release_counter(head);
+        let event = self.node.sign(head.member, role, &body)?;
+        let mut changes = self.delete_changes(&waiting.event)?;
+        changes.extend(self.insert_changes(&QueuedEvent { event, since: waiting.since })?);
+        self.rows.put(changes)
+    }
+
+    fn remove(&self, event: &Event) -> Result {
+        self.rows.put(self.delete_changes(event)?)
+    }
+
+    /// Returns true if the ledger has the event, or an event for the same request that covers all its items. That event
+    /// may have been signed again or sent by another of the member's nodes.
+    fn is_on_ledger(&self, event: &Event) -> Result<bool> {
+        let view = self.node.view();
+        let index = Index::new(&view);
+        let head = event.head();
+        if index.event_index(&head.id())?.is_some() {
+            return Ok(true);
+        }
+        let Ok(body) = Body::decode(head.kind, event.body()) else { return Ok(false) };
+        let Some(at) = index.find_by_request(head.member, &body.idempotency)? else { return Ok(false) };
+        let found = index.event(at)?.and_then(|found| Body::decode(found.head().kind, found.body()).ok());
+        let named = found.map(|found| items_with_amounts(&found.act)).unwrap_or_default();
+        Ok(items_with_amounts(&body.act).iter().all(|named_here| named.contains(named_here)))
+    }
+
+    /// Returns true if a running request holds items of the event and will report the outcome itself.
+    fn is_being_submitted(&self, event: &Event) -> bool {
+        let (items, held) = (self.paths(&items(event)), self.held());
+        items.iter().any(|item| held.contains(item))
+    }
+
+    fn all(&self) -> Result<Vec<QueuedEvent>> {
+        let rows = self.rows.from(OUTBOX, &[], usize::MAX)?;
+        rows.iter().map(|(_, value)| read(value).ok_or_else(broken)).collect()
+    }
+
+    fn insert_changes(&self, waiting: &QueuedEvent) -> Result<Vec<Change>> {
+        let value = [&waiting.since.0.to_be_bytes()[..], &waiting.event.to_bytes()].concat();
+        self.changes(&waiting.event, Some(value), Some(waiting.event.head().kind.0.to_be_bytes().to_vec()))
+    }
+
+    fn delete_changes(&self, event: &Event) -> Result<Vec<Change>> {
+        self.changes(event, None, None)
+    }
+
+    fn changes(&self, event: &Event, value: Option<Vec<u8>>, mark: Option<Vec<u8>>) -> Result<Vec<Change>> {
+        let item = |path: Path| Change { table: ITEM, key: path.as_bytes().to_vec(), value: mark.clone() };
+        let mut changes: Vec<Change> = self.paths(&items(event)).into_iter().map(item).collect();
+        changes.push(Change { table: OUTBOX, key: event.head().id().0.to_vec(), value });
+        Ok(changes)
+    }
+
+    fn paths(&self, items: &[Canonical]) -> Vec<Path> {
+        let view = self.node.view();
+        let paths = Index::new(&view).paths();
+        items.iter().map(|item| item.path(&paths)).collect()
+    }
+
+    fn resubmitted_at(&self) -> MutexGuard<'_, HashMap<Digest, Height>> {
+        self.resubmitted_at.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn held(&self) -> MutexGuard<'_, HashSet<Path>> {
+        self.held.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for ItemGuard<'_> {
+    fn drop(&mut self) {
+        let mut held = self.outbox.held();
+        for item in &self.items {
+            held.remove(item);
+        }
+        drop(held);
+        self.outbox.freed.notify_waiters();
+    }
+}
+
+/// Returns the items of an event.
+pub fn items(event: &Event) -> Vec<Canonical> {
+    let body = Body::decode(event.head().kind, event.body());
+    body.map_or_else(|_| Vec::new(), |body| items::affected_by(&body.act))
+}
+
+/// Returns the items of an action, with amounts for partial dispensing.
+fn items_with_amounts(act: &Act) -> Vec<(Canonical, Option<NonZeroU16>)> {
+    let amounts = if let Act::DispensePartly(partly) = act { partly.portions.as_slice() } else { &[] };
+    let amounts = amounts.iter().map(|portion| Some(portion.amount)).chain(std::iter::repeat(None));
+    items::affected_by(act).into_iter().zip(amounts).collect()
+}
+
+/// Returns the error for dispensing an item that has a queued event of `kind`.
+pub fn refusal(kind: EventKind) -> NodeError {
+    let is_out = matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY);
+    NodeError::new(if is_out { Code::NodeOutboxWaiting } else { Code::NodeOutboxAside })
+}
+
+/// Returns true if no block will take the event.
+fn is_final(error: &NodeError) -> bool {
+    error.is_rule_refusal() || error.code() == Code::RequestKeyReused
+}
+
+fn broken() -> NodeError {
+    NodeError::new(Code::NodeIndex).with("table", OUTBOX)
+}
+
+fn is_of_call(event: &Event, call: &Digest) -> bool {
+    Body::decode(event.head().kind, event.body()).is_ok_and(|body| body.idempotency == *call)
+}
+
+fn read(value: &[u8]) -> Option<QueuedEvent> {
+    let (since, event) = value.split_first_chunk::<8>()?;
+    Some(QueuedEvent { since: UnixMillis(u64::from_be_bytes(*since)), event: Event::from_bytes(event).ok()? })
+}
+
+const OUTBOX: &str = "outbox";
+const ITEM: &str = "outbox-pack";
+
+/// Errors that signing again fixes, besides a bad number: an expired event or an invalid key.
+const FIXED_BY_SIGNING_AGAIN: [Code; 2] = [Code::Rule(Rule::EventLate), Code::Rule(Rule::EventKey)];
+
+/// Timeout for one resubmission.
+const RESUBMIT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Maximum wait for the block that a restart interrupted.
+const RESUME_TIMEOUT: Duration = Duration::from_secs(5);

@@ -1,0 +1,33 @@
+//! The API view of queued outbox events, and alerts for those that the rules reject.
+
+use super::outbox::{Outbox, items};
+use crate::packs::{service::scanned::item_name, types::WaitingEvent};
+use medproof_basics::{
+    alert::storage::Alert,
+    clock::Clock,
+    error::{NodeError, Result},
+    keyring::to_hex,
+};
+use medproof_core::{event::Event, header::UnixMillis};
+use serde_json::json;
+
+/// Retries the queued events and raises an alert for each one that the rules reject.
+pub(crate) async fn retry_outbox(outbox: &Outbox, clock: &Clock) -> Result {
+    let alert = |event: &Event, error: &NodeError| {
+        let alert = Alert::new("outbox", error.code().as_str(), clock.now(), json!(view(event, None)))?;
+        alert.for_member(event.head().member).changes()
+    };
+    outbox.retry_all(alert).await.map(|_| ())
+}
+
+/// Returns the API view of a queued event, with the time it was queued if known.
+pub(crate) fn view(event: &Event, since: Option<UnixMillis>) -> WaitingEvent {
+    let head = event.head();
+    WaitingEvent {
+        event: to_hex(&head.id().0),
+        kind: head.kind.0,
+        member: head.member.0,
+        items: items(event).into_iter().map(|item| item_name(&item.into())).collect(),
+        since_ms: since.map(|since| since.0),
+    }
+}

@@ -1,0 +1,117 @@
+//! Transaction bundles, which are atomic, and batch bundles, whose entries are independent.
+
+use super::{HandlerResult, document, etag, fhir_response, find_kind, preferences::Preferences, request_actor, search};
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::{AppState, Shared},
+        idempotency::DoNotCache,
+        request::RequestContext,
+    },
+};
+use axum::{body::Bytes, extract::State};
+use medproof_basics::{clock, code::Code};
+use medproof_records::{Bundle, WriteResult};
+use serde::Serialize;
+use serde_json::{
+    Value, json,
+    value::{RawValue, to_raw_value},
+};
+use tokio::task::block_in_place;
+
+/// One entry of the response.
+#[derive(Serialize)]
+struct Entry {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resource: Option<Box<RawValue>>,
+    response: Value,
+}
+
+/// Processes a bundle of type `transaction` or `batch`.
+pub(crate) async fn perform(
+    State(app): State<Shared>,
+    preferences: Preferences,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let bundle = Bundle::read(&document(&preferences, &context, &bytes)?)?;
+    if bundle.is_batch() {
+        return process_batch(&app, &preferences, &context, &bundle);
+    }
+    let actor = request_actor(&app, &context)?;
+    let written = block_in_place(|| app.records.transact(actor, &context.call, &bundle))?;
+    let entry = written.iter().map(entry).collect::<Result<Vec<Entry>, Problem>>()?;
+    fhir_response(&context, &json!({ "resourceType": "Bundle", "type": "transaction-response", "entry": entry }))
+}
+
+/// Processes each entry of a batch. A refused entry does not affect the others.
+fn process_batch(
+    app: &AppState,
+    preferences: &Preferences,
+    context: &RequestContext,
+    bundle: &Bundle,
+) -> HandlerResult {
+    #[derive(Serialize)]
+    #[serde(rename_all = "camelCase")]
+    struct BatchResponse {
+        resource_type: &'static str,
+        r#type: &'static str,
+        entry: Vec<Entry>,
+    }
+    let (actor, mut len_bytes) = (request_actor(app, context)?, 0);
+    let mut one = |at| match bundle.query_url(at) {
+        Some(_) if len_bytes > MAX_RESPONSE_BYTES => Err(Problem::new(Code::RequestTooLarge)),
+        Some(query) => {
+            let entry = read_entry(app, preferences, context, query)?;
+            len_bytes += entry.resource.as_ref().map_or(0, |resource| resource.get().len());
+            Ok(entry)
+        }
+        None => entry(&block_in_place(|| app.records.write_one(actor, &context.call, bundle, at))?),
+    };
+    let entry = (0..bundle.len()).map(|at| one(at).unwrap_or_else(|problem| refused(&problem, context))).collect();
+    let mut response =
+        fhir_response(context, &BatchResponse { resource_type: "Bundle", r#type: "batch-response", entry })?;
+    if (0..bundle.len()).any(|at| bundle.query_url(at).is_some()) {
+        // The idempotency store is unencrypted, so it must not cache this response, which has patient data.
+        response.extensions_mut().insert(DoNotCache);
+    }
+    Ok(response)
+}
+
+/// Executes an entry that reads a resource by id or runs a search.
+fn read_entry(
+    app: &AppState,
+    preferences: &Preferences,
+    context: &RequestContext,
+    query: &str,
+) -> Result<Entry, Problem> {
+    let query = query.trim_start_matches('/');
+    let resource = match query.split_once('/') {
+        Some((kind, id)) => {
+            let (actor, kind, id) = (request_actor(app, context)?, find_kind(kind)?, id.parse()?);
+            let stored = block_in_place(|| app.records.read(actor, kind, id, None))?;
+            to_raw_value(&stored).map_err(|_| Problem::new(Code::RecordDamaged))?
+        }
+        None => search::in_bundle(app, preferences, context, query)?,
+    };
+    Ok(Entry { resource: Some(resource), response: json!({ "status": "200 OK" }) })
+}
+
+fn entry(written: &WriteResult) -> Result<Entry, Problem> {
+    let stored = &written.kept;
+    let response = json!({
+        "status": if written.is_new { "201 Created" } else { "200 OK" },
+        "location": format!("{}/{}/_history/{}", stored.resource.kind().name(), stored.id, stored.version),
+        "etag": etag(stored)?.to_str().unwrap_or_default(),
+        "lastModified": clock::format_time(stored.time),
+    });
+    Ok(Entry { resource: None, response })
+}
+
+/// Once a response exceeds this size, further reads in the batch are refused.
+const MAX_RESPONSE_BYTES: usize = 4 << 20;
+
+fn refused(problem: &Problem, context: &RequestContext) -> Entry {
+    let response = json!({ "status": problem.status().to_string(), "outcome": problem.to_outcome(context.language) });
+    Entry { resource: None, response }
+}

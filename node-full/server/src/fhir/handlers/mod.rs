@@ -1,0 +1,208 @@
+//! The FHIR R4 API for patients and their records (<https://hl7.org/fhir/R4/http.html>).
+//!
+//! | request | response |
+//! |---|---|
+//! | create, update | `Location` and `ETag`, plus the resource if requested |
+//! | transaction, batch | the same for each resource in the bundle |
+//! | read, search | the resource, or a bundle of matches |
+//! | refused | an `OperationOutcome` with the stable code and the catalogue's message |
+//!
+//! Paths never contain patients' names or numbers. To keep them out of query strings too, which proxies log, search
+//! with `POST …/_search`.
+
+pub(crate) mod bundle;
+mod capabilities;
+pub(crate) mod patient_access;
+mod preferences;
+pub(crate) mod search;
+mod view;
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::{AppState, Shared},
+        idempotency::DoNotCache,
+        request,
+        request::{RequestContext, parameter},
+        response,
+        response::{DISCLOSURE, JSON, Representation, negotiate},
+    },
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::{HeaderMap, HeaderValue, StatusCode, header},
+    response::{IntoResponse, Response},
+};
+use medproof_basics::{code::Code, text};
+use medproof_records::{AccessContext, Id, Kind, Resource, Search, StoredResource, parse_etag};
+use preferences::Preferences;
+use serde::Serialize;
+use serde_json::json;
+use tokio::task::block_in_place;
+
+/// The result of a handler.
+type HandlerResult = Result<Response, Problem>;
+
+/// Returns the capability statement.
+pub(crate) async fn metadata(context: RequestContext) -> HandlerResult {
+    fhir_response(&context, &capabilities::statement())
+}
+
+/// Creates a resource, or returns the existing one that `If-None-Exist` matches.
+pub(crate) async fn create(
+    State(app): State<Shared>,
+    Path(kind): Path<String>,
+    preferences: Preferences,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let resource = read(&preferences, &context, find_kind(&kind)?, &bytes)?;
+    let actor = request_actor(&app, &context)?;
+    let unless = match context.headers.get(IF_NONE_EXIST).map(|search| search.to_str()) {
+        Some(search) => Some(Search::if_none_exist(resource.kind(), search.map_err(|_| parameter(IF_NONE_EXIST))?)?),
+        None => None,
+    };
+    let done = block_in_place(|| app.records.create_unless(actor, &context.call, (unless.as_ref(), resource)))?;
+    let status = if done.is_new { StatusCode::CREATED } else { StatusCode::OK };
+    write_response(status, &preferences, &context, &done.kept)
+}
+
+/// Replaces the version of a resource named by `If-Match`, or else by the document's `meta.versionId`.
+pub(crate) async fn update(
+    State(app): State<Shared>,
+    Path((kind, id)): Path<(String, String)>,
+    preferences: Preferences,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let resource = read(&preferences, &context, find_kind(&kind)?, &bytes)?;
+    // Require a matching id, so that one patient's document cannot overwrite another's.
+    if resource.own_id() != Some(&id) {
+        return Err(Problem::new(Code::RecordElement).with("name", "id"));
+    }
+    let is_named = context.headers.contains_key(header::IF_MATCH);
+    let version = if is_named { if_match_version(&context.headers) } else { resource.version_seen() };
+    let version = version.ok_or_else(|| parameter("If-Match (W/\"1\") | meta.versionId"))?;
+    let (actor, id) = (request_actor(&app, &context)?, id.parse()?);
+    let stored = block_in_place(|| app.records.update(actor, id, version, resource))?;
+    write_response(StatusCode::OK, &preferences, &context, &stored)
+}
+
+/// Returns the latest version of a resource.
+pub(crate) async fn one(
+    State(app): State<Shared>,
+    Path((kind, id)): Path<(String, String)>,
+    context: RequestContext,
+) -> HandlerResult {
+    version_of(&app, &context, (&kind, &id), None)
+}
+
+/// Returns a specific version of a resource.
+pub(crate) async fn version(
+    State(app): State<Shared>,
+    Path((kind, id, version)): Path<(String, String, String)>,
+    context: RequestContext,
+) -> HandlerResult {
+    let version = version.parse().map_err(|_| Problem::new(Code::RequestNotFound))?;
+    version_of(&app, &context, (&kind, &id), Some(version))
+}
+
+fn version_of(
+    app: &AppState,
+    context: &RequestContext,
+    (kind, id): (&str, &str),
+    version: Option<u32>,
+) -> HandlerResult {
+    let (actor, kind, id) = (request_actor(app, context)?, find_kind(kind)?, id.parse()?);
+    let stored = block_in_place(|| app.records.read(actor, kind, id, version))?;
+    let mut response = fhir_response(context, &stored)?;
+    response.headers_mut().insert(header::ETAG, etag(&stored)?);
+    Ok(response)
+}
+
+/// Returns selected fields of a record in a form that anyone can verify against the ledger.
+pub(crate) async fn disclose(
+    State(app): State<Shared>,
+    Path((kind, id)): Path<(String, String)>,
+    context: RequestContext,
+) -> HandlerResult {
+    let (actor, kind, id) = (request_actor(&app, &context)?, find_kind(&kind)?, id.parse()?);
+    let names: Vec<&str> = context.text("fields").ok_or_else(|| parameter("fields"))?.split(',').collect();
+    let disclosure = block_in_place(|| app.records.disclose(actor, kind, id, &names))?;
+    Ok(response::message(&disclosure, DISCLOSURE))
+}
+
+/// Erases a patient and all their data.
+pub(crate) async fn erase(State(app): State<Shared>, Path(id): Path<String>, context: RequestContext) -> HandlerResult {
+    let (actor, id) = (request_actor(&app, &context)?, id.parse::<Id>()?);
+    block_in_place(|| app.records.erase(actor, id))?;
+    Ok(StatusCode::NO_CONTENT.into_response())
+}
+
+/// Removes records that can no longer be decrypted, so that the others can be read again.
+pub(crate) async fn give_up_lost(State(app): State<Shared>) -> HandlerResult {
+    let count = block_in_place(|| app.records.remove_unreadable())?;
+    Ok(response::json(&json!({ "count": count })))
+}
+
+fn request_actor<'a>(app: &AppState, context: &'a RequestContext) -> Result<AccessContext<'a>, Problem> {
+    Ok(AccessContext { caller: context.caller()?, now: app.node.clock().now() })
+}
+
+fn find_kind(name: &str) -> Result<Kind, Problem> {
+    Kind::find(name).ok_or_else(|| Problem::new(Code::RequestPath))
+}
+
+fn read(preferences: &Preferences, context: &RequestContext, kind: Kind, bytes: &[u8]) -> Result<Resource, Problem> {
+    Ok(Resource::read(kind, &document(preferences, context, bytes)?)?)
+}
+
+/// Validates a JSON body and normalises it for storage.
+fn document(preferences: &Preferences, context: &RequestContext, bytes: &[u8]) -> Result<String, Problem> {
+    request::require_json(context)?;
+    let document = request::body_text(context, bytes)?;
+    text::check_json(&document)?;
+    Ok(preferences.with_relative_references(&document))
+}
+
+/// Returns the version from `If-Match`.
+fn if_match_version(headers: &HeaderMap) -> Option<u32> {
+    parse_etag(headers.get(header::IF_MATCH)?.to_str().ok()?)
+}
+
+/// Builds the response to a write, including the resource if the client wants it.
+fn write_response(
+    status: StatusCode,
+    preferences: &Preferences,
+    context: &RequestContext,
+    stored: &StoredResource,
+) -> HandlerResult {
+    let mut response = status.into_response();
+    if preferences.wants_resource() {
+        response = fhir_response(context, stored)?;
+        *response.status_mut() = status;
+        // The idempotency store is unencrypted, so do not cache this response; a retry rebuilds it from the record.
+        response.extensions_mut().insert(DoNotCache);
+    }
+    let location = format!("/fhir/{}/{}/_history/{}", stored.resource.kind().name(), stored.id, stored.version);
+    let location = HeaderValue::from_str(&location).map_err(|_| Problem::new(Code::NodeBusy))?;
+    response.headers_mut().extend([(header::LOCATION, location), (header::ETAG, etag(stored)?)]);
+    Ok(response)
+}
+
+fn etag(stored: &StoredResource) -> Result<HeaderValue, Problem> {
+    HeaderValue::from_str(&format!("W/\"{}\"", stored.version)).map_err(|_| Problem::new(Code::NodeBusy))
+}
+
+fn fhir_response(context: &RequestContext, answer: &impl Serialize) -> HandlerResult {
+    negotiate(&context.headers, &[(Representation::Json, FHIR_JSON), (Representation::Json, JSON)])?;
+    let bytes = serde_json::to_vec(answer).map_err(|_| Problem::new(Code::RecordDamaged))?;
+    Ok(response::bytes(bytes, FHIR_JSON))
+}
+
+/// FHIR's media type for JSON.
+pub(crate) const FHIR_JSON: &str = "application/fhir+json";
+
+/// FHIR's header for conditional create, which prevents duplicates.
+const IF_NONE_EXIST: &str = "if-none-exist";

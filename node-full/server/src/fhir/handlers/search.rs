@@ -1,0 +1,152 @@
+//! Searches by query string or form, and their pagination links.
+
+use super::{HandlerResult, fhir_response, find_kind, preferences::Preferences, request_actor, view};
+use crate::{
+    api::problem::Problem,
+    fhir::service::search as record_search,
+    http::{
+        app_state::{AppState, Shared},
+        request,
+        request::RequestContext,
+    },
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, RawQuery, State},
+};
+use medproof_basics::code::Code;
+use medproof_records::{PAGE_PARAMETER, Search};
+use serde_json::{
+    Value,
+    value::{RawValue, to_raw_value},
+};
+use tokio::task::block_in_place;
+
+/// A raw search: `name=value` pairs joined by `&`.
+struct RawSearch {
+    /// The request path.
+    path: String,
+    text: String,
+    /// Whether the search terms must not appear in links.
+    is_hidden: bool,
+}
+
+/// Searches by query string.
+pub(crate) async fn search(
+    State(app): State<Shared>,
+    Path(kind): Path<String>,
+    preferences: Preferences,
+    context: RequestContext,
+    RawQuery(query): RawQuery,
+) -> HandlerResult {
+    let raw_search = RawSearch::from_query(&app, &context, query.unwrap_or_default())?;
+    perform(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
+}
+
+/// Searches with the parameters in a form body.
+pub(crate) async fn search_by_form(
+    State(app): State<Shared>,
+    Path(kind): Path<String>,
+    preferences: Preferences,
+    context: RequestContext,
+    RawQuery(query): RawQuery,
+    bytes: Bytes,
+) -> HandlerResult {
+    request::form(&context, &bytes)?;
+    let form = String::from_utf8_lossy(&bytes).into_owned();
+    let text = [form, query.unwrap_or_default()].join("&");
+    let path = context.path.trim_end_matches("/_search").to_owned();
+    let raw_search = RawSearch { path, text, is_hidden: true };
+    perform(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
+}
+
+/// Runs a search from a bundle entry. As with a form, its parameters stay out of links.
+pub(super) fn in_bundle(
+    app: &AppState,
+    preferences: &Preferences,
+    context: &RequestContext,
+    query_text: &str,
+) -> Result<Box<RawValue>, Problem> {
+    let (kind, text) = query_text.split_once('?').unwrap_or((query_text, ""));
+    let raw_search = RawSearch { path: format!("/fhir/{kind}"), text: text.to_owned(), is_hidden: true };
+    let raw = |found: &view::Bundle<'_>| to_raw_value(found).map_err(|_| Problem::new(Code::RecordDamaged));
+    perform(app, kind, preferences, (context, &raw_search), raw)
+}
+
+/// Returns the access log of a patient's data.
+pub(crate) async fn accesses(
+    State(app): State<Shared>,
+    preferences: Preferences,
+    context: RequestContext,
+    RawQuery(query): RawQuery,
+) -> HandlerResult {
+    let raw_search = RawSearch { path: context.path.clone(), text: query.unwrap_or_default(), is_hidden: false };
+    let search = Search::read(None, &request::pairs(&raw_search.text)?, preferences.is_strict())?;
+    let (actor, (patient, part)) = (request_actor(&app, &context)?, search.accesses()?);
+    let accesses = block_in_place(|| app.records.accesses(actor, patient, part))?;
+    let next = (accesses.len() == part.most).then(|| ("_offset", part.from.saturating_add(part.most).to_string()));
+    let links = raw_search.links(&app, &preferences, next, |_| true)?;
+    fhir_response(&context, &view::audit_events(&accesses, patient, actor.caller.member, links))
+}
+
+fn perform<T>(
+    app: &AppState,
+    kind: &str,
+    preferences: &Preferences,
+    (context, raw_search): (&RequestContext, &RawSearch),
+    render: impl FnOnce(&view::Bundle<'_>) -> Result<T, Problem>,
+) -> Result<T, Problem> {
+    let search = Search::read(Some(find_kind(kind)?), &request::pairs(&raw_search.text)?, preferences.is_strict())?;
+    let actor = request_actor(app, context)?;
+    let found = block_in_place(|| record_search::run(app, &search, actor))?;
+    let links = raw_search.links(app, preferences, search.next(&found), |name| search.is_used(name, &found))?;
+    render(&view::bundle(&found, links))
+}
+
+impl RawSearch {
+    /// Reads the search from a query string, unsealing it if it is the next-page link of a form search.
+    fn from_query(app: &AppState, context: &RequestContext, query: String) -> Result<Self, Problem> {
+        let path = context.path.clone();
+        match context.text(PAGE_PARAMETER) {
+            Some(sealed) => Ok(Self { text: app.records.open_search(&path, sealed)?, path, is_hidden: true }),
+            None => Ok(Self { path, text: query, is_hidden: false }),
+        }
+    }
+
+    /// Builds the `next` link, starting at `next`, and the `self` link.
+    fn links(
+        &self,
+        app: &AppState,
+        preferences: &Preferences,
+        next: Option<(&str, String)>,
+        is_used: impl Fn(&str) -> bool,
+    ) -> Result<Vec<Value>, Problem> {
+        let used: Vec<(String, &str)> = self.pairs().filter(|(name, _)| is_used(name)).collect();
+        let link =
+            |relation, search: String| view::link(relation, preferences.address(&format!("{}?{search}", self.path)));
+        let mut links = Vec::new();
+        if let Some((name, value)) = next {
+            let rest = used.iter().filter(|(known, _)| known != name).map(|(_, pair)| *pair);
+            let search = rest.fold(format!("{name}={value}"), |search, pair| search + "&" + pair);
+            links.push(link("next", self.seal_if_hidden(app, search)?));
+        }
+        // Older MedProof clients follow the first link whatever its relation, so they get no `self` link.
+        if !preferences.is_plain() {
+            links.push(link("self", used.iter().map(|(_, pair)| *pair).collect::<Vec<_>>().join("&")));
+        }
+        Ok(links)
+    }
+
+    /// Returns each parameter's name with its raw `name=value` text.
+    fn pairs(&self) -> impl Iterator<Item = (String, &str)> {
+        self.text.split('&').filter_map(|pair| Some((request::pairs(pair).ok()?.pop()?.0, pair)))
+    }
+
+    /// Seals `search` if its terms must not appear in links.
+    fn seal_if_hidden(&self, app: &AppState, search: String) -> Result<String, Problem> {
+        if !self.is_hidden {
+            return Ok(search);
+        }
+        Ok(format!("{PAGE_PARAMETER}={}", app.records.seal_search(&self.path, &search)?))
+    }
+}

@@ -1,0 +1,83 @@
+//! The FHIR structures used in responses.
+
+use super::response::set;
+use medproof_basics::clock;
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use medproof_records::{AccessAction, AccessLogEntry, Id, SearchResults, StoredResource};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+/// A `searchset` bundle.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Bundle<'a> {
+    resource_type: &'static str,
+    #[serde(rename = "type")]
+    kind: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    total: Option<usize>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    link: Vec<Value>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    entry: Vec<Entry<'a>>,
+}
+
+#[derive(Serialize)]
+struct Entry<'a> {
+    resource: &'a StoredResource,
+    search: Value,
+}
+
+/// Builds a bundle from search results and links.
+pub(super) fn bundle(found: &SearchResults, link: Vec<Value>) -> Bundle<'_> {
+    let entry = found.kept.iter().map(|resource| Entry { resource, search: json!({ "mode": "match" }) }).collect();
+    Bundle { resource_type: "Bundle", kind: "searchset", total: found.total, link, entry }
+}
+
+/// Builds a bundle link.
+pub(super) fn link(relation: &str, url: String) -> Value {
+    json!({ "relation": relation, "url": url })
+}
+
+/// Builds a bundle of R4 `AuditEvent`s from a patient's access log.
+pub(super) fn audit_events(accesses: &[AccessLogEntry], patient: Id, observer: MemberId, links: Vec<Value>) -> Value {
+    let entry = accesses.iter().map(|access| json!({ "resource": audit_event(access, patient, observer) }));
+    let mut bundle = json!({ "resourceType": "Bundle", "type": "searchset" });
+    for (name, list) in [("entry", entry.collect::<Vec<Value>>()), ("link", links)] {
+        // FHIR does not allow empty lists.
+        if !list.is_empty() {
+            set(&mut bundle, name, list);
+        }
+    }
+    bundle
+}
+
+fn audit_event(access: &AccessLogEntry, patient: Id, observer: MemberId) -> Value {
+    let (action, interaction) = match access.deed {
+        AccessAction::Create => ("C", "create"),
+        AccessAction::Update => ("U", "update"),
+        AccessAction::Disclose => ("E", "operation"),
+        AccessAction::Read => ("R", "read"),
+    };
+    let mut event = json!({
+        "resourceType": "AuditEvent",
+        "type": { "system": "http://terminology.hl7.org/CodeSystem/audit-event-type", "code": "rest" },
+        "subtype": [{ "system": "http://hl7.org/fhir/restful-interaction", "code": interaction }],
+        "action": action,
+        "recorded": clock::format_time(UnixMillis(access.time_ms)),
+        "outcome": "0",
+        "agent": [{ "who": { "identifier": { "value": access.subject } }, "requestor": true }],
+        "source": { "observer": { "display": format!("member {}", observer.0) } },
+        "entity": [
+            { "what": { "reference": access.resource } },
+            { "what": { "reference": format!("Patient/{patient}") } },
+        ],
+    });
+    if !access.purpose.is_empty() {
+        let coding = json!([{ "coding": [{ "system": PURPOSES, "code": access.purpose }] }]);
+        set(&mut event, "purposeOfEvent", coding);
+    }
+    event
+}
+
+const PURPOSES: &str = "http://terminology.hl7.org/CodeSystem/v3-ActReason";

@@ -1,0 +1,6 @@
+//! The FHIR R4 API for patients' records.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;

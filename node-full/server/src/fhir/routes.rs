@@ -1,0 +1,109 @@
+//! Endpoints for patients and their records (FHIR R4).
+
+use crate::{
+    access::{
+        Purpose, Rate,
+        Staff::{Admin, Auditor, Patient, Records},
+        permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
+    },
+    fhir::{
+        handlers,
+        handlers::{FHIR_JSON, bundle, patient_access, search},
+        types::{Invitation, PatientToken, RedeemInvitation},
+    },
+    http::{
+        params::{optional, required},
+        response::{DISCLOSURE, JSON},
+        route::{FORM, KIB, Route},
+    },
+};
+use axum::{http::StatusCode, routing::on};
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::get("/fhir/metadata", |method| on(method, handlers::metadata))
+        .summary("Returns the FHIR capability statement")
+        .public(Rate::Light)
+        .produces(&[FHIR_JSON]),
+    Route::post("/fhir", |method| on(method, bundle::perform))
+        .summary("Processes a transaction or batch of patients and records")
+        .allow(WRITE_RECORDS)
+        .accepts(&[FHIR_JSON])
+        .produces(&[FHIR_JSON])
+        .allow_trailing_slash(),
+    Route::get("/fhir/{kind}", |method| on(method, search::search))
+        .summary("Searches for patients, or for records by patient or lot")
+        .allow(READ_RECORDS)
+        .query(&[
+            optional("name", "patients: the start of a name, or the initials or pinyin of a Chinese name"),
+            optional("identifier", "patients, medicines: `value`, `system|value` or `system|`"),
+            optional("birthdate", "patients: a day, month or year of birth, or a range such as `ge1950`"),
+            optional("patient", "records: the patient they belong to"),
+            optional("_sort", "the sort order: `family`, `-birthdate`, `-_lastUpdated`"),
+            optional("_count", "the maximum number of results; 0 returns only the total"),
+        ])
+        .produces(&[FHIR_JSON]),
+    Route::post("/fhir/{kind}/_search", |method| on(method, search::search_by_form))
+        .summary("Searches with the parameters in the body instead of the URL")
+        .allow(WRITE_RECORDS)
+        .read_only()
+        .accepts(&[FORM])
+        .produces(&[FHIR_JSON]),
+    Route::post("/fhir/{kind}", |method| on(method, handlers::create))
+        .summary("Creates a patient or a record")
+        .allow(WRITE_RECORDS)
+        .accepts(&[FHIR_JSON])
+        .produces(&[FHIR_JSON]),
+    Route::get("/fhir/{kind}/{id}", |method| on(method, handlers::one))
+        .summary("Returns a patient or a record")
+        .allow(READ_RECORDS)
+        .produces(&[FHIR_JSON]),
+    Route::put("/fhir/{kind}/{id}", |method| on(method, handlers::update))
+        .summary("Updates a patient or a record")
+        .allow(WRITE_RECORDS)
+        .accepts(&[FHIR_JSON])
+        .produces(&[FHIR_JSON]),
+    Route::get("/fhir/{kind}/{id}/_history/{version}", |method| on(method, handlers::version))
+        .summary("Returns an earlier version of a patient or a record")
+        .allow(READ_RECORDS)
+        .produces(&[FHIR_JSON]),
+    Route::get("/fhir/{kind}/{id}/$disclose", |method| on(method, handlers::disclose))
+        .summary("Discloses selected fields of a record so that others can verify them")
+        .allow(READ_RECORDS)
+        .query(&[required("fields", "comma-separated element names")])
+        .produces(&[DISCLOSURE]),
+    Route::get("/fhir/AuditEvent", |method| on(method, search::accesses))
+        .summary("Lists who accessed a patient's data")
+        .staff(&[Records, Auditor, Patient])
+        .members(CARE_PROVIDERS)
+        .purposes(&Purpose::ALL)
+        .query(&[required("patient", "the patient whose data was accessed")])
+        .produces(&[FHIR_JSON]),
+    Route::post("/fhir/Patient/{id}/$invite", |method| on(method, patient_access::invite))
+        .summary("Creates a one-time login code for a patient")
+        .allow(WRITE_RECORDS)
+        .read_only()
+        .accepts(&[FHIR_JSON])
+        .returns::<Invitation>(),
+    Route::post("/v1/my/token", |method| on(method, patient_access::token))
+        .summary("Exchanges a patient's one-time code for a token to read their records")
+        .public(Rate::Query)
+        .max_body(KIB)
+        .body::<RedeemInvitation>()
+        .returns::<PatientToken>(),
+    Route::post("/fhir/Patient/{id}/$erase", |method| on(method, handlers::erase))
+        .summary("Erases a patient and all their records")
+        .staff(&[Records])
+        .members(CARE_PROVIDERS)
+        .purposes(CARE)
+        .max_body(KIB)
+        .accepts(&[FHIR_JSON])
+        .returns_empty(StatusCode::NO_CONTENT),
+    Route::post("/fhir/$give-up-lost", |method| on(method, handlers::give_up_lost))
+        .summary("Removes records whose key file is lost")
+        .staff(&[Admin])
+        .members(CARE_PROVIDERS)
+        .purposes(CARE)
+        .max_body(KIB)
+        .accepts(&[FHIR_JSON])
+        .produces(&[JSON]),
+];

@@ -1,0 +1,104 @@
+//! State shared by all handlers.
+
+use super::{
+    android_app::AndroidApp,
+    body::{MEMORY_BYTES, MemoryBudget, OPEN_MEMORY_BYTES},
+    guarded,
+    idempotency::IdempotencyStore,
+    limits::Limits,
+    metrics::Metrics,
+    middleware::{AuthMiddleware, Directory, MAX_CONCURRENT_REQUESTS},
+    pages::Pages,
+    router::routes,
+};
+use crate::{
+    access::Caller,
+    auth::service::token::{Verifier, issuer},
+    services::Services,
+};
+use axum::Router;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use medproof_ledger::{genesis_file::Role, node::Node};
+use medproof_rules::Rule;
+use std::{ops::Deref, sync::Arc};
+use tokio::sync::Semaphore;
+
+/// The node's services, plus the state that the HTTP layer needs.
+pub struct AppState {
+    /// The node's services.
+    pub services: Arc<Services>,
+    /// The auth middleware, with its rate limits, metrics and logs.
+    pub gate: Arc<AuthMiddleware>,
+    /// The static files of the web pages.
+    pub pages: Pages,
+}
+
+/// A shared handle to the state, cloned for each request.
+pub type Shared = Arc<AppState>;
+
+impl AppState {
+    /// Builds the state for `node`.
+    pub fn new(node: Arc<Node>) -> Result<Shared> {
+        let services = Arc::new(Services::new(Arc::clone(&node))?);
+        let auth = AuthMiddleware {
+            tokens: issuer(&node)?.verifier(),
+            directory: Arc::new(Members(Arc::clone(&services))),
+            clock: node.clock().clone(),
+            limits: Limits::new(&node.config().api.limits),
+            running: Semaphore::new(MAX_CONCURRENT_REQUESTS),
+            memory: MemoryBudget::new(MEMORY_BYTES),
+            open_memory: MemoryBudget::new(OPEN_MEMORY_BYTES),
+            body_time: node.config().api.timeouts.body_s.duration(),
+            replay: IdempotencyStore::new(Arc::clone(&services.rows)),
+            audit: Arc::clone(&services.audit),
+            metrics: Metrics::default(),
+            is_behind_proxy: node.config().api.behind_proxy,
+        };
+        let api = &node.config().api;
+        let pages = Pages::load(api.web_dir.as_deref())?;
+        let pages = match AndroidApp::find(api)? {
+            Some(app) => pages.with_android_app(app),
+            None => pages,
+        };
+        Ok(Arc::new(Self { services, gate: Arc::new(auth), pages }))
+    }
+
+    /// Builds the router with all routes behind the auth middleware.
+    pub fn router(self: &Shared) -> Router {
+        guarded(routes().with_state(Arc::clone(self)), &self.gate)
+    }
+}
+
+/// Gives handlers direct access to the services.
+impl Deref for AppState {
+    type Target = Services;
+
+    fn deref(&self) -> &Services {
+        &self.services
+    }
+}
+
+/// A directory of the ledger's members, with their sessions and API keys.
+struct Members(Arc<Services>);
+
+impl Directory for Members {
+    fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
+        match self.0.node.roles(member) {
+            Err(error) if error.code() == Code::Rule(Rule::MemberAbsent) => Ok(Vec::new()),
+            roles => roles,
+        }
+    }
+
+    fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+        self.0.accounts.authenticate(tokens, bearer, now)
+    }
+}
+
+/// Builds a not-found error.
+pub(crate) fn not_found() -> NodeError {
+    NodeError::new(Code::RequestNotFound)
+}

@@ -1,0 +1,168 @@
+//! Metrics in the Prometheus text format, version 0.0.4.
+//!
+//! `prometheus-client` writes OpenMetrics. This module omits its `# EOF` marker and adjusts the lines that scrapers of the
+//! text format would read differently.
+
+use axum::http::Method;
+use medproof_ledger::health::PeerHealth;
+use prometheus_client::{
+    encoding::text::encode_registry,
+    metrics::{
+        counter::Counter,
+        family::Family,
+        gauge::{self, ConstGauge},
+        histogram::Histogram,
+    },
+    registry::Registry,
+};
+use std::{sync::atomic::AtomicU64, time::Duration};
+
+/// Request counts and durations, by method and path pattern.
+#[derive(Debug)]
+pub struct Metrics {
+    requests: Family<Labels, Counter>,
+    durations: Family<Labels, Histogram>,
+}
+
+type Labels = Vec<(&'static str, String)>;
+
+/// A node metric that is sampled at scrape time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "a gauge has exactly these fields")]
+pub struct Gauge {
+    /// The name, without the `medproof_` prefix.
+    pub name: &'static str,
+    /// The help text.
+    pub about: &'static str,
+    /// The current value.
+    pub value: u64,
+}
+
+impl Default for Metrics {
+    fn default() -> Self {
+        Self {
+            requests: Family::default(),
+            durations: Family::new_with_constructor(|| Histogram::new(BUCKETS_SECONDS)),
+        }
+    }
+}
+
+impl Metrics {
+    /// Records one request to the endpoint with this path pattern.
+    pub fn count(&self, method: &Method, path: &str, status: u16, took: Duration) {
+        // Group unknown methods as "other" to bound label cardinality.
+        let method = if matches!(*method, Method::GET | Method::POST | Method::HEAD | Method::OPTIONS) {
+            method.as_str()
+        } else {
+            "other"
+        };
+        let mut labels = vec![label("method", method), label("path", path)];
+        self.durations.get_or_create(&labels).observe(took.as_secs_f64());
+        labels.push(("status", status.to_string()));
+        self.requests.get_or_create(&labels).inc();
+    }
+
+    /// Encodes `gauges` and the request metrics as text.
+    pub fn render(&self, gauges: &[Gauge]) -> String {
+        let mut registry = Registry::with_prefix("medproof");
+        for gauge in gauges {
+            // The registry adds a full stop to each help text.
+            registry.register(gauge.name, gauge.about.trim_end_matches('.'), ConstGauge::new(saturate(gauge.value)));
+        }
+        registry.register("http_requests", "Number of requests", self.requests.clone());
+        registry.register("http_seconds", "Request duration", self.durations.clone());
+        encode(&registry)
+            // In the text format, HELP and TYPE name a counter with its suffix.
+            .replace(" medproof_http_requests ", " medproof_http_requests_total ")
+            // Prometheus 2 compares bucket bounds as text, so `1.0` would start a new series.
+            .replace("le=\"1.0\"", "le=\"1\"")
+            .replace("le=\"5.0\"", "le=\"5\"")
+    }
+}
+
+/// Encodes the metrics of each node in the network as text.
+pub(crate) fn peers(nodes: &[PeerHealth]) -> String {
+    let mut registry = Registry::with_prefix("medproof_peer");
+    let mut register = |name: &str, help: &str, value: fn(&PeerHealth) -> Option<u64>| {
+        let family = Family::<Labels, gauge::Gauge>::default();
+        for (node, value) in nodes.iter().filter_map(|node| Some((node, value(node)?))) {
+            family.get_or_create(&peer_labels(node)).set(saturate(value));
+        }
+        registry.register(name, help, family);
+    };
+    register("up", "1 if the node reports", |node| Some(node.height.is_some().into()));
+    register("votes", "1 if the validator counts towards the quorum", |node| {
+        (node.power > 0).then(|| node.votes.into())
+    });
+    register("height", "The node's newest block", |node| node.height);
+    register("lag_blocks", "Number of blocks that the node is behind", |node| node.lag);
+
+    let offsets = Family::<Labels, gauge::Gauge<f64, AtomicU64>>::default();
+    let versions = Family::<Labels, gauge::Gauge>::default();
+    for node in nodes {
+        let mut labels = peer_labels(node);
+        if let Some(offset_ms) = node.clock_ms {
+            offsets.get_or_create(&labels).set(offset_ms as f64 / 1e3);
+        }
+        if let Some(version) = &node.version {
+            labels.push(label("version", version));
+            versions.get_or_create(&labels).set(1);
+        }
+    }
+    registry.register("clock_offset_seconds", "The node's clock minus the validators' median", offsets);
+    registry.register("info", "The node's software version", versions);
+    encode(&registry)
+}
+
+fn peer_labels(node: &PeerHealth) -> Labels {
+    vec![label("node", &node.id), label("member", &node.name)]
+}
+
+/// Builds a label and escapes its value, which `prometheus-client` does not do.
+fn label(name: &'static str, value: &str) -> (&'static str, String) {
+    (name, value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))
+}
+
+/// Converts to a gauge value. The encoder would wrap larger numbers, and fail on `u64::MAX`.
+fn saturate(value: u64) -> i64 {
+    i64::try_from(value).unwrap_or(i64::MAX)
+}
+
+fn encode(registry: &Registry) -> String {
+    let mut text = String::new();
+    // Writing to a string cannot fail.
+    let _ = encode_registry(&mut text, registry);
+    text
+}
+
+/// Upper bounds of the request duration histogram.
+const BUCKETS_SECONDS: [f64; 10] = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.3, 1.0, 5.0];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn requests_are_counted_per_endpoint_with_cumulative_buckets() {
+        let metrics = Metrics::default();
+        metrics.count(&Method::GET, "/v1/proofs", 200, Duration::from_millis(3));
+        metrics.count(&Method::GET, "/v1/proofs", 200, Duration::from_secs(60));
+        metrics.count(&Method::GET, "/v1/proofs", 429, Duration::from_micros(10));
+        let text = metrics.render(&[Gauge { name: "height", about: "The newest height.", value: 7 }]);
+        assert!(!text.contains("# EOF"), "peer metrics follow this text");
+        for line in [
+            "# HELP medproof_height The newest height.",
+            "medproof_height 7",
+            "# TYPE medproof_http_requests_total counter",
+            "medproof_http_seconds_bucket{le=\"1\",method=\"GET\",path=\"/v1/proofs\"} 2",
+            "medproof_http_seconds_bucket{le=\"5\",method=\"GET\",path=\"/v1/proofs\"} 2",
+            "medproof_http_requests_total{method=\"GET\",path=\"/v1/proofs\",status=\"200\"} 2",
+            "medproof_http_seconds_bucket{le=\"0.001\",method=\"GET\",path=\"/v1/proofs\"} 1",
+            "medproof_http_seconds_bucket{le=\"0.005\",method=\"GET\",path=\"/v1/proofs\"} 2",
+            "medproof_http_seconds_bucket{le=\"+Inf\",method=\"GET\",path=\"/v1/proofs\"} 3",
+            "medproof_http_seconds_count{method=\"GET\",path=\"/v1/proofs\"} 3",
+        ] {
+            assert!(text.lines().any(|found| found == line), "{line}\n{text}");
+        }
+    }
+}

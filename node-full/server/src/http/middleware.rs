@@ -1,0 +1,331 @@
+//! The auth middleware. Every request passes through it, and routes missing from the access table are rejected.
+//!
+//! ```text
+//! access table ─► token, roles, purpose ─► rate limit ─► body ─► idempotency ─► handler ─► audit log
+//! ```
+
+use super::{
+    body,
+    body::MemoryBudget,
+    idempotency,
+    idempotency::IdempotencyStore,
+    limits::{Key, Limits},
+    metrics::Metrics,
+    router,
+};
+use crate::{
+    access,
+    access::{Access, Caller, Endpoint, Verb},
+    api::problem::Problem,
+    audit::service::{Audit, Decision, Entry, actor},
+    auth::service::{token, token::Verifier},
+};
+use axum::{
+    extract::{ConnectInfo, MatchedPath, Request, State},
+    http::{HeaderMap, header},
+    middleware::Next,
+    response::{IntoResponse, Response},
+};
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use medproof_ledger::genesis_file::Role;
+use std::{
+    net::{IpAddr, SocketAddr},
+    sync::Arc,
+    time::Duration,
+};
+use tokio::sync::Semaphore;
+
+/// The state of the auth middleware.
+pub struct AuthMiddleware {
+    /// The token verifier.
+    pub tokens: Verifier,
+    /// The source of members' roles.
+    pub directory: Arc<dyn Directory>,
+    /// The node's clock.
+    pub clock: Clock,
+    /// The rate limits.
+    pub limits: Limits,
+    /// Permits that limit the number of concurrent requests.
+    pub running: Semaphore,
+    /// The memory budget for the bodies of authenticated requests.
+    pub memory: MemoryBudget,
+    /// A separate budget for unauthenticated requests, so that they cannot starve authenticated ones.
+    pub open_memory: MemoryBudget,
+    /// The timeout for reading a body.
+    pub body_time: Duration,
+    /// Cached responses for retried requests.
+    pub replay: IdempotencyStore,
+    /// The audit log.
+    pub audit: Arc<Audit>,
+    /// The request metrics.
+    pub metrics: Metrics,
+    /// Whether to take the client's address from the proxy's `X-Forwarded-For`.
+    pub is_behind_proxy: bool,
+}
+
+impl AuthMiddleware {
+    /// Returns the caller whose token or API key is in `headers`, if it is valid right now.
+    pub(crate) fn authenticate(&self, headers: &HeaderMap) -> Result<Caller> {
+        // Tokens use the wall clock, even on a demo chain with simulated time.
+        self.directory.authenticate(&self.tokens, bearer(headers)?, Clock::wall().now())
+    }
+
+    /// Periodically evicts idle rate limit entries and expired responses. Runs until the node stops.
+    pub async fn run_cleanup(self: Arc<Self>) {
+        let mut tick = tokio::time::interval(CLEANUP_INTERVAL);
+        for round in 0_u64.. {
+            tick.tick().await;
+            self.limits.forget_idle();
+            if round % ROUNDS_PER_SWEEP == 0
+                && let Err(error) = self.replay.remove_expired(self.clock.now())
+            {
+                tracing::error!(code = error.code().as_str(), "old answers were not forgotten");
+            }
+        }
+    }
+}
+
+/// A source of members' roles and callers' identities.
+pub trait Directory: Send + Sync + 'static {
+    /// Returns a member's roles on the ledger, or none if it is unknown. Suspended and excluded members can still read
+    /// their own data. The rules refuse their events, except those that the validators approved for a suspended member.
+    fn roles(&self, member: MemberId) -> Result<Vec<Role>>;
+
+    /// Returns the holder of a bearer credential. The default knows no sessions or API keys, and checks only the token itself.
+    fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+        tokens.check(bearer, now)
+    }
+}
+
+/// A request's id, as used in responses, logs and the audit log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RequestId(pub String);
+
+/// The origin of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Origin {
+    /// The caller's address.
+    pub address: IpAddr,
+    /// Whether the client is on this machine and the request was not forwarded by a proxy.
+    pub is_local: bool,
+}
+
+/// Passes a request to its handler, or rejects it.
+pub async fn pass(State(auth): State<Arc<AuthMiddleware>>, request: Request, next: Next) -> Response {
+    let Some(path) = request.extensions().get::<MatchedPath>().map(|path| table_path(path.as_str()).to_owned()) else {
+        return Problem::new(Code::RequestPath).into_response();
+    };
+    let (endpoint, caller, request) = match admit(&auth, &path, request).await {
+        Ok(admitted) => admitted,
+        Err(problem) => return problem.into_response(),
+    };
+    // Take the permit after reading the body, so that slow clients cannot exhaust the permits.
+    let Ok(_permit) = auth.running.try_acquire() else {
+        return Problem::new(Code::NodeBusy).retry_after_s(1).into_response();
+    };
+    // The handler consumes the request, so hold the body's memory permit here until the response is ready.
+    let _memory = body::permit(&request);
+    dispatch(Arc::clone(&auth), endpoint, caller, request, next).await
+}
+
+/// Normalises a path for the access table. Some clients add a trailing slash to a base URL.
+fn table_path(path: &str) -> &str {
+    path.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(path)
+}
+
+/// Runs all checks that precede the handler, and reads the body.
+async fn admit(
+    auth: &AuthMiddleware,
+    path: &str,
+    mut request: Request,
+) -> std::result::Result<(&'static Endpoint, Option<Caller>, Request), Problem> {
+    let endpoint = find_endpoint(&request, path)?;
+    let origin = origin(&request, auth.is_behind_proxy);
+    if access::TOKEN_QUERY_PARAMS.iter().any(|name| has_query(&request, name)) {
+        return Err(Problem::new(Code::TokenInQuery));
+    }
+    let caller = match authorize(auth, endpoint, origin, request.headers()) {
+        Ok(caller) => caller,
+        Err((actor, problem)) => {
+            count_refusal(auth, &problem, &Key::of(None, origin.address))?;
+            auth.audit.refused(&actor, &action(endpoint), problem.code());
+            return Err(problem);
+        }
+    };
+    auth.limits.check(endpoint.rate, &Key::of(caller.as_ref(), origin.address))?;
+    request.extensions_mut().insert(origin);
+    let memory = if caller.is_some() { &auth.memory } else { &auth.open_memory };
+    let request = body::read(request, endpoint.body_limit_bytes, auth.body_time, memory).await?;
+    // The sender decides how long the body takes, and its access may have ended meanwhile.
+    if endpoint.body_limit_bytes > 0 && matches!(endpoint.access, Access::Staff(_)) {
+        auth.authenticate(request.headers())?;
+    }
+    Ok((endpoint, caller, request))
+}
+
+/// Charges a refusal to its address. An expired or revoked token is not a guess, and the page needs the 401 to show the
+/// login form.
+fn count_refusal(auth: &AuthMiddleware, problem: &Problem, key: &Key) -> std::result::Result<(), Problem> {
+    if [Code::TokenExpired, Code::TokenRevoked].iter().any(|code| code.as_str() == problem.code()) {
+        return Ok(());
+    }
+    auth.limits.check_refused(key)
+}
+
+async fn dispatch(
+    auth: Arc<AuthMiddleware>,
+    endpoint: &'static Endpoint,
+    caller: Option<Caller>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let Some(caller) = caller else { return next.run(request).await };
+    request.extensions_mut().insert(caller.clone());
+    if !endpoint.is_change() {
+        return next.run(request).await;
+    }
+    // Spawn the change so that it completes even if the client disconnects, and its response is cached for a retry.
+    let change = tokio::spawn(change(auth, endpoint, caller, request, next));
+    change.await.unwrap_or_else(|_| Problem::new(Code::NodeStopped).into_response())
+}
+
+async fn change(
+    auth: Arc<AuthMiddleware>,
+    endpoint: &'static Endpoint,
+    caller: Caller,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let _memory = body::permit(&request);
+    let id = request.extensions().get::<RequestId>().map_or_else(String::new, |id| id.0.clone());
+    let begun = idempotency::RequestIdentity::of(&request, endpoint, &caller)
+        .and_then(|keyed| auth.replay.begin(keyed, auth.clock.now()));
+    let in_flight = match begun {
+        Ok(idempotency::Lookup::Known(cached_response)) => return cached_response,
+        Ok(idempotency::Lookup::New(in_flight)) => in_flight,
+        Err(problem) => return problem.into_response(),
+    };
+    request.extensions_mut().insert(in_flight.call());
+    let response = next.run(request).await;
+    let entry = entry(&auth, endpoint, &caller, &response, id);
+    let now = auth.clock.now();
+    auth.replay.finish(in_flight, response, now, |changes| auth.audit.record(entry, changes)).await
+}
+
+fn entry(auth: &AuthMiddleware, endpoint: &Endpoint, caller: &Caller, response: &Response, request: String) -> Entry {
+    let status = response.status();
+    let decision = match status {
+        status if status.is_server_error() => Decision::Failed,
+        status if status.is_client_error() => Decision::Refused,
+        _ => Decision::Done,
+    };
+    let code = response.extensions().get::<Problem>().map_or_else(String::new, |problem| problem.code().to_owned());
+    Entry {
+        time_ms: auth.clock.now().0,
+        actor: actor(caller),
+        action: action(endpoint),
+        decision,
+        code,
+        count: 1,
+        request,
+    }
+}
+
+fn find_endpoint(request: &Request, path: &str) -> std::result::Result<&'static Endpoint, Problem> {
+    let verb = Verb::of(request.method());
+    if let Some(route) = verb.and_then(|verb| router::find(verb, path)) {
+        return Ok(&route.endpoint);
+    }
+    let allowed: Vec<_> = router::endpoints_at(path).map(|endpoint| endpoint.verb.name()).collect();
+    // The pages' catch-all route matches every path, so it does not imply that the resource exists.
+    if allowed.is_empty() || path == PAGES {
+        return Err(Problem::new(Code::RequestPath));
+    }
+    Err(Problem::new(Code::RequestMethod).extra("allow", allowed))
+}
+
+fn authorize(
+    auth: &AuthMiddleware,
+    endpoint: &Endpoint,
+    origin: Origin,
+    headers: &HeaderMap,
+) -> std::result::Result<Option<Caller>, (String, Problem)> {
+    match endpoint.access {
+        // A client that sends a token is rate-limited by token instead of sharing its address's quota.
+        Access::Open if endpoint.rate == access::Rate::Query => Ok(auth.authenticate(headers).ok()),
+        Access::Open => Ok(None),
+        Access::Loopback if origin.is_local => Ok(None),
+        Access::Loopback => Err((String::new(), Problem::new(Code::AccessLoopback))),
+        Access::Staff(_) => {
+            let caller = auth.authenticate(headers).map_err(|error| (String::new(), error.into()))?;
+            let allowed = auth.directory.roles(caller.member).map_err(Problem::from);
+            let allowed = allowed.and_then(|roles| endpoint.check(&caller, &roles).map_err(Problem::new));
+            match allowed {
+                Ok(()) => Ok(Some(caller)),
+                Err(problem) => Err((actor(&caller), problem)),
+            }
+        }
+    }
+}
+
+/// Returns the credential in the request's only `Authorization` header.
+pub(crate) fn bearer(headers: &HeaderMap) -> Result<&str> {
+    let mut found = headers.get_all(header::AUTHORIZATION).iter();
+    let value = found.next().ok_or_else(|| NodeError::new(Code::AccessToken))?;
+    let value = value.to_str().ok().filter(|_| found.next().is_none());
+    token::bearer(value.ok_or_else(|| NodeError::new(Code::TokenMalformed))?)
+}
+
+/// Returns the request's origin: the peer, or the address reported by the nearest proxy.
+fn origin(request: &Request, is_behind_proxy: bool) -> Origin {
+    let peer = request.extensions().get::<ConnectInfo<SocketAddr>>().map(|info| info.0.ip().to_canonical());
+    let forwarded = request.headers().get_all("x-forwarded-for").iter().next_back();
+    let is_forwarded = forwarded.is_some() || request.headers().contains_key(header::FORWARDED);
+    let named = forwarded.and_then(|value| value.to_str().ok()?.rsplit(',').next()?.trim().parse::<IpAddr>().ok());
+    let address = named
+        .filter(|_| is_behind_proxy)
+        .map(|address| address.to_canonical())
+        .or(peer)
+        .unwrap_or(IpAddr::from([0, 0, 0, 0]));
+    Origin { address, is_local: peer.is_some_and(|peer| peer.is_loopback()) && !is_forwarded }
+}
+
+fn has_query(request: &Request, name: &str) -> bool {
+    let query = request.uri().query().unwrap_or_default();
+    form_urlencoded::parse(query.as_bytes()).any(|(key, _)| key == name)
+}
+
+fn action(endpoint: &Endpoint) -> String {
+    format!("{} {}", endpoint.verb.name(), endpoint.path)
+}
+
+/// The interval between evictions of idle rate limit entries.
+const CLEANUP_INTERVAL: Duration = Duration::from_secs(10);
+
+/// The number of cleanup rounds between sweeps of expired responses: one hour.
+const ROUNDS_PER_SWEEP: u64 = 360;
+
+/// Maximum number of concurrent requests; further ones are asked to retry.
+pub const MAX_CONCURRENT_REQUESTS: usize = 512;
+
+/// The catch-all route for static files.
+pub(crate) const PAGES: &str = "/{*page}";
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    /// Quotas group IPv6 addresses by their first 64 bits, which all IPv4-mapped addresses share.
+    #[test]
+    fn forwarded_ipv4_mapped_address_counts_as_ipv4() {
+        let request = Request::builder().header("x-forwarded-for", "::ffff:192.0.2.7");
+        let request = request.body(axum::body::Body::empty()).expect("a request");
+        assert_eq!(origin(&request, true).address, IpAddr::from([192, 0, 2, 7]));
+    }
+}

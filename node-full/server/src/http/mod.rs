@@ -1,0 +1,50 @@
+//! The HTTP API and web pages.
+//!
+//! ```text
+//! connection ─► observe ────► auth ───────────────► handler
+//! TLS, limits   id, log,      token, rate limit,
+//! and timeouts  and language  body, idempotency
+//! ```
+
+mod access_page;
+pub mod android_app;
+pub(crate) mod app_state;
+pub mod body;
+pub(crate) mod compression;
+mod connection;
+pub(crate) mod headers;
+pub(crate) mod idempotency;
+pub mod limits;
+pub mod metrics;
+pub mod middleware;
+pub(crate) mod observe;
+pub mod openapi;
+pub mod pages;
+pub(crate) mod params;
+pub(crate) mod request;
+pub(crate) mod response;
+pub(crate) mod route;
+pub(crate) mod router;
+pub mod server;
+
+pub use crate::epcis::handlers::capture::encoded as path_segment;
+pub use access_page::render_access_page;
+pub use app_state::{AppState, Shared};
+pub use idempotency::{IdempotencyStore, RequestDigest};
+pub use pages::Pages;
+pub use router::{ENDPOINTS, endpoints_at, find_endpoint};
+
+use axum::{Router, extract::DefaultBodyLimit, middleware::from_fn_with_state};
+use medproof_basics::code::Code;
+use middleware::AuthMiddleware;
+use std::sync::Arc;
+
+/// Wraps `routes` in the auth and logging middleware.
+pub fn guarded(routes: Router, auth: &Arc<AuthMiddleware>) -> Router {
+    routes
+        // The auth middleware enforces each endpoint's own body limit.
+        .layer(DefaultBodyLimit::disable())
+        .fallback(|| async { crate::api::problem::Problem::new(Code::RequestPath) })
+        .layer(from_fn_with_state(Arc::clone(auth), middleware::pass))
+        .layer(from_fn_with_state(Arc::clone(auth), observe::observe))
+}

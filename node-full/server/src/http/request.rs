@@ -1,0 +1,191 @@
+//! Request parsing: the query, the body and the identifiers in them.
+
+pub(crate) use crate::api::names::{day, lot, parameter, product};
+
+use super::{idempotency, limits::Key, middleware::Origin, router};
+use crate::{
+    access::{Caller, Verb},
+    api::{invalid, problem::Problem},
+    events::service::call::MemberRequest,
+};
+use axum::{
+    extract::{FromRequestParts, MatchedPath, Query},
+    http::{HeaderMap, header, request::Parts},
+};
+use medproof_basics::{code::Code, messages::Language, text};
+use medproof_core::hash::Digest;
+use medproof_epcis::source;
+use serde::de::DeserializeOwned;
+use std::{borrow::Cow, collections::HashMap, net::IpAddr, str::FromStr};
+
+/// The parts of a request, other than the body, that handlers need.
+#[derive(Clone, Debug)]
+pub(crate) struct RequestContext {
+    /// The query's parameters.
+    pub(crate) query: HashMap<String, String>,
+    /// The headers.
+    pub(crate) headers: HeaderMap,
+    /// The caller's language.
+    pub(crate) language: Language,
+    /// The authenticated caller, if the endpoint requires a token.
+    pub(crate) caller: Option<Caller>,
+    /// The key that identifies the caller for rate limits.
+    pub(crate) key: Key,
+    /// The request digest stored in an event's body; all zero without an idempotency key.
+    pub(crate) call: Digest,
+    /// The request path.
+    pub(crate) path: String,
+}
+
+impl<S: Sync> FromRequestParts<S> for RequestContext {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        let query = Query::<HashMap<String, String>>::try_from_uri(&parts.uri).map_err(|_| parameter("query"))?;
+        refuse_ignored_parameters(parts)?;
+        let caller = parts.extensions.get::<Caller>().cloned();
+        let address = parts.extensions.get::<Origin>().map_or(IpAddr::from([0, 0, 0, 0]), |origin| origin.address);
+        Ok(Self {
+            query: query.0,
+            headers: parts.headers.clone(),
+            language: parts.extensions.get().copied().unwrap_or_default(),
+            key: Key::of(caller.as_ref(), address),
+            caller,
+            call: parts.extensions.get::<idempotency::RequestDigest>().map_or(Digest::ZERO, |call| call.0),
+            path: parts.uri.path().to_owned(),
+        })
+    }
+}
+
+impl RequestContext {
+    /// Returns the caller. The middleware guarantees one on endpoints that require a token.
+    pub(crate) fn caller(&self) -> Result<&Caller, Problem> {
+        self.caller.as_ref().ok_or_else(|| Problem::new(Code::AccessToken))
+    }
+
+    /// Parses an optional query parameter.
+    pub(crate) fn optional<T: FromStr>(&self, name: &'static str) -> Result<Option<T>, Problem> {
+        self.query.get(name).map(|text| text.parse().map_err(|_| unparsable::<T>(name, text))).transpose()
+    }
+
+    /// Parses a required query parameter.
+    pub(crate) fn required<T: FromStr>(&self, name: &'static str) -> Result<T, Problem> {
+        self.optional(name)?.ok_or_else(|| invalid::missing(name))
+    }
+
+    /// Returns a query parameter as text.
+    pub(crate) fn text(&self, name: &'static str) -> Option<&str> {
+        self.query.get(name).map(String::as_str)
+    }
+}
+
+/// Explains why a query parameter does not parse as `T`, whose kind is told by the values that it accepts.
+fn unparsable<T: FromStr>(name: &str, text: &str) -> Problem {
+    let accepts = |sample: &str| sample.parse::<T>().is_ok();
+    let cause = match (accepts("1"), accepts("true")) {
+        (true, false) => "invalid.integer",
+        (false, true) => "invalid.boolean",
+        _ => "invalid.value",
+    };
+    invalid::value(name, text, cause)
+}
+
+/// Refuses a change whose query has a parameter that its handler would ignore: `?amount=3` must not dispense a whole pack.
+///
+/// FHIR and EPCIS have their own rules for parameters.
+fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
+    let path = parts.extensions.get::<MatchedPath>().map(MatchedPath::as_str).filter(|path| path.starts_with("/v1/"));
+    let route = Verb::of(&parts.method).zip(path).and_then(|(verb, path)| router::find(verb, path));
+    let (Some(route), Some(query)) = (route.filter(|route| route.endpoint.is_change()), parts.uri.query()) else {
+        return Ok(());
+    };
+    let mut seen = HashMap::new();
+    for (name, value) in pairs(query)? {
+        if !route.has_param(&name) || *seen.entry(name.clone()).or_insert_with(|| value.clone()) != value {
+            return Err(Problem::new(Code::RequestUnknownParameter).with("name", name));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the caller, role and idempotency id of a request that sends an event.
+pub(crate) fn call(context: &RequestContext) -> Result<MemberRequest<'_>, Problem> {
+    Ok(MemberRequest { caller: context.caller()?, role: context.text("as"), id: context.call })
+}
+
+/// Parses a JSON body.
+pub(crate) fn json<T: DeserializeOwned>(context: &RequestContext, bytes: &[u8]) -> Result<T, Problem> {
+    require_json(context)?;
+    medproof_basics::json::parse(body_text(context, bytes)?.as_bytes()).map_err(|error| {
+        Problem::new(Code::RequestBody).because("invalid.body").with("cause", error.describe(context.language))
+    })
+}
+
+/// Parses a JSON body with text that people will read, and refuses control and bidirectional characters in it.
+pub(crate) fn json_with_names<T: DeserializeOwned>(context: &RequestContext, bytes: &[u8]) -> Result<T, Problem> {
+    let parsed = json(context, bytes)?;
+    text::check_json(&body_text(context, bytes)?)?;
+    Ok(parsed)
+}
+
+/// Decodes a body as text, detecting the encoding from a byte-order mark, zero bytes or the request's charset.
+pub(crate) fn body_text<'b>(context: &RequestContext, bytes: &'b [u8]) -> Result<Cow<'b, str>, Problem> {
+    source::to_text(bytes, charset(context)).map_err(|error| {
+        Problem::new(Code::RequestBody).with("cause", format!("expected {}, found {}", error.expected, error.found))
+    })
+}
+
+/// Returns the charset from `Content-Type`.
+pub(crate) fn charset(context: &RequestContext) -> Option<&str> {
+    let value = context.headers.get(header::CONTENT_TYPE)?.to_str().ok()?;
+    let mut parameters = value.split(';').skip(1).filter_map(|part| part.trim().split_once('='));
+    let (_, charset) = parameters.find(|(name, _)| name.eq_ignore_ascii_case("charset"))?;
+    Some(charset.trim_matches('"'))
+}
+
+/// Rejects a request whose content type is not JSON.
+pub(crate) fn require_json(context: &RequestContext) -> Result<(), Problem> {
+    let media_type = media_type(context).to_ascii_lowercase();
+    let is_json = media_type == "application/json" || media_type.ends_with("+json");
+    if is_json { Ok(()) } else { Err(Problem::new(Code::RequestMediaType)) }
+}
+
+/// Parses a query string, preserving repeated names.
+pub(crate) fn pairs(query: &str) -> Result<Vec<(String, String)>, Problem> {
+    let uri = format!("/?{query}").parse().map_err(|_| parameter("query"))?;
+    Query::try_from_uri(&uri).map(|query| query.0).map_err(|_| parameter("query"))
+}
+
+/// Parses a URL-encoded form body.
+pub(crate) fn form(context: &RequestContext, bytes: &[u8]) -> Result<Vec<(String, String)>, Problem> {
+    if !media_type(context).eq_ignore_ascii_case("application/x-www-form-urlencoded") {
+        return Err(Problem::new(Code::RequestMediaType));
+    }
+    pairs(std::str::from_utf8(bytes).map_err(|_| parameter("form"))?)
+}
+
+fn media_type(context: &RequestContext) -> &str {
+    let value = context.headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    value.split(';').next().unwrap_or_default().trim()
+}
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use crate::api::names::product_text;
+    use medproof_basics::clock::format_day;
+
+    #[test]
+    fn days_and_products_round_trip() {
+        for text in ["1970-01-01", "2030-05-31", "2028-02-29"] {
+            assert_eq!(format_day(day(text).expect("a day")), text);
+        }
+        assert!(day("2030-02-30").is_err() && day("2030-05").is_err() && day("x").is_err());
+        let code = product("09504000059101").expect("a GTIN");
+        assert_eq!(product(&product_text(&code)).expect("the same"), code);
+        assert_eq!(product("9504000059101").expect("without its zero"), code);
+        assert!(product("950400005910").is_err() && product("9504000059102").is_err());
+        assert!(product("9:1").is_err() && product("1:1").is_err());
+    }
+}

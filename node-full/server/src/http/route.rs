@@ -1,0 +1,206 @@
+//! The builder that declares an endpoint: route, handler, permission, limits and schema.
+
+use super::{Shared, params::Param, response::JSON};
+use crate::access::{Access, Endpoint, Purpose, Rate, Staff, Verb, permission, permission::Permission};
+use axum::{
+    http::StatusCode,
+    routing::{MethodFilter, MethodRouter},
+};
+use medproof_core::event::EventKind;
+use medproof_ledger::genesis_file::Role;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+
+/// The declaration of one endpoint. Nobody may call it until a permission is set.
+#[derive(Clone, Copy)]
+pub(crate) struct Route {
+    /// The method, path, permission and limits.
+    pub(crate) endpoint: Endpoint,
+    pub(crate) handler: Handler,
+    pub(crate) allows_trailing_slash: bool,
+    pub(crate) query: &'static [Param],
+    /// Media types of the request body.
+    pub(crate) accepts: &'static [&'static str],
+    pub(crate) request_schema: Option<SchemaFn>,
+    pub(crate) response_schema: Option<SchemaFn>,
+    /// Media type of the binary response, which is the one that clients verify.
+    pub(crate) binary_response: Option<&'static str>,
+    /// Media types of responses without a schema.
+    pub(crate) produces: &'static [&'static str],
+    /// Status of a successful response without a body.
+    pub(crate) empty_status: Option<StatusCode>,
+}
+
+/// A function that binds the handler to the route's method: `|method| on(method, handler)`.
+pub(crate) type Handler = fn(MethodFilter) -> MethodRouter<Shared>;
+
+/// A function that returns a type's schema and adds the definitions it refers to.
+pub(crate) type SchemaFn = fn(&mut SchemaGenerator) -> Schema;
+
+impl Route {
+    /// Declares a `GET` endpoint with the query rate limit.
+    pub(crate) const fn get(path: &'static str, handler: Handler) -> Self {
+        Self::new(Verb::Get, path, handler).read_only()
+    }
+
+    /// Declares a `POST` endpoint that changes something. The body limit is 1 MiB.
+    pub(crate) const fn post(path: &'static str, handler: Handler) -> Self {
+        Self::new(Verb::Post, path, handler).max_body(MIB)
+    }
+
+    /// Declares a `PUT` endpoint. The body limit is 1 MiB.
+    pub(crate) const fn put(path: &'static str, handler: Handler) -> Self {
+        Self::new(Verb::Put, path, handler).max_body(MIB)
+    }
+
+    /// Declares a `DELETE` endpoint.
+    pub(crate) const fn delete(path: &'static str, handler: Handler) -> Self {
+        Self::new(Verb::Delete, path, handler)
+    }
+
+    const fn new(verb: Verb, path: &'static str, handler: Handler) -> Self {
+        Self {
+            endpoint: Endpoint {
+                verb,
+                path,
+                access: Access::Staff(&[]),
+                purposes: &[],
+                members: &[],
+                body_limit_bytes: 0,
+                rate: Rate::Change,
+                about: "",
+            },
+            handler,
+            allows_trailing_slash: false,
+            query: &[],
+            accepts: &[JSON],
+            request_schema: None,
+            response_schema: None,
+            binary_response: None,
+            produces: &[],
+            empty_status: None,
+        }
+    }
+
+    /// Sets the one-line summary for `/openapi.json` and `docs/ACCESS.md`.
+    pub(crate) const fn summary(mut self, summary: &'static str) -> Self {
+        self.endpoint.about = summary;
+        self
+    }
+
+    /// Also serves the path with a trailing slash, which some clients add to a base URL.
+    pub(crate) const fn allow_trailing_slash(mut self) -> Self {
+        self.allows_trailing_slash = true;
+        self
+    }
+
+    /// Allows anyone to call, from any origin, within the given rate limit.
+    pub(crate) const fn public(mut self, rate: Rate) -> Self {
+        self.endpoint.access = Access::Open;
+        self.endpoint.rate = rate;
+        self
+    }
+
+    /// Allows only programs on the same machine to call, within the light rate limit.
+    pub(crate) const fn loopback_only(mut self) -> Self {
+        self.endpoint.access = Access::Loopback;
+        self.endpoint.rate = Rate::Light;
+        self
+    }
+
+    /// Allows callers with one of these staff roles.
+    pub(crate) const fn staff(mut self, staff: &'static [Staff]) -> Self {
+        self.endpoint.access = Access::Staff(staff);
+        self
+    }
+
+    /// Also requires the caller's member to have one of these roles.
+    pub(crate) const fn members(mut self, members: &'static [Role]) -> Self {
+        self.endpoint.members = members;
+        self
+    }
+
+    /// Also requires the caller's token to have one of these purposes.
+    pub(crate) const fn purposes(mut self, purposes: &'static [Purpose]) -> Self {
+        self.endpoint.purposes = purposes;
+        self
+    }
+
+    /// Allows callers who have a permission that several endpoints or services share.
+    pub(crate) const fn allow(self, permission: Permission) -> Self {
+        self.staff(permission.staff).members(permission.members).purposes(permission.purposes)
+    }
+
+    /// Allows callers who may record this kind of event: see [`permission::for_event`].
+    pub(crate) const fn allow_event(self, kind: EventKind) -> Self {
+        match permission::for_event(kind) {
+            Some(permission) => self.allow(permission),
+            None => self,
+        }
+    }
+
+    /// Marks a request as a query: it has the query rate limit and no idempotency key.
+    pub(crate) const fn read_only(mut self) -> Self {
+        self.endpoint.rate = Rate::Query;
+        self
+    }
+
+    /// Sets the maximum size of the request body.
+    pub(crate) const fn max_body(mut self, bytes: usize) -> Self {
+        self.endpoint.body_limit_bytes = bytes;
+        self
+    }
+
+    /// Sets the query parameters. Changes under `/v1/` reject all others.
+    pub(crate) const fn query(mut self, params: &'static [Param]) -> Self {
+        self.query = params;
+        self
+    }
+
+    /// Sets the media types of the request body. The default is JSON.
+    pub(crate) const fn accepts(mut self, media_types: &'static [&'static str]) -> Self {
+        self.accepts = media_types;
+        self
+    }
+
+    /// Sets the type of the JSON request body.
+    pub(crate) const fn body<T: JsonSchema>(mut self) -> Self {
+        self.request_schema = Some(SchemaGenerator::subschema_for::<T>);
+        self
+    }
+
+    /// Sets the type of the JSON response.
+    pub(crate) const fn returns<T: JsonSchema>(mut self) -> Self {
+        self.response_schema = Some(SchemaGenerator::subschema_for::<T>);
+        self
+    }
+
+    /// Sets the media type of the response's binary form.
+    pub(crate) const fn returns_binary(mut self, media_type: &'static str) -> Self {
+        self.binary_response = Some(media_type);
+        self
+    }
+
+    /// Sets the status of a successful response without a body.
+    pub(crate) const fn returns_empty(mut self, status: StatusCode) -> Self {
+        self.empty_status = Some(status);
+        self
+    }
+
+    /// Sets the media types of responses that have no schema here, such as those a standard defines.
+    pub(crate) const fn produces(mut self, media_types: &'static [&'static str]) -> Self {
+        self.produces = media_types;
+        self
+    }
+
+    /// Returns true if the endpoint reads a query parameter with this name.
+    pub(crate) fn has_param(&self, name: &str) -> bool {
+        // Every change accepts the member role in which to act.
+        name == super::params::ROLE.name || self.query.iter().any(|param| param.name == name)
+    }
+}
+
+pub(crate) const KIB: usize = 1 << 10;
+pub(crate) const MIB: usize = 1 << 20;
+
+pub(crate) const XML: &str = "application/xml";
+pub(crate) const FORM: &str = "application/x-www-form-urlencoded";

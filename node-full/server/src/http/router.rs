@@ -1,0 +1,133 @@
+//! All endpoints, collected from the features.
+//!
+//! The router, the permission lookup, `/openapi.json` and `docs/ACCESS.md` are all built from these declarations.
+
+use super::{Shared, route::Route};
+use crate::access::{Endpoint, Verb};
+use axum::{Router, routing::MethodFilter};
+
+const FEATURES: &[&[Route]] = &[
+    crate::public::routes::ROUTES,
+    crate::status::routes::ROUTES,
+    crate::auth::routes::ROUTES,
+    crate::audit::routes::ROUTES,
+    crate::medicines::routes::ROUTES,
+    crate::packs::routes::ROUTES,
+    crate::dispensing::routes::ROUTES,
+    crate::inventory::routes::ROUTES,
+    crate::trade::routes::ROUTES,
+    crate::recalls::routes::ROUTES,
+    crate::alerts::routes::ROUTES,
+    crate::members::routes::ROUTES,
+    crate::events::routes::ROUTES,
+    crate::epcis::routes::ROUTES,
+    crate::fhir::routes::ROUTES,
+];
+
+/// Returns every route.
+pub(crate) fn all() -> impl Iterator<Item = &'static Route> {
+    FEATURES.iter().copied().flatten()
+}
+
+/// Returns the route with this method and path pattern. Requests without one are refused.
+pub(crate) fn find(verb: Verb, path: &str) -> Option<&'static Route> {
+    all().find(|route| route.endpoint.verb == verb && route.endpoint.path == path)
+}
+
+/// Returns the endpoint with this method and path pattern.
+pub fn find_endpoint(verb: Verb, path: &str) -> Option<&'static Endpoint> {
+    find(verb, path).map(|route| &route.endpoint)
+}
+
+/// Returns the endpoints with this path pattern, one for each method.
+pub fn endpoints_at(path: &str) -> impl Iterator<Item = &'static Endpoint> {
+    all().map(|route| &route.endpoint).filter(move |endpoint| endpoint.path == path)
+}
+
+/// Builds the router, without any middleware.
+pub(crate) fn routes() -> Router<Shared> {
+    let mut router = Router::new();
+    for route in all() {
+        let handler = (route.handler)(method_filter(route.endpoint.verb));
+        if route.allows_trailing_slash {
+            router = router.route(&format!("{}/", route.endpoint.path), handler.clone());
+        }
+        router = router.route(route.endpoint.path, handler);
+    }
+    router
+}
+
+const fn method_filter(verb: Verb) -> MethodFilter {
+    match verb {
+        Verb::Get => MethodFilter::GET,
+        Verb::Post => MethodFilter::POST,
+        Verb::Put => MethodFilter::PUT,
+        Verb::Delete => MethodFilter::DELETE,
+    }
+}
+
+/// Every endpoint.
+#[expect(clippy::indexing_slicing, reason = "evaluated at compile time")]
+pub const ENDPOINTS: &[Endpoint] = &{
+    let mut endpoints = [FEATURES[0][0].endpoint; count(FEATURES)];
+    let (mut features, mut next) = (FEATURES, 0);
+    while let [routes, rest @ ..] = features {
+        let mut index = 0;
+        while index < routes.len() {
+            endpoints[next + index] = routes[index].endpoint;
+            index += 1;
+        }
+        (features, next) = (rest, next + index);
+    }
+    endpoints
+};
+
+const fn count(features: &[&[Route]]) -> usize {
+    match features {
+        [] => 0,
+        [routes, rest @ ..] => routes.len() + count(rest),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        PACK_ACTIONS,
+        access::{Access, permission},
+    };
+    use medproof_rules::body::number;
+
+    #[test]
+    fn the_constant_lists_every_route_and_each_has_a_summary() {
+        assert!(all().map(|route| &route.endpoint).eq(ENDPOINTS));
+        for endpoint in ENDPOINTS {
+            assert!(endpoint.about.starts_with(char::is_uppercase), "{}", endpoint.path);
+        }
+    }
+
+    /// An EPCIS document must not be able to do more than its sender could do through these endpoints.
+    #[test]
+    fn endpoints_have_the_permission_of_the_events_they_record() {
+        let others = [
+            ("/v1/lots", number::LOT_RELEASE),
+            ("/v1/recalls", number::LOT_RECALL),
+            ("/v1/recalls", number::LOT_LIFT),
+            ("/v1/packs/register", number::PACK_REGISTER),
+            ("/v1/units/pack", number::AGGREGATE),
+            ("/v1/units/unpack", number::DISAGGREGATE),
+            ("/v1/units/unpack", number::DISSOLVE),
+            ("/v1/orders", number::ORDER),
+            ("/v1/orders", number::CONFIRMATION),
+            ("/v1/orders", number::SALE),
+            ("/v1/orders", number::DESPATCH_ADVICE),
+            ("/v1/orders", number::DELIVERY),
+        ];
+        for (path, kind) in PACK_ACTIONS.into_iter().chain(others) {
+            let endpoint = find(Verb::Post, path).map(|route| route.endpoint);
+            let expected = permission::for_event(kind).map(|it| (Access::Staff(it.staff), it.members, it.purposes));
+            assert!(expected.is_some(), "{path}");
+            assert_eq!(endpoint.map(|it| (it.access, it.members, it.purposes)), expected, "{path}");
+        }
+    }
+}

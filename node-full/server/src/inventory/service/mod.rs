@@ -1,0 +1,239 @@
+//! A member's internal inventory: wards and their packs, reorder levels, and monthly totals.
+//!
+//! The ledger records which member holds a pack, and its events record the ward it was issued to. The node reads each
+//! event once and stores the results in its own rows, so queries do not slow down as the log grows.
+
+mod levels;
+pub(crate) mod overview;
+pub(crate) mod stock;
+mod wards;
+
+use crate::inventory::types::MonthTotals;
+use medproof_basics::{
+    clock::format_day,
+    code::Code,
+    error::{NodeError, Result},
+    rows::{Change, Rows},
+};
+use medproof_core::{
+    encoding::Wire,
+    event::{Event, EventKind},
+    identity::{MemberId, PackId},
+    log::LeafIndex,
+};
+use medproof_ledger::{index::Index, items, items::Canonical};
+use medproof_rules::body::{Act, Body, Site, number};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+/// The inventories of the members that this node serves.
+pub struct Inventory {
+    rows: Arc<dyn Rows>,
+    cache: Mutex<Option<InventoryState>>,
+}
+
+/// The state derived from all events before `next`. It matches the stored rows.
+#[derive(Debug, Default)]
+struct InventoryState {
+    next: u64,
+    in_wards: BTreeMap<(MemberId, PackId), Site>,
+    /// Packs by month as `YYYY-MM`.
+    months: BTreeMap<(MemberId, String), MonthlyTotals>,
+}
+
+/// Packs received and dispensed in one month.
+#[derive(Clone, Copy, Debug, Default)]
+struct MonthlyTotals {
+    received: u64,
+    dispensed: u64,
+}
+
+impl Inventory {
+    /// Opens the inventory stored in `rows`.
+    pub fn new(rows: Arc<dyn Rows>) -> Self {
+        Self { rows, cache: Mutex::new(None) }
+    }
+
+    /// Returns the number of packs that `member` received and dispensed each month.
+    pub(crate) fn months(&self, index: &Index<'_>, member: MemberId) -> Result<Vec<MonthTotals>> {
+        let mut guard = self.lock();
+        let state = self.catch_up(&mut guard, index)?;
+        let own = state.months.range((member, String::new())..).take_while(|((of, _), _)| *of == member);
+        let month = |name: &String, flow: &MonthlyTotals| MonthTotals {
+            month: name.clone(),
+            packs: flow.dispensed,
+            received: flow.received,
+        };
+        Ok(own.map(|((_, name), flow)| month(name, flow)).collect())
+    }
+
+    /// Processes new events. Runs periodically even without queries, because a case's contents are known only until it
+    /// is unpacked.
+    pub(crate) fn refresh(&self, index: &Index<'_>) -> Result {
+        self.catch_up(&mut self.lock(), index).map(|_| ())
+    }
+
+    fn catch_up<'a>(&self, guard: &'a mut Option<InventoryState>, index: &Index<'_>) -> Result<&'a mut InventoryState> {
+        let state = match guard {
+            Some(state) => state,
+            None => guard.insert(InventoryState::read(&*self.rows)?),
+        };
+        loop {
+            let batch = index.of_kinds_since(&KINDS, LeafIndex(state.next), BATCH_SIZE)?;
+            if batch.is_empty() {
+                break;
+            }
+            if let Err(error) = state.add_all(index, &batch).and_then(|changes| self.write(changes)) {
+                // The cache is now ahead of the rows, so reload it next time.
+                *guard = None;
+                return Err(error);
+            }
+        }
+        guard.as_mut().ok_or_else(damaged)
+    }
+
+    fn write(&self, changes: Changes) -> Result {
+        let rows = changes.into_iter().map(|((table, key), value)| Change { table, key, value });
+        self.rows.put(rows.collect())
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Option<InventoryState>> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Rows to be written, by table and key.
+type Changes = BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>;
+
+impl InventoryState {
+    fn read(rows: &dyn Rows) -> Result<Self> {
+        let next = rows.get(CURSOR, &[])?.as_deref().map_or(Ok(0), number_in)?;
+        let mut state = Self { next, ..Self::default() };
+        for (key, site) in rows.from(IN_WARDS, &[], usize::MAX)? {
+            let (member, pack) = member_in(&key)?;
+            let pack = PackId::from_wire(pack).map_err(|cause| damaged().with_source(cause))?;
+            state.in_wards.insert((member, pack), Site(number_in(&site)?));
+        }
+        for (key, flow) in rows.from(MONTHS, &[], usize::MAX)? {
+            let (member, month) = member_in(&key)?;
+            let month = String::from_utf8(month.to_vec()).map_err(|cause| damaged().with_source(cause))?;
+            let (received, dispensed) = flow.split_at_checked(size_of::<u64>()).ok_or_else(damaged)?;
+            state.months.insert(
+                (member, month),
+                MonthlyTotals { received: number_in(received)?, dispensed: number_in(dispensed)? },
+            );
+        }
+        Ok(state)
+    }
+
+    fn add_all(&mut self, index: &Index<'_>, places: &[LeafIndex]) -> Result<Changes> {
+        let mut changes = BTreeMap::new();
+        for place in places {
+            if let Some(event) = index.event(*place)? {
+                self.add(index, &event, &mut changes)?;
+            }
+            self.next = place.0 + 1;
+        }
+        changes.insert((CURSOR, Vec::new()), Some(self.next.to_be_bytes().to_vec()));
+        Ok(changes)
+    }
+
+    fn add(&mut self, index: &Index<'_>, event: &Event, changes: &mut Changes) -> Result {
+        let head = event.head();
+        let Ok(Body { act, .. }) = Body::decode(head.kind, event.body()) else { return Ok(()) };
+        let packs = packs_of(index, &act)?;
+        match act {
+            Act::WardIssue(issue) => {
+                for pack in packs {
+                    self.set_ward(head.member, pack, Some(issue.site), changes);
+                }
+            }
+            Act::PutAway(_) => {
+                for pack in packs {
+                    self.set_ward(head.member, pack, None, changes);
+                }
+            }
+            Act::Receive(_) => self.count(event, changes, |flow| flow.received += packs.len() as u64),
+            Act::Dispense(_) => self.count(event, changes, |flow| flow.dispensed += packs.len() as u64),
+            // An emptied pack is back in stock, and is counted again when it is next emptied.
+            Act::DispenseReturn(fields) if fields.left == 0 => {
+                self.count(event, changes, |flow| flow.dispensed = flow.dispensed.saturating_sub(1));
+            }
+            Act::Undo(undo) => self.count(event, changes, |flow| match undo.undone {
+                number::RECEIVE => flow.received = flow.received.saturating_sub(packs.len() as u64),
+                number::DISPENSE => flow.dispensed = flow.dispensed.saturating_sub(packs.len() as u64),
+                _ => {}
+            }),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Sets or clears a pack's ward.
+    fn set_ward(&mut self, member: MemberId, pack: PackId, site: Option<Site>, changes: &mut Changes) {
+        let key = key_of(member, &pack.to_wire());
+        let was = match site {
+            Some(site) => self.in_wards.insert((member, pack), site),
+            None => self.in_wards.remove(&(member, pack)),
+        };
+        if was != site {
+            changes.insert((IN_WARDS, key), site.map(|site| site.0.to_be_bytes().to_vec()));
+        }
+    }
+
+    fn count(&mut self, event: &Event, changes: &mut Changes, change: impl FnOnce(&mut MonthlyTotals)) {
+        let head = event.head();
+        let month = format_day(head.day).chars().take(MONTH_LEN).collect::<String>();
+        let key = key_of(head.member, month.as_bytes());
+        let flow = self.months.entry((head.member, month)).or_default();
+        change(flow);
+        changes.insert((MONTHS, key), Some([flow.received, flow.dispensed].map(u64::to_be_bytes).concat()));
+    }
+}
+
+/// Returns the packs of an action, including those inside its cases.
+fn packs_of(index: &Index<'_>, act: &Act) -> Result<Vec<PackId>> {
+    let mut packs = Vec::new();
+    for item in items::affected_by(act) {
+        match item {
+            Canonical::Pack(pack) => packs.push(pack),
+            Canonical::Unit(unit) => packs.extend(index.packs_in(unit)?),
+        }
+    }
+    Ok(packs)
+}
+
+fn key_of(member: MemberId, rest: &[u8]) -> Vec<u8> {
+    [&member.0.to_be_bytes()[..], rest].concat()
+}
+
+fn member_in(key: &[u8]) -> Result<(MemberId, &[u8])> {
+    let (member, rest) = key.split_first_chunk().ok_or_else(damaged)?;
+    Ok((MemberId(u32::from_be_bytes(*member)), rest))
+}
+
+fn number_in(value: &[u8]) -> Result<u64> {
+    value.try_into().map(u64::from_be_bytes).map_err(|cause| damaged().with_source(cause))
+}
+
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeStore).with("cause", "what is known of a house is damaged")
+}
+
+const KINDS: [EventKind; 6] =
+    [number::RECEIVE, number::PUT_AWAY, number::WARD_ISSUE, number::DISPENSE, number::UNDO, number::DISPENSE_RETURN];
+
+/// Number of events processed per transaction.
+const BATCH_SIZE: usize = 1_000;
+
+/// The length of `YYYY-MM`.
+const MONTH_LEN: usize = 7;
+
+/// Holds the index of the first unread event.
+const CURSOR: &str = "house-read";
+/// Maps member ‖ pack to the ward.
+const IN_WARDS: &str = "house-ward-pack";
+/// Maps member ‖ month to packs received ‖ packs dispensed.
+const MONTHS: &str = "house-month";

@@ -1,0 +1,86 @@
+//! A member's stock.
+
+use crate::{
+    api::names::{product_text, state_name},
+    inventory::types::stock::StockRow,
+    packs::types::OpenedPack,
+};
+use medproof_basics::{clock::format_day, error::Result};
+use medproof_core::{
+    identity::{MemberId, PackId, ProductCode},
+    leaf::{Leaf, State},
+};
+use medproof_ledger::{
+    index::{Index, Stock},
+    items,
+    items::Canonical,
+};
+use medproof_rules::body::{Body, number};
+use std::{cmp::Reverse, collections::HashSet};
+
+/// Returns the stock of `member` by product and lot, with each lot's expiry date and state.
+pub(crate) fn own(index: &Index<'_>, member: MemberId, product: Option<&ProductCode>) -> Result<Vec<StockRow>> {
+    let rows = index.stock(product, None)?.into_iter().filter(|row| row.member == member);
+    let with_lot = |stock: Stock| {
+        let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&stock.product, &stock.lot))? else {
+            return Ok(row(&stock));
+        };
+        let (expiry, state) = (format_day(lot.expiry), state_name(lot.state).to_owned());
+        Ok(StockRow { expiry: Some(expiry), state: Some(state), ..row(&stock) })
+    };
+    rows.map(with_lot).collect()
+}
+
+/// Converts an index row to its API form.
+pub(crate) fn row(row: &Stock) -> StockRow {
+    StockRow {
+        product: product_text(&row.product),
+        lot: row.lot.as_str().to_owned(),
+        member: row.member.0,
+        standing: row.standing.name().to_owned(),
+        packs: row.packs,
+        expiry: None,
+        state: None,
+        ward: None,
+    }
+}
+
+/// Returns the partly dispensed packs of `member`, newest first.
+pub(crate) fn opened(index: &Index<'_>, member: MemberId) -> Result<Vec<OpenedPack>> {
+    let (mut seen, mut opened) = (HashSet::new(), Vec::new());
+    let mut places = index.newest_of_kind(number::DISPENSE_PARTLY, MAX_EVENTS)?;
+    places.extend(index.newest_of_kind(number::DISPENSE_RETURN, MAX_EVENTS)?);
+    places.sort_by_key(|place| Reverse(place.0));
+    for place in places {
+        let Some(event) = index.event(place)? else { continue };
+        let Ok(body) = Body::decode(event.head().kind, event.body()) else { continue };
+        for item in items::affected_by(&body.act) {
+            let Canonical::Pack(pack) = item else { continue };
+            if seen.insert(pack.clone())
+                && let Some(found) = opened_pack(index, member, &pack)?
+            {
+                opened.push(found);
+            }
+        }
+    }
+    Ok(opened)
+}
+
+fn opened_pack(index: &Index<'_>, member: MemberId, pack: &PackId) -> Result<Option<OpenedPack>> {
+    let path = index.paths().pack(pack);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(None) };
+    if leaf.state.known() != Some(State::PartlyDispensed) || index.pack_whereabouts(&path, &leaf)?.member != member {
+        return Ok(None);
+    }
+    let lot = index.item(&path)?.and_then(|row| row.lot);
+    Ok(Some(OpenedPack {
+        product: product_text(&pack.product),
+        serial: pack.serial.as_str().to_owned(),
+        lot: lot.map(|lot| lot.as_str().to_owned()),
+        left: leaf.quantity_left,
+        since: format_day(leaf.since),
+    }))
+}
+
+/// Number of recent events searched for opened packs. Older packs can still be looked up by their code.
+const MAX_EVENTS: usize = 10_000;

@@ -1,0 +1,158 @@
+//! Ward names and the stock in each ward.
+
+use super::{Inventory, damaged, key_of, member_in, number_in};
+use crate::{
+    api::{
+        names::{parameter, product_text},
+        problem::Problem,
+    },
+    inventory::types::{NewWard, Ward, stock::StockRow},
+};
+use medproof_basics::{config::OWN_SITE, error::Result, rows::Change};
+use medproof_core::{
+    identity::{Day, MemberId, PackId},
+    leaf::Leaf,
+};
+use medproof_ledger::index::{Index, Standing, project::pack_standing};
+use medproof_rules::body::Site;
+use std::collections::BTreeMap;
+
+/// The current location of a pack that was issued to a ward.
+enum WardPresence {
+    /// Still in the ward. Holds the lot number.
+    InWard(String),
+    /// Dispensed or removed, but recently enough to be undone.
+    MayReturn,
+    Gone,
+}
+
+impl Inventory {
+    /// Lists the wards of `member`, sorted by name.
+    pub(crate) fn wards(&self, member: MemberId) -> Result<Vec<Ward>> {
+        let mut wards = Vec::new();
+        for (key, name) in self.rows.from(WARDS, &key_of(member, &[]), usize::MAX)? {
+            let (of, site) = member_in(&key)?;
+            if of != member {
+                break;
+            }
+            wards.push(Ward {
+                site: number_in(site)?,
+                name: String::from_utf8(name).map_err(|cause| damaged().with_source(cause))?,
+            });
+        }
+        wards.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(wards)
+    }
+
+    /// Names a ward of `member`, or removes it from the list. Its packs stay assigned to it.
+    pub(crate) fn name_ward(&self, member: MemberId, new: &NewWard) -> std::result::Result<(), Problem> {
+        let _held = self.lock();
+        let wards = self.wards(member)?;
+        let name = new.name.as_deref().map(str::trim);
+        if name.is_some_and(|name| !is_name(name)) || (name.is_none() && new.site.is_none()) {
+            return Err(parameter("name"));
+        }
+        let same = wards.iter().find(|ward| Some(ward.name.as_str()) == name).map(|ward| ward.site);
+        if new.site.is_some() && same.is_some() && same != new.site {
+            return Err(parameter("name"));
+        }
+        let free = || wards.iter().map(|ward| ward.site + 1).fold(FIRST_SITE, u64::max);
+        let site = new.site.or(same).unwrap_or_else(free);
+        if site == 0 || site > LAST_SITE {
+            return Err(parameter("site"));
+        }
+        if name.is_some() && wards.len() >= MAX_WARDS && !wards.iter().any(|ward| ward.site == site) {
+            return Err(parameter("name"));
+        }
+        let value = name.map(|name| name.as_bytes().to_vec());
+        Ok(self.rows.put(vec![Change { table: WARDS, key: key_of(member, &site.to_be_bytes()), value }])?)
+    }
+
+    /// Splits the stock of `member` into separate rows for each ward. A pack returned within `undo_days` counts towards
+    /// its ward again.
+    pub(crate) fn by_ward(
+        &self,
+        index: &Index<'_>,
+        member: MemberId,
+        (today, undo_days): (Day, u8),
+        stock: Vec<StockRow>,
+    ) -> Result<Vec<StockRow>> {
+        let (mut held, mut counts, mut gone) = (self.lock(), BTreeMap::new(), Vec::new());
+        let known = self.catch_up(&mut held, index)?;
+        for ((of, pack), site) in &known.in_wards {
+            if *of != member {
+                continue;
+            }
+            match ward_presence(index, member, pack, (today, undo_days))? {
+                WardPresence::InWard(lot) => {
+                    *counts.entry((product_text(&pack.product), lot, *site)).or_default() += 1_u64
+                }
+                WardPresence::MayReturn => {}
+                WardPresence::Gone => gone.push(pack.clone()),
+            }
+        }
+        let mut changes = BTreeMap::new();
+        for pack in gone {
+            known.set_ward(member, pack, None, &mut changes);
+        }
+        if !changes.is_empty() {
+            self.write(changes)?;
+        }
+        Ok(split(stock, counts))
+    }
+}
+
+fn ward_presence(
+    index: &Index<'_>,
+    member: MemberId,
+    pack: &PackId,
+    (today, undo_days): (Day, u8),
+) -> Result<WardPresence> {
+    let path = index.paths().pack(pack);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(WardPresence::Gone) };
+    if pack_standing(&leaf) != Standing::Held {
+        let may_return = today.0 <= leaf.since.0.saturating_add(undo_days.into());
+        return Ok(if may_return { WardPresence::MayReturn } else { WardPresence::Gone });
+    }
+    if index.pack_whereabouts(&path, &leaf)?.member != member {
+        return Ok(WardPresence::Gone);
+    }
+    let lot = index.item(&path)?.and_then(|row| row.lot);
+    Ok(lot.map_or(WardPresence::Gone, |lot| WardPresence::InWard(lot.as_str().to_owned())))
+}
+
+/// Moves the packs in wards from the held stock rows into rows of their own.
+fn split(stock: Vec<StockRow>, mut counts: BTreeMap<(String, String, Site), u64>) -> Vec<StockRow> {
+    let mut rows = Vec::new();
+    for mut row in stock {
+        if row.standing == Standing::Held.name() {
+            let (first, last) = ((row.product.clone(), row.lot.clone(), Site(0)), Site(u64::MAX));
+            let end = (row.product.clone(), row.lot.clone(), last);
+            let there: Vec<_> = counts.range(first..=end).map(|(key, packs)| (key.clone(), *packs)).collect();
+            for (key, packs) in there {
+                counts.remove(&key);
+                row.packs = row.packs.saturating_sub(packs);
+                rows.push(StockRow { ward: Some(key.2.0), packs, ..row.clone() });
+            }
+        }
+        if row.packs > 0 {
+            rows.push(row);
+        }
+    }
+    rows
+}
+
+fn is_name(name: &str) -> bool {
+    !name.is_empty() && name.chars().count() <= MAX_NAME && !name.chars().any(char::is_control)
+}
+
+/// Maps member ‖ site to the ward's name.
+const WARDS: &str = "house-ward";
+
+/// Maximum name length, in characters.
+const MAX_NAME: usize = 64;
+const MAX_WARDS: usize = 500;
+
+/// The range of member-assigned site numbers. It starts after the node's default site.
+const FIRST_SITE: u64 = OWN_SITE + 1;
+const LAST_SITE: u64 = 99_999_999_999_999;

@@ -1,0 +1,35 @@
+//! The node's services and HTTP API, with one module per feature.
+//!
+//! ```text
+//! routes ─► handlers ─► service ─► medproof-ledger, medproof-records
+//! ```
+//!
+//! In each feature, `types` has the request and response types and `routes` declares the endpoints. `handlers`
+//! translates between HTTP and `service`, which reads the ledger and builds its actions.
+//!
+//! [`access`], [`api`], [`http`] and [`services`] are shared by all features.
+
+pub mod access;
+pub(crate) mod alerts;
+pub mod api;
+pub mod audit;
+pub mod auth;
+mod compat;
+pub mod dispensing;
+pub mod epcis;
+pub mod events;
+pub mod fhir;
+pub mod http;
+pub mod inventory;
+pub mod medicines;
+pub mod members;
+pub mod packs;
+pub mod public;
+pub mod recalls;
+pub mod replication;
+pub mod services;
+pub mod status;
+pub mod trade;
+
+#[doc(hidden)]
+pub use compat::PACK_ACTIONS;

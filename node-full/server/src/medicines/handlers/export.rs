@@ -1,0 +1,40 @@
+//! Export of lists as spreadsheets.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::Shared,
+        request::{RequestContext, parameter},
+        response,
+    },
+    medicines::service::export::Export,
+};
+use axum::{
+    extract::{Path, State},
+    http::{HeaderValue, header},
+    response::Response,
+};
+use medproof_lists::Format;
+use tokio::task::block_in_place;
+
+/// Returns the list named in the path as a file.
+pub(crate) async fn export(
+    State(app): State<Shared>,
+    Path(name): Path<String>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let export = Export::ALL.into_iter().find(|export| export.name() == name).ok_or_else(|| parameter("list"))?;
+    let ending = context.text("format").unwrap_or("xlsx");
+    let format = Format::of_name(ending).ok_or_else(|| parameter("format"))?;
+    let member = context.caller()?.member;
+    let bytes = block_in_place(|| export.file(&app.node, member, context.language, format))?;
+    let media_type = if format == Format::Csv { CSV } else { XLSX };
+    let mut response = response::bytes(bytes, media_type);
+    if let Ok(name) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{}\"", ending.to_lowercase())) {
+        response.headers_mut().insert(header::CONTENT_DISPOSITION, name);
+    }
+    Ok(response)
+}
+
+const CSV: &str = "text/csv; charset=utf-8";
+const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";

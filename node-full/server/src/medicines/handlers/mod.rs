@@ -1,0 +1,56 @@
+//! Medicines: finding them by name, initials, code, holder or lot, and registering them.
+
+pub(crate) mod export;
+pub(crate) mod import;
+
+use crate::{
+    api::problem::Problem,
+    http::{app_state::Shared, request, request::RequestContext, response},
+    medicines::{service, service::MedicineQuery},
+};
+use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+
+/// Finds products whose names, initials, codes, holder or ATC code contain the words of `q`. Returns all products
+/// without `q`.
+pub(crate) async fn find(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    if let Some(codes) = context.text("codes") {
+        return Ok(response::json(&service::by_codes(&app.node, codes)?));
+    }
+    let query = MedicineQuery {
+        text: context.text("q").unwrap_or_default(),
+        offset: context.optional("from")?.unwrap_or(0),
+        limit: context.optional("most")?,
+        lot: context.text("lot").map(request::lot).transpose()?,
+    };
+    Ok(response::json(&service::search(&app.node, &query)?))
+}
+
+/// Registers a product.
+pub(crate) async fn register(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &service::register(&app, &request::call(&context)?, request).await?))
+}
+
+/// Changes a product, and its issuer if one is named.
+pub(crate) async fn change(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &service::change(&app, &request::call(&context)?, request).await?))
+}
+
+/// Registers another code of a product.
+pub(crate) async fn alias(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &service::add_alias(&app, &request::call(&context)?, request).await?))
+}

@@ -1,0 +1,104 @@
+//! Endpoints for the product catalogue, and for importing and exporting lists.
+
+use crate::{
+    access::{
+        Staff::{Admin, Machine, Qa, Regulator},
+        permission::{ALL_STAFF, ISSUERS, STOCK_READERS},
+    },
+    events::types::Recorded,
+    http::{
+        params::{LIMIT, Param, optional},
+        response::JSON,
+        route::{MIB, Route},
+    },
+    medicines::{
+        handlers,
+        handlers::{export, import},
+        service::import::ListPart,
+        types::{
+            Medicines, NewMedicine, NewProductAlias, RegisteredMedicine,
+            import::{ListImportResult, ListPreview},
+        },
+    },
+};
+use axum::routing::on;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::get("/v1/medicines", |method| on(method, handlers::find))
+        .summary("Searches for products")
+        .staff(ALL_STAFF)
+        .query(SEARCH_PARAMS)
+        .returns::<Medicines>(),
+    Route::post("/v1/medicines", |method| on(method, handlers::register))
+        .summary("Registers a product")
+        .staff(&[Qa, Admin, Machine])
+        .members(ISSUERS)
+        .query(SEARCH_PARAMS)
+        .body::<NewMedicine>()
+        .returns::<RegisteredMedicine>(),
+    Route::post("/v1/medicines/alias", |method| on(method, handlers::alias))
+        .summary("Adds another code to a product")
+        .staff(&[Qa, Admin, Machine])
+        .members(ISSUERS)
+        .body::<NewProductAlias>()
+        .returns::<Recorded>(),
+    Route::post("/v1/medicines/change", |method| on(method, handlers::change))
+        .summary("Changes a product's information, as its issuer or the regulator")
+        .staff(&[Qa, Admin, Regulator, Machine])
+        .members(ISSUERS)
+        .body::<NewMedicine>()
+        .returns::<Recorded>(),
+    Route::post("/v1/import/preview", |method| on(method, import::preview))
+        .summary("Previews the import of a list of medicines, lots and packs")
+        .staff(&[Qa, Machine])
+        .read_only()
+        .max_body(16 * MIB)
+        .query(&[
+            PRODUCT,
+            LOT,
+            EXPIRY,
+            DATES,
+            SHEET,
+            optional("most", "the maximum number of rows"),
+            optional("parts", "`true` also returns the list, split into request bodies for /v1/import"),
+        ])
+        .accepts(&[JSON, "application/octet-stream"])
+        .body::<ListPart>()
+        .returns::<ListPreview>(),
+    Route::post("/v1/import", |method| on(method, import::register))
+        .summary("Registers the medicines, lots and packs in a list")
+        .staff(&[Qa, Machine])
+        .members(ISSUERS)
+        .max_body(16 * MIB)
+        .query(&[
+            PRODUCT,
+            LOT,
+            EXPIRY,
+            DATES,
+            SHEET,
+            optional("proceed", "`true` skips rows that cannot be registered"),
+        ])
+        .accepts(&[JSON, "application/octet-stream"])
+        .body::<ListPart>()
+        .returns::<ListImportResult>(),
+    Route::get("/v1/export/{list}", |method| on(method, export::export))
+        .summary("Exports medicines, lots or stock as a spreadsheet")
+        .staff(STOCK_READERS)
+        .query(&[optional("format", "csv, or xlsx")])
+        .produces(&["text/csv", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"]),
+];
+
+/// Search parameters. Released descriptions list them for `POST /v1/medicines` too.
+const SEARCH_PARAMS: &[Param] = &[
+    optional("q", "search words: names, initials, codes or holder"),
+    optional("codes", "up to 200 comma-separated product codes; returns only these, without lots"),
+    optional("lot", "only products with this lot"),
+    optional("from", "the number of results to skip"),
+    LIMIT,
+];
+
+const PRODUCT: Param = optional("product", "the default product for rows without one: GTIN-14, or scheme:code");
+const LOT: Param = optional("lot", "the default lot for rows without one");
+const EXPIRY: Param = optional("expiry", "the default expiry for lots without one, YYYY-MM-DD");
+const DATES: Param = optional("dates", "how to read ambiguous dates: dmy, mdy or ymd");
+const SHEET: Param = optional("sheet", "the sheet of a workbook");

@@ -1,0 +1,199 @@
+//! Exports medicines, lots and stock, with headings that the import recognizes.
+
+use super::import;
+use medproof_basics::{error::Result, messages, messages::Language};
+use medproof_core::{
+    identity::{MemberId, ProductCode},
+    info::ProductInfo,
+    leaf::{Leaf, State, StateCode},
+};
+use medproof_ledger::{
+    index::{Index, Standing},
+    node::Node,
+};
+use medproof_lists::{Format, Value, product_text};
+use std::collections::BTreeMap;
+
+/// An exportable list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Export {
+    /// Medicines with their details.
+    Medicines,
+    /// Lots with their expiry dates.
+    Lots,
+    /// A member's own packs, by lot.
+    Stock,
+}
+
+/// Headings and rows.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::exhaustive_structs, reason = "a table has these parts")]
+pub struct Table {
+    /// The column headings.
+    pub headings: Vec<&'static str>,
+    /// The rows.
+    pub rows: Vec<Vec<Value>>,
+}
+
+impl Export {
+    /// All exportable lists.
+    pub const ALL: [Self; 3] = [Self::Medicines, Self::Lots, Self::Stock];
+
+    /// Returns the name used in paths and commands.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Medicines => "medicines",
+            Self::Lots => "lots",
+            Self::Stock => "stock",
+        }
+    }
+
+    /// Builds the list from the current state. The stock list is for `member`.
+    pub fn table(self, index: &Index<'_>, member: MemberId, language: Language) -> Result<Table> {
+        let products: BTreeMap<ProductCode, ProductInfo> = index.products()?.into_iter().collect();
+        let rows = match self {
+            Self::Medicines => medicines(index, &products, language)?,
+            Self::Lots => lots(index, &products, language)?,
+            Self::Stock => stock(index, &products, member, language)?,
+        };
+        Ok(Table { headings: self.headings(language).to_vec(), rows })
+    }
+
+    /// Writes the list as a file in `format`.
+    pub(crate) fn file(self, node: &Node, member: MemberId, language: Language, format: Format) -> Result<Vec<u8>> {
+        let table = self.table(&Index::new(&node.view()), member, language)?;
+        medproof_lists::write(format, &table.headings, &table.rows).map_err(|cause| import::to_node_error(&cause))
+    }
+
+    const fn headings(self, language: Language) -> &'static [&'static str] {
+        match (self, language) {
+            (Self::Medicines, Language::Chinese) => &[
+                "商品条码",
+                "中文名称",
+                "英文名称",
+                "上市许可持有人",
+                "剂型",
+                "规格",
+                "包装规格",
+                "批准文号",
+                "ATC编码",
+                "最低温度",
+                "最高温度",
+                "允许超温分钟",
+                "状态",
+            ],
+            (Self::Medicines, _) => &[
+                "GTIN",
+                "Name (Chinese)",
+                "Name (English)",
+                "Holder",
+                "Form",
+                "Strength",
+                "Pack size",
+                "Approval number",
+                "ATC code",
+                "Min °C",
+                "Max °C",
+                "Minutes outside",
+                "State",
+            ],
+            (Self::Lots, Language::Chinese) => &["商品条码", "药品名称", "批号", "有效期至", "状态"],
+            (Self::Lots, _) => &["GTIN", "Name", "Lot", "Expiry", "State"],
+            (Self::Stock, Language::Chinese) => &["商品条码", "药品名称", "批号", "有效期至", "状态", "盒数"],
+            (Self::Stock, _) => &["GTIN", "Name", "Lot", "Expiry", "State", "Packs"],
+        }
+    }
+}
+
+fn medicines(
+    index: &Index<'_>,
+    products: &BTreeMap<ProductCode, ProductInfo>,
+    language: Language,
+) -> Result<Vec<Vec<Value>>> {
+    let mut rows = Vec::with_capacity(products.len());
+    for (product, info) in products {
+        let texts = [
+            &info.name_zh,
+            &info.name_en,
+            &info.holder,
+            &info.form,
+            &info.strength,
+            &info.pack_size,
+            &info.approval_number,
+            &info.atc,
+        ];
+        let celsius = |limit: i16| Value::Number(f64::from(limit) / 10.0);
+        let none = || Value::Text(String::new());
+        let limits = info.limits.map_or_else(
+            || [none(), none(), none()],
+            |limits| {
+                let minutes = Value::Number(f64::from(limits.cumulative_minutes));
+                [celsius(limits.min_decicelsius), celsius(limits.max_decicelsius), minutes]
+            },
+        );
+        let state = index.product(product)?.map(|(_, leaf)| state(leaf.state, language)).unwrap_or_default();
+        let texts = texts.into_iter().map(|text| Value::Text(text.clone()));
+        let code = Value::Text(product_text(product));
+        rows.push([code].into_iter().chain(texts).chain(limits).chain([Value::Text(state)]).collect());
+    }
+    Ok(rows)
+}
+
+fn lots(
+    index: &Index<'_>,
+    products: &BTreeMap<ProductCode, ProductInfo>,
+    language: Language,
+) -> Result<Vec<Vec<Value>>> {
+    let mut rows = Vec::new();
+    for (product, info) in products {
+        for lot in index.lots(product)? {
+            let texts = [product_text(product), name(info, language), lot.lot.as_str().to_owned()].map(Value::Text);
+            let rest = [Value::Day(lot.expiry), Value::Text(state(lot.state, language))];
+            rows.push(texts.into_iter().chain(rest).collect());
+        }
+    }
+    Ok(rows)
+}
+
+fn stock(
+    index: &Index<'_>,
+    products: &BTreeMap<ProductCode, ProductInfo>,
+    member: MemberId,
+    language: Language,
+) -> Result<Vec<Vec<Value>>> {
+    let mut rows = Vec::new();
+    for stock in index.stock(None, None)?.into_iter().filter(|stock| stock.member == member) {
+        let name = products.get(&stock.product).map(|info| name(info, language)).unwrap_or_default();
+        let expiry = match index.leaf(&index.paths().lot(&stock.product, &stock.lot))? {
+            Some(Leaf::Lot(lot)) => Value::Day(lot.expiry),
+            _ => Value::Text(String::new()),
+        };
+        let texts = [product_text(&stock.product), name, stock.lot.as_str().to_owned()].map(Value::Text);
+        let standing = Value::Text(title(standing_key(stock.standing), language));
+        let rest = [expiry, standing, Value::Number(stock.packs as f64)];
+        rows.push(texts.into_iter().chain(rest).collect());
+    }
+    Ok(rows)
+}
+
+fn name(info: &ProductInfo, language: Language) -> String {
+    if language == Language::Chinese { info.name_zh.clone() } else { info.name_en.clone() }
+}
+
+fn state(code: StateCode, language: Language) -> String {
+    title(&format!("state-name.{}", code.known().map_or("newer", State::name)), language)
+}
+
+const fn standing_key(standing: Standing) -> &'static str {
+    match standing {
+        Standing::Held => "cli.standing.held",
+        Standing::InTransit => "cli.standing.in-transit",
+        Standing::Dispensed => "cli.standing.dispensed",
+        Standing::Out => "cli.standing.out",
+    }
+}
+
+fn title(key: &str, language: Language) -> String {
+    messages::find(key, language).map(|message| message.title.clone()).unwrap_or_default()
+}

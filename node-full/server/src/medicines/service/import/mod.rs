@@ -1,0 +1,37 @@
+//! Imports lists of medicines, lots and packs: previews the changes and builds the events.
+//!
+//! ```text
+//! List ─► Plan::of(index, member, today) ─┬─ preview: new, known and rejected rows
+//!                                         └─ steps: products, then lots, then packs
+//! ```
+//!
+//! A plan depends only on the newest state, so importing the same list again produces no steps.
+
+mod part;
+mod plan;
+mod register;
+mod step;
+mod workflow;
+
+pub use part::{ListPart, parts};
+pub use plan::{Count, Plan, RowOutcome, RowPreview};
+pub use step::Step;
+pub(crate) use workflow::{apply, prepare, preview};
+
+use medproof_basics::{error::NodeError, messages, messages::Language};
+use serde_json::{Value, json};
+
+/// Converts a list error to a node error.
+pub fn to_node_error(cause: &medproof_lists::ListError) -> NodeError {
+    cause.values().iter().fold(NodeError::new(cause.code()), |error, (name, value)| error.with(name, value))
+}
+
+/// Formats an error or note about one row in the caller's language.
+pub fn view(cause: &medproof_lists::ListError, language: Language) -> Value {
+    let values = cause.values().iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
+    let message = messages::render(cause.code().as_str(), &values, language);
+    json!({
+        "type": cause.code().as_str(), "row": cause.row(), "column": cause.value("column"),
+        "title": message.title, "detail": message.detail, "next": message.next,
+    })
+}

@@ -1,0 +1,69 @@
+//! Submits the events of an import plan.
+
+use super::{plan::Plan, step::Step};
+use crate::{
+    api::problem::Problem,
+    events::service::call::{MemberRequest, RETRY_S, commit_timeout},
+    services::Services,
+};
+use futures_util::{StreamExt, stream};
+use medproof_basics::code::Code;
+use medproof_core::{hash::Digest, header::Height};
+use medproof_rules::body::{Body, idempotency};
+use sha2::{Digest as _, Sha256};
+
+/// The result of an import.
+pub(crate) struct ImportResult {
+    /// Number of products, lots and packs that the ledger accepted.
+    pub(crate) counts: [usize; 3],
+    /// The newest block that contains one of them.
+    pub(crate) height: Height,
+    /// The rejected events, each with its row.
+    pub(crate) refused: Vec<(u32, Problem)>,
+}
+
+/// Submits a plan's events: products first, then lots, then packs.
+pub(crate) async fn register(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    plan: &Plan,
+) -> Result<ImportResult, Problem> {
+    let mut registered = ImportResult { counts: [0; 3], height: Height(0), refused: Vec::new() };
+    for (wave, done) in plan.steps().into_iter().zip(&mut registered.counts) {
+        let mut sent = stream::iter(wave).map(|step| send(services, call, step)).buffer_unordered(MAX_IN_FLIGHT);
+        while let Some((row, sent)) = sent.next().await {
+            match sent {
+                Ok((count, at)) => {
+                    *done += count;
+                    registered.height = registered.height.max(at);
+                }
+                // Stop on a server error. Importing the same list again submits the rest.
+                Err(problem) if problem.status().is_server_error() => return Err(problem),
+                Err(problem) => registered.refused.push((row, problem)),
+            }
+        }
+    }
+    Ok(registered)
+}
+
+/// Signs and sends one event. A retry while it is pending reuses the same event.
+async fn send(services: &Services, call: &MemberRequest<'_>, step: Step) -> (u32, Result<(usize, Height), Problem>) {
+    let Step { row, count, act } = step;
+    let sent = async {
+        let member = call.caller.member;
+        let mut body = Body::new(Digest::ZERO, act);
+        body.idempotency = idempotency(member, &Sha256::digest(body.to_bytes()).into(), b"import");
+        let kind = body.kind();
+        let role = call.role(services, kind, None)?;
+        let sent = services.sent.send(&services.node, (member, role), &body, commit_timeout(services)).await;
+        let receipt = sent.map_err(|error| match error.code() {
+            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),
+            _ => Problem::from(error).of_kind(kind),
+        })?;
+        Ok((count, receipt.height))
+    };
+    (row, sent.await)
+}
+
+/// Maximum number of events in flight.
+const MAX_IN_FLIGHT: usize = 32;

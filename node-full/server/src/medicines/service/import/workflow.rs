@@ -1,0 +1,79 @@
+//! The stages of an import: prepare a plan, preview it, apply it.
+
+use super::{
+    Plan, RowPreview,
+    register::{self, register},
+    view,
+};
+use crate::{
+    api::{names::product_text, problem::Problem},
+    events::service::call::MemberRequest,
+    medicines::types::import::{ListImportResult, ListPreview, ListRow, RegisteredCounts, RowOutcomes},
+    services::Services,
+};
+use medproof_basics::{clock::day_of, messages::Language};
+use medproof_core::identity::MemberId;
+use medproof_ledger::{index::Index, node::Node};
+use medproof_lists::{Code as ListCode, List, written_day};
+
+/// Plans the import of a list against the newest state.
+pub(crate) fn prepare(node: &Node, member: MemberId, list: List) -> Result<Plan, Problem> {
+    Ok(Plan::of(&Index::new(&node.view()), member, day_of(node.clock().now()), list)?)
+}
+
+/// Describes what a plan would do, with details for at most `max_rows` rows.
+pub(crate) fn preview(plan: &Plan, language: Language, max_rows: usize) -> ListPreview {
+    let [products, lots, packs] = plan.counts();
+    let [product_outcomes, lot_outcomes] = plan.row_outcomes();
+    let rows = if max_rows == 0 { Vec::new() } else { rows(plan, max_rows) };
+    let explain =
+        |faults: &[medproof_lists::ListError]| faults.iter().map(|fault| view(fault, language)).collect::<Vec<_>>();
+    ListPreview {
+        products,
+        lots,
+        packs,
+        fates: RowOutcomes { products: product_outcomes.to_vec(), lots: lot_outcomes.to_vec() },
+        rows,
+        refused_rows: plan.list().refused_rows,
+        refused: explain(&plan.list().faults),
+        notes: explain(&plan.list().notes),
+        parts: None,
+    }
+}
+
+/// Registers the rows of a plan. Rejects a list with invalid rows unless `proceed` is set.
+pub(crate) async fn apply(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    plan: &Plan,
+    proceed: bool,
+    language: Language,
+) -> Result<ListImportResult, Problem> {
+    let preview = preview(plan, language, 0);
+    if plan.list().refused_rows > 0 && !proceed {
+        let problem = Problem::new(ListCode::Refused).with("count", plan.list().refused_rows);
+        return Err(problem.extra("refused", preview.refused));
+    }
+    let register::ImportResult { counts: [products, lots, packs], height, refused } =
+        register(services, call, plan).await?;
+    let failed = refused.into_iter().map(|(row, problem)| problem.extra("row", row).to_item(language)).collect();
+    Ok(ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed })
+}
+
+fn rows(plan: &Plan, max_rows: usize) -> Vec<ListRow> {
+    let outcomes = plan.outcomes();
+    let row = |outcome: &RowPreview<'_>| {
+        let info = plan.info(outcome.product);
+        ListRow {
+            row: outcome.row,
+            fate: outcome.fate,
+            product: product_text(outcome.product),
+            name_zh: info.map(|info| info.name_zh.clone()),
+            name_en: info.map(|info| info.name_en.clone()),
+            lot: outcome.lot.map(|lot| lot.lot.as_str().to_owned()),
+            expiry: outcome.lot.and_then(|lot| lot.expiry).map(written_day),
+            serial: outcome.serial.map(str::to_owned),
+        }
+    };
+    outcomes.iter().take(max_rows).map(row).collect()
+}

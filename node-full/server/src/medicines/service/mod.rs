@@ -1,0 +1,230 @@
+//! Medicine search and product changes.
+
+pub mod export;
+pub mod import;
+
+use crate::{
+    api::{
+        names,
+        names::{parameter, state_name},
+        problem::Problem,
+    },
+    events::{service::call::MemberRequest, types::Recorded},
+    medicines::types::{
+        Medicine, MedicineInfo, MedicineLot, Medicines, NewMedicine, NewProductAlias, Product, RegisteredMedicine,
+    },
+    services::Services,
+};
+use medproof_basics::{
+    clock,
+    code::Code,
+    error::NodeError,
+    search::{
+        initials::{initials, pinyin_spellings},
+        spelling::spellings,
+    },
+};
+use medproof_core::{
+    identity::{Lot, MemberId, ProductCode},
+    info::ProductInfo,
+    leaf,
+};
+use medproof_ledger::{index::Index, node::Node};
+use medproof_rules::body::{Act, ProductAlias, ProductChange, ProductRegister};
+
+/// Parameters of a medicine search.
+pub(crate) struct MedicineQuery<'a> {
+    /// Words that must all match. An empty text matches every product.
+    pub(crate) text: &'a str,
+    /// Number of matches to skip.
+    pub(crate) offset: usize,
+    /// Page size, capped at [`MAX_RESULTS`].
+    pub(crate) limit: Option<usize>,
+    /// Restricts the search to products that have this lot.
+    pub(crate) lot: Option<Lot>,
+}
+
+/// Returns one page of matching products, with their lots.
+pub(crate) fn search(node: &Node, query: &MedicineQuery<'_>) -> Result<Medicines, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let words: Vec<String> = query.text.to_lowercase().split_whitespace().map(String::from).collect();
+    let (matches, similar) = find(&index, &words, query.lot.as_ref())?;
+    let page = matches.iter().skip(query.offset).take(query.limit.unwrap_or(MAX_RESULTS).min(MAX_RESULTS));
+    let medicines = page.map(|product| entry(&index, product)).collect::<Result<_, _>>()?;
+    Ok(Medicines { medicines, total: matches.len(), similar })
+}
+
+/// Looks up comma-separated product codes, without their lots. Skips invalid codes, which partners' documents may contain.
+pub(crate) fn by_codes(node: &Node, codes: &str) -> Result<Medicines, Problem> {
+    let codes: Vec<&str> = codes.split(',').filter(|code| !code.is_empty()).collect();
+    if codes.len() > MAX_RESULTS {
+        return Err(parameter("codes"));
+    }
+    let view = node.view();
+    let index = Index::new(&view);
+    let mut medicines = Vec::new();
+    for code in codes.into_iter().filter_map(|code| names::product(code).ok()) {
+        if let Some((product, leaf)) = index.product(&code)? {
+            medicines.push(Medicine { product: describe(&index, &product, &leaf)?, lots: Vec::new() });
+        }
+    }
+    Ok(Medicines { total: medicines.len(), medicines, similar: false })
+}
+
+/// Registers a product.
+pub(crate) async fn register(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    medicine: NewMedicine,
+) -> Result<RegisteredMedicine, Problem> {
+    let product = names::product(&medicine.product)?;
+    if medicine.issuer.is_some() {
+        return Err(parameter("issuer"));
+    }
+    let random_serials = medicine.random_serials.unwrap_or_default();
+    let info = medicine.into_info(None);
+    let registered = MedicineInfo::from(&info);
+    let recorded =
+        call.submit(services, Act::ProductRegister(ProductRegister { product, info, random_serials })).await?;
+    Ok(RegisteredMedicine { recorded, info: registered })
+}
+
+/// Changes a product, and its issuer if the request names one.
+pub(crate) async fn change(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    medicine: NewMedicine,
+) -> Result<Recorded, Problem> {
+    let act = change_action(&Index::new(&services.node.view()), medicine)?;
+    call.submit(services, act).await
+}
+
+/// Registers another code for a product.
+pub(crate) async fn add_alias(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    request: NewProductAlias,
+) -> Result<Recorded, Problem> {
+    let alias = ProductAlias { alias: names::product(&request.alias)?, canonical: names::product(&request.product)? };
+    call.submit(services, Act::ProductAlias(alias)).await
+}
+
+/// Builds the JSON form of a product from its leaf, aliases and information.
+pub(crate) fn describe(index: &Index<'_>, product: &ProductCode, leaf: &leaf::Product) -> Result<Product, Problem> {
+    Ok(Product::new(product, leaf, &index.aliases(product)?, index.product_info(product)?.as_ref()))
+}
+
+/// Describes a product with its lots.
+fn entry(index: &Index<'_>, product: &ProductCode) -> Result<Medicine, Problem> {
+    let Some((_, leaf)) = index.product(product)? else { return Err(Problem::new(Code::NodeIndex)) };
+    let lots = index.lots(product)?.into_iter().map(|lot| MedicineLot {
+        lot: lot.lot.as_str().to_owned(),
+        expiry: clock::format_day(lot.expiry),
+        state: state_name(lot.state).to_owned(),
+    });
+    Ok(Medicine { product: describe(index, product, &leaf)?, lots: lots.collect() })
+}
+
+/// Finds products whose names, pinyin, strength, codes, holder or ATC code contain all of the lower-case `words`. If
+/// `lot` is given, only products with that lot match. Falls back to fuzzy matching if nothing is found, and then
+/// returns true as the second value.
+fn find(index: &Index<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), NodeError> {
+    let found = with_words(index, words, lot, |text, word| text.contains(word))?;
+    if !found.is_empty() || words.iter().all(|word| max_typos(word) == 0) {
+        return Ok((found, false));
+    }
+    let similar = with_words(index, words, lot, fuzzy_contains)?;
+    let is_similar = !similar.is_empty();
+    Ok((similar, is_similar))
+}
+
+fn with_words(
+    index: &Index<'_>,
+    words: &[String],
+    lot: Option<&Lot>,
+    has: fn(&str, &str) -> bool,
+) -> Result<Vec<ProductCode>, NodeError> {
+    let mut found = Vec::new();
+    for (product, info) in index.products()? {
+        let has_lot = match lot {
+            Some(lot) => index.leaf(&index.paths().lot(&product, lot))?.is_some(),
+            None => true,
+        };
+        if has_lot && has_words(index, &product, &info, words, has)? {
+            found.push(product);
+        }
+    }
+    Ok(found)
+}
+
+/// Returns true if `text` contains `word`, allowing for typos.
+fn fuzzy_contains(text: &str, word: &str) -> bool {
+    text.contains(word) || text.split_whitespace().any(|own| strsim::osa_distance(own, word) <= max_typos(word))
+}
+
+/// Returns the edit distance allowed for `word`. Codes and short words must match exactly. The limit is one, because
+/// amoxicillin and ampicillin differ by only two letters.
+fn max_typos(word: &str) -> usize {
+    usize::from(word.chars().count() >= MIN_FUZZY_LENGTH && word.chars().all(char::is_alphabetic))
+}
+
+const MIN_FUZZY_LENGTH: usize = 5;
+
+fn has_words(
+    index: &Index<'_>,
+    product: &ProductCode,
+    info: &ProductInfo,
+    words: &[String],
+    has: fn(&str, &str) -> bool,
+) -> Result<bool, NodeError> {
+    if words.is_empty() {
+        return Ok(true);
+    }
+    let mut texts = vec![info.name_zh.clone(), info.name_en.to_lowercase(), info.holder.to_lowercase()];
+    texts.extend([info.strength.to_lowercase(), info.strength.replace(' ', "").to_lowercase()]);
+    texts.extend(
+        initials(&info.name_zh).into_iter().chain(pinyin_spellings(&info.name_zh)).chain(spellings(&info.name_en)),
+    );
+    texts.extend([info.atc.to_lowercase(), info.approval_number.to_lowercase(), product.code().to_lowercase()]);
+    texts.extend(index.aliases(product)?.iter().map(|alias| alias.code().to_lowercase()));
+    Ok(words.iter().all(|word| texts.iter().any(|text| has(text, word))))
+}
+
+/// Builds a product change. Omitted optional fields keep their values, so that random serials and storage limits are
+/// not lost by accident.
+fn change_action(index: &Index<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
+    let product = names::product(&medicine.product)?;
+    // The rules reject an alias or an unknown product.
+    let current = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
+    let is_random = current.is_some_and(|(_, leaf)| leaf.random_serials);
+    Ok(Act::ProductChange(ProductChange {
+        random_serials: medicine.random_serials.unwrap_or(is_random),
+        new_issuer: medicine.issuer.map(MemberId),
+        info: medicine.into_info(index.product_info(&product)?),
+        product,
+    }))
+}
+
+/// Maximum number of products in one response.
+const MAX_RESULTS: usize = 200;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn typos_are_tolerated_only_in_long_words() {
+        for (text, word, is_found) in [
+            ("amoxicillin", "amoxicilin", true),
+            ("amoxicillin", "amoxycillin", true),
+            ("amoxicillin", "ampicillin", false),
+            ("amoxicillin capsules", "capsuels", true),
+            ("insulin", "inulin", true),
+            ("iron", "iran", false),
+            ("1:09504000059101", "09504000059102", false),
+        ] {
+            assert_eq!(fuzzy_contains(text, word), is_found, "{text} {word}");
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! Governance endpoints: the current validators and parameters, approval requests, and submitting approved ones.
+
+use crate::{
+    api::problem::Problem,
+    events::service::call::recorded,
+    http::{app_state::Shared, request, request::RequestContext, response},
+    members::service::{approving, governance},
+};
+use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+
+/// Returns the validators that sign the next block.
+pub(crate) async fn validators(State(app): State<Shared>) -> Result<Response, Problem> {
+    Ok(response::json(&governance::validators(&app.node)?))
+}
+
+/// Builds an approval request for a new validator set, effective from the following block.
+pub(crate) async fn change_validators(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::json(&governance::propose_validators(&app, &request::call(&context)?, request)?))
+}
+
+/// Returns the current parameters and rules version.
+pub(crate) async fn parameters(State(app): State<Shared>) -> Result<Response, Problem> {
+    Ok(response::json(&governance::parameters(&app.node)?))
+}
+
+/// Builds an approval request for new parameters. Omitted ones are unchanged.
+pub(crate) async fn change_parameters(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::json(&governance::propose_parameters(&app, &request::call(&context)?, request)?))
+}
+
+/// Signs and submits an approved request. A retry gets the same response.
+pub(crate) async fn send(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let receipt = approving::send(&app, context.caller()?, &request::json(&context, &bytes)?).await?;
+    Ok(response::with_status(StatusCode::CREATED, &recorded(&receipt)))
+}

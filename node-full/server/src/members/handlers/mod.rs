@@ -1,0 +1,67 @@
+//! Members and their keys: admitting, roles, suspending; registering, rotating and revoking keys.
+//!
+//! Changes to regulators, and irreversible changes to other members, need the validators' approval (`docs/EVENTS.md`,
+//! kinds 100 to 203). With `approval=request`, an endpoint changes nothing and returns the request for them to sign.
+
+pub(crate) mod approval;
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::Shared,
+        request,
+        request::{RequestContext, parameter},
+        response,
+    },
+    members::{service, service::ChangeOutcome},
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+    response::Response,
+};
+use medproof_core::identity::MemberId;
+
+/// Admits a member with its first key.
+pub(crate) async fn admit(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(respond(service::admit(&app, &request::call(&context)?, request, context.text("approval")).await?))
+}
+
+/// Changes a member's details, roles or status.
+pub(crate) async fn change(
+    State(app): State<Shared>,
+    Path(member): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (member, update) = (number(&member)?, request::json(&context, &bytes)?);
+    Ok(respond(service::change(&app, &request::call(&context)?, member, update, context.text("approval")).await?))
+}
+
+/// Changes a member's keys.
+pub(crate) async fn keys(
+    State(app): State<Shared>,
+    Path(member): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (member, update) = (number(&member)?, request::json(&context, &bytes)?);
+    Ok(respond(service::change_keys(&app, &request::call(&context)?, member, update, context.text("approval")).await?))
+}
+
+fn respond(outcome: ChangeOutcome) -> Response {
+    match outcome {
+        ChangeOutcome::Recorded(recorded) => response::with_status(StatusCode::CREATED, &recorded),
+        ChangeOutcome::ApprovalRequest(request) => response::json(&request),
+    }
+}
+
+fn number(text: &str) -> Result<MemberId, Problem> {
+    text.parse().map(MemberId).map_err(|_| parameter("member"))
+}

@@ -1,0 +1,6 @@
+//! Members, their keys, validators and chain parameters.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub mod service;
+pub mod types;

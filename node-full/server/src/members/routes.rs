@@ -1,0 +1,87 @@
+//! Endpoints for members, their keys, validators and chain parameters.
+
+use crate::{
+    access::{
+        Staff::{Admin, Regulator},
+        permission::ALL_STAFF,
+    },
+    auth::handlers::me,
+    events::types::Recorded,
+    http::{
+        params::{Param, optional},
+        route::Route,
+    },
+    members::{
+        handlers,
+        handlers::approval,
+        service::approval::Request,
+        types::{KeyUpdate, MemberUpdate, Members, NewMember},
+    },
+    public::types::chain::{CurrentParameters, NewParameters, NewValidators, SigningSet},
+};
+use axum::routing::on;
+use schemars::JsonSchema;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::get("/v1/members", |method| on(method, me::members))
+        .summary("Lists the members")
+        .staff(ALL_STAFF)
+        .query(APPROVAL_PARAMS)
+        .returns::<Members>(),
+    Route::post("/v1/members", |method| on(method, handlers::admit))
+        .summary("Admits a member")
+        .staff(&[Admin, Regulator])
+        .query(APPROVAL_PARAMS)
+        .body::<NewMember>()
+        .returns::<Changed>(),
+    Route::post("/v1/members/{member}", |method| on(method, handlers::change))
+        .summary("Changes a member's information, roles or status")
+        .staff(&[Admin, Regulator])
+        .query(APPROVAL_PARAMS)
+        .body::<MemberUpdate>()
+        .returns::<Changed>(),
+    Route::post("/v1/members/{member}/keys", |method| on(method, handlers::keys))
+        .summary("Registers, rotates or revokes a member's keys")
+        .staff(&[Admin, Regulator])
+        .query(APPROVAL_PARAMS)
+        .body::<KeyUpdate>()
+        .returns::<Changed>(),
+    Route::get("/v1/validators", |method| on(method, approval::validators))
+        .summary("Lists the validators that sign the next block")
+        .staff(ALL_STAFF)
+        .returns::<SigningSet>(),
+    Route::post("/v1/validators", |method| on(method, approval::change_validators))
+        .summary("Creates an approval request to change the validators")
+        .staff(&[Admin, Regulator])
+        .body::<NewValidators>()
+        .returns::<Request>(),
+    Route::get("/v1/parameters", |method| on(method, approval::parameters))
+        .summary("Returns the chain's parameters: heartbeat, undo period and trust period")
+        .staff(ALL_STAFF)
+        .returns::<CurrentParameters>(),
+    Route::post("/v1/parameters", |method| on(method, approval::change_parameters))
+        .summary("Creates an approval request to change the parameters or upgrade the rules")
+        .staff(&[Admin, Regulator])
+        .body::<NewParameters>()
+        .returns::<Request>(),
+    Route::post("/v1/approvals", |method| on(method, approval::send))
+        .summary("Submits a request that the validators have approved")
+        .staff(&[Admin, Regulator])
+        .body::<Request>()
+        .returns::<Recorded>(),
+];
+
+/// Selects between making a change and requesting approval for it.
+const APPROVAL_PARAMS: &[Param] =
+    &[optional("approval", "`request` returns an approval request for the validators and changes nothing")];
+
+/// The response to a change that may need the validators' approval.
+#[derive(JsonSchema)]
+#[serde(untagged)]
+#[expect(dead_code, reason = "only describes the two possible responses")]
+enum Changed {
+    /// The change was recorded.
+    Recorded(Recorded),
+    /// The request that the validators must sign.
+    Request(Request),
+}

@@ -1,0 +1,116 @@
+//! Actions on packs and units. Each takes an array of scans and returns one result per scan.
+
+pub(crate) mod action_params;
+pub(crate) mod goods;
+pub(crate) mod verify;
+
+use crate::{
+    api::problem::Problem,
+    dispensing::service as dispensing,
+    events::{service::call::recorded, types::Recorded},
+    http::{
+        app_state::Shared,
+        idempotency::DoNotCache,
+        request,
+        request::{RequestContext, call},
+        response,
+    },
+    packs::{
+        handlers::action_params::QueryParams,
+        service,
+        service::{ActionRequest, ActionResult},
+        types::{ItemResult, PackItem, PacksResult},
+    },
+};
+use axum::{
+    body::Bytes,
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use medproof_basics::keyring::to_hex;
+use medproof_core::event::EventKind;
+use medproof_ledger::node::SubmitStatus;
+use medproof_rules::{Rule, body::number};
+use serde_json::{Map, Value, json};
+use tokio::task::block_in_place;
+
+/// Applies the action `kind` to every item in the body, skipping those that are refused.
+pub(crate) async fn act(
+    kind: EventKind,
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let items: Vec<PackItem> = request::json(&context, &bytes)?;
+    let params = QueryParams::new(&app, &context);
+    let request = ActionRequest { kind, call: call(&context)?, capacity: context.text("capacity"), params };
+    let items: Vec<_> = items.into_iter().map(service::Item::from).collect();
+    if kind != number::UNDO {
+        return Ok(build_response(&context, kind, service::act(&app, request, items).await?));
+    }
+    let default_undone = block_in_place(|| dispensing::default_kind(&app, request.call.caller, &items));
+    let request = ActionRequest { params: params.with_default_undone(default_undone), ..request };
+    let (kind, done) = dispensing::undo_items(&app, request, items).await?;
+    Ok(build_response(&context, kind, done))
+}
+
+fn build_response(
+    context: &RequestContext,
+    kind: EventKind,
+    ActionResult { acted, left_out }: ActionResult,
+) -> Response {
+    let (mut refused, mut first) = (0_usize, None);
+    let success_status =
+        if matches!(acted, Some(SubmitStatus::Waiting(_))) { StatusCode::ACCEPTED } else { StatusCode::OK };
+    let items = left_out.into_iter().map(|problem| match problem {
+        None => ItemResult { status: success_status.as_u16(), problem: Map::new() },
+        Some(problem) => {
+            refused += 1;
+            let fields = members(problem.to_item(context.language));
+            let item = ItemResult { status: problem.status().as_u16(), problem: fields };
+            first.get_or_insert(problem);
+            item
+        }
+    });
+    let items: Vec<ItemResult> = items.collect();
+    let Some(acted) = acted else {
+        let problem = first.unwrap_or_else(|| Problem::new(Rule::EventBody));
+        return problem.extra("items", json!(items)).into_response();
+    };
+    let done = packs_result(&acted, kind, items);
+    let mut response =
+        response::with_status(if refused == 0 { success_status } else { StatusCode::MULTI_STATUS }, &done);
+    if matches!(acted, SubmitStatus::Waiting(_)) {
+        response.extensions_mut().insert(DoNotCache);
+    }
+    response
+}
+
+/// Builds the result with the event's position on the ledger, or marks it as pending.
+fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -> PacksResult {
+    let done =
+        |event| PacksResult { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };
+    match acted {
+        SubmitStatus::Accepted(receipt) => {
+            let Recorded { event, height, index, time_ms } = recorded(receipt);
+            PacksResult { height: Some(height), index: Some(index), time_ms: Some(time_ms), ..done(event) }
+        }
+        SubmitStatus::Waiting(event) => {
+            PacksResult { ledger: Some("pending".into()), ..done(to_hex(&event.head().id().0)) }
+        }
+    }
+}
+
+fn members(value: Value) -> Map<String, Value> {
+    if let Value::Object(members) = value { members } else { Map::new() }
+}
+
+impl From<PackItem> for service::Item {
+    fn from(item: PackItem) -> Self {
+        match item {
+            PackItem::Code(code) => Self { code, amount: None },
+            PackItem::Portion { code, amount } => Self { code, amount },
+        }
+    }
+}

@@ -1,0 +1,29 @@
+//! Verdicts for clients that cannot verify proofs themselves.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::Shared,
+        request,
+        request::{RequestContext, call},
+        response,
+    },
+    packs::{service::verdicts::verdicts, types::PackItem},
+};
+use axum::{body::Bytes, extract::State, response::Response};
+use medproof_basics::code::Code;
+
+/// Returns a verdict for each scan in the body. The `purpose` parameter defaults to `dispenser`.
+pub(crate) async fn verify(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let items: Vec<PackItem> = request::json(&context, &bytes)?;
+    let scans: Vec<String> = items.into_iter().map(PackItem::into_code).collect();
+    let work = tokio::task::spawn_blocking(move || {
+        let purpose = context.text("purpose").unwrap_or("dispenser");
+        Ok(response::json(&verdicts(&app, &call(&context)?, &scans, purpose, app.gate.clock.now())?))
+    });
+    work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
+}

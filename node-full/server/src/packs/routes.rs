@@ -1,0 +1,121 @@
+//! Endpoints that register, verify and move packs and units.
+
+use crate::{
+    access::{
+        Staff::{GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
+        permission::ISSUERS,
+    },
+    events::types::Recorded,
+    http::{
+        params::{CAPACITY, PACK_PARAMS, Param, REASON, ROLE, SITE, optional, required},
+        route::{MIB, Route},
+    },
+    packs::{
+        handlers,
+        handlers::{goods, verify},
+        types::{
+            PackItem, PacksResult, Verdicts,
+            goods::{NewLot, NewPackAliases, NewPacks, UnitContents},
+        },
+    },
+};
+use axum::routing::on;
+use medproof_rules::body::number;
+
+/// Declares the endpoint that records one kind of event for a list of packs or units.
+macro_rules! action {
+    ($path:literal, $kind:expr) => {
+        Route::post($path, |method| on(method, |state, request, body| handlers::act($kind, state, request, body)))
+            .allow_event($kind)
+            .query(PACK_PARAMS)
+            .body::<Vec<PackItem>>()
+            .returns::<PacksResult>()
+    };
+}
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::post("/v1/lots", |method| on(method, goods::release))
+        .summary("Releases a lot")
+        .allow_event(number::LOT_RELEASE)
+        .body::<NewLot>()
+        .returns::<Recorded>(),
+    Route::post("/v1/packs/register", |method| on(method, goods::register))
+        .summary("Registers the serial numbers of a lot")
+        .allow_event(number::PACK_REGISTER)
+        .max_body(4 * MIB)
+        .query(PACK_PARAMS)
+        .body::<NewPacks>()
+        .returns::<Recorded>(),
+    Route::post("/v1/packs/alias", |method| on(method, goods::alias))
+        .summary("Adds other codes to newly registered packs")
+        .staff(&[Qa, GoodsIn, Machine])
+        .members(ISSUERS)
+        .query(PACK_PARAMS)
+        .body::<NewPackAliases>()
+        .returns::<Recorded>(),
+    Route::post("/v1/units/pack", |method| on(method, goods::pack))
+        .summary("Packs items into a case or onto a pallet")
+        .allow_event(number::AGGREGATE)
+        .body::<UnitContents>()
+        .returns::<Recorded>(),
+    Route::post("/v1/units/unpack", |method| on(method, goods::unpack))
+        .summary("Removes some or all items from a case or pallet")
+        .allow_event(number::DISAGGREGATE)
+        .body::<UnitContents>()
+        .returns::<Recorded>(),
+    Route::post("/v1/packs/verify", |method| on(method, verify::verify))
+        .summary("Returns a verdict for each scan")
+        .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Regulator, Machine])
+        .read_only()
+        .query(&[optional("purpose", "holder, buyer, dispenser, receiver"), ROLE, CAPACITY, SITE, REASON])
+        .body::<Vec<PackItem>>()
+        .returns::<Verdicts>(),
+    action!("/v1/packs/receive", number::RECEIVE)
+        .summary("Receives packs")
+        .query(&[ROLE, CAPACITY, SITE, REASON, TRADE]),
+    action!("/v1/packs/ship", number::SHIP)
+        .summary("Ships packs to another member")
+        .query(&[ROLE, CAPACITY, SITE, REASON, CONSIGNEE, TRADE]),
+    action!("/v1/packs/ship-cancel", number::SHIP_CANCEL).summary("Cancels a shipment"),
+    action!("/v1/packs/return", number::RETURN)
+        .summary("Returns packs to a supplier")
+        .query(&[ROLE, CAPACITY, SITE, REASON, CONSIGNEE, TRADE]),
+    action!("/v1/packs/put-away", number::PUT_AWAY).summary("Puts packs into storage"),
+    action!("/v1/packs/ward-issue", number::WARD_ISSUE).summary("Issues packs to a ward"),
+    action!("/v1/packs/dispense", number::DISPENSE).summary("Dispenses whole packs"),
+    action!("/v1/packs/dispense-partly", number::DISPENSE_PARTLY).summary("Dispenses part of a pack"),
+    action!("/v1/packs/undo", number::UNDO)
+        .summary("Undoes the last change; among several dispensings, the caller's newest")
+        .query(&[
+            ROLE,
+            CAPACITY,
+            SITE,
+            REASON,
+            optional("kind", "the event kind to undo; defaults to 1000, or 1001 for one partly dispensed pack"),
+        ]),
+    action!("/v1/packs/take-back", number::TAKE_BACK)
+        .summary("Removes packs that were registered by mistake and frees their serial numbers"),
+    action!("/v1/packs/sample", number::SAMPLE).summary("Marks packs as taken for samples"),
+    action!("/v1/packs/export", number::EXPORT).summary("Marks packs as exported from the market").query(&[
+        ROLE,
+        CAPACITY,
+        SITE,
+        REASON,
+        required("country", "ISO 3166-1, two letters"),
+    ]),
+    action!("/v1/packs/destroy", number::DESTROY).summary("Marks packs as destroyed; this cannot be undone"),
+    action!("/v1/packs/stolen", number::STOLEN).summary("Marks packs as stolen; this cannot be undone"),
+    action!("/v1/packs/lock", number::LOCK).summary("Locks packs, as their holder, their issuer or the regulator"),
+    action!("/v1/packs/unlock", number::UNLOCK).summary("Unlocks packs"),
+    action!("/v1/packs/quarantine", number::QUARANTINE).summary("Quarantines packs"),
+    action!("/v1/packs/release", number::RELEASE).summary("Releases packs from quarantine").query(&[
+        ROLE,
+        CAPACITY,
+        SITE,
+        REASON,
+        optional("allowance_minutes", "the accepted number of minutes out of temperature range"),
+    ]),
+];
+
+const CONSIGNEE: Param = required("consignee", "the receiving member");
+const TRADE: Param = optional("trade", "the related trade step");

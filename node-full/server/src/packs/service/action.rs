@@ -1,0 +1,81 @@
+//! Builds an action on packs and units from its kind, its items, and the parameters of a request or document.
+
+use medproof_basics::error::NodeError;
+use medproof_core::{event::EventKind, identity::MemberId};
+use medproof_rules::{
+    Rule,
+    body::{
+        Act, Country, Destroy, DestroyReason, DispensePartly, Export, Items, ItemsAtSite, Lock, PackHoldReason,
+        Portion, Quarantine, Receive, Release, Return, ReturnReason, Ship, Site, TakeBack, TradeId, Undo, Unlock,
+        number,
+    },
+};
+
+/// The parameters of an action other than its kind and items. Only those that the kind needs are read.
+pub(crate) trait ActionParams {
+    /// The error for a missing or invalid parameter.
+    type Error: From<NodeError>;
+
+    /// Returns the site where the action takes place.
+    fn site(&self) -> Result<Site, Self::Error>;
+
+    /// Returns the member that will receive the items.
+    fn consignee(&self) -> Result<MemberId, Self::Error>;
+
+    /// Returns the trade that a movement belongs to.
+    fn trade(&self) -> Result<Option<TradeId>, Self::Error>;
+
+    /// Returns the reason, decoded by the kind's `from_number`.
+    fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error>;
+
+    /// Returns the destination country of an export.
+    fn country(&self) -> Result<Country, Self::Error>;
+
+    /// Returns the kind of event to undo.
+    fn undone(&self) -> Result<EventKind, Self::Error>;
+
+    /// Returns how many more minutes the items may spend outside their temperature range.
+    fn allowance_minutes(&self) -> Result<u16, Self::Error>;
+}
+
+/// Builds the action of `kind` on `items`. For partial dispensing, `portions` gives the amount taken from each pack.
+pub(crate) fn act<S: ActionParams>(
+    kind: EventKind,
+    items: Items,
+    params: &S,
+    portions: impl FnOnce(Items) -> Result<Vec<Portion>, S::Error>,
+) -> Result<Act, S::Error> {
+    let site = params.site()?;
+    let at = |items| ItemsAtSite { site, items };
+    Ok(match kind {
+        number::SHIP => Act::Ship(Ship { consignee: params.consignee()?, site, trade: params.trade()?, items }),
+        number::SHIP_CANCEL => Act::ShipCancel(at(items)),
+        number::RETURN => {
+            let reason = params.reason(ReturnReason::from_number)?.unwrap_or(ReturnReason::NotStated);
+            Act::Return(Return { reason, consignee: params.consignee()?, site, trade: params.trade()?, items })
+        }
+        number::RECEIVE => Act::Receive(Receive { site, trade: params.trade()?, items }),
+        number::PUT_AWAY => Act::PutAway(at(items)),
+        number::WARD_ISSUE => Act::WardIssue(at(items)),
+        number::DISPENSE => Act::Dispense(at(items)),
+        number::DISPENSE_PARTLY => Act::DispensePartly(DispensePartly { site, portions: portions(items)? }),
+        number::SAMPLE => Act::Sample(at(items)),
+        number::EXPORT => Act::Export(Export { country: params.country()?, site, items }),
+        number::DESTROY => {
+            let reason = params.reason(DestroyReason::from_number)?.unwrap_or(DestroyReason::NotStated);
+            Act::Destroy(Destroy { reason, site, items })
+        }
+        number::STOLEN => Act::Stolen(at(items)),
+        number::UNDO => Act::Undo(Undo { undone: params.undone()?, site, items }),
+        number::TAKE_BACK => Act::TakeBack(TakeBack { items }),
+        number::LOCK => Act::Lock(Lock { reason: hold_reason(params)?, items }),
+        number::UNLOCK => Act::Unlock(Unlock { items }),
+        number::QUARANTINE => Act::Quarantine(Quarantine { reason: hold_reason(params)?, items }),
+        number::RELEASE => Act::Release(Release { allowance_minutes: params.allowance_minutes()?, items }),
+        _ => return Err(NodeError::new(Rule::EventKind).into()),
+    })
+}
+
+fn hold_reason<S: ActionParams>(params: &S) -> Result<PackHoldReason, S::Error> {
+    Ok(params.reason(PackHoldReason::from_number)?.unwrap_or(PackHoldReason::NotStated))
+}

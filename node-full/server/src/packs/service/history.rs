@@ -1,0 +1,214 @@
+//! A pack's dispensings and returns, derived from its events on the ledger.
+
+use crate::{access::Caller, dispensing::service::actor::Actor};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    rows::Rows,
+};
+use medproof_core::{
+    event::{EventHead, EventKind},
+    hash::Digest,
+    identity::PackId,
+    leaf::{self, Leaf, Prior},
+    log::LeafIndex,
+};
+use medproof_ledger::index::Index;
+use medproof_rules::{
+    Rule,
+    body::{Act, Body, Site, number},
+};
+use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
+
+/// A pack's leaf and its dispensings, oldest first.
+#[derive(Debug)]
+pub(crate) struct History {
+    pub(crate) leaf: leaf::Pack,
+    pub(crate) dispensings: Vec<Dispensing>,
+    /// Position of the dispensing that an undo (kind 1006) would reverse.
+    undoable: Option<usize>,
+}
+
+/// One event that took units from a pack.
+#[derive(Clone, Debug)]
+pub(crate) struct Dispensing {
+    /// The request id in the event's body, or the event's id if there is none. It survives signing the event again.
+    pub(crate) id: Digest,
+    pub(crate) head: EventHead,
+    pub(crate) site: Option<Site>,
+    pub(crate) amount: u16,
+    pub(crate) returned: u16,
+    /// Id of the newest request that returned units.
+    pub(crate) returned_by: Option<Digest>,
+}
+
+/// Reads histories at one height. It caches events, because one event can name 10,000 packs.
+pub(crate) struct HistoryReader<'a> {
+    index: &'a Index<'a>,
+    events: HashMap<u64, Rc<DecodedEvent>>,
+}
+
+struct DecodedEvent {
+    id: Digest,
+    head: EventHead,
+    act: Act,
+    portions: HashMap<PackId, u16>,
+}
+
+impl Dispensing {
+    pub(crate) const fn new(id: Digest, head: EventHead, amount: u16) -> Self {
+        Self { id, head, site: None, amount, returned: 0, returned_by: None }
+    }
+
+    /// Returns the number of units that the patient still has.
+    pub(crate) const fn outstanding(&self) -> u16 {
+        self.amount.saturating_sub(self.returned)
+    }
+}
+
+impl History {
+    pub(crate) fn find(&self, id: &Digest) -> Option<&Dispensing> {
+        self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
+    }
+
+    /// Returns true if an undo (kind 1006) puts back exactly `amount` units of this dispensing, or all if there is no amount.
+    pub(crate) fn is_undo_exact(&self, dispensing: &Dispensing, amount: Option<NonZeroU16>) -> bool {
+        let is_last =
+            self.undoable.and_then(|at| self.dispensings.get(at)).is_some_and(|last| last.head == dispensing.head);
+        is_last && amount.is_none_or(|amount| amount.get() == dispensing.amount)
+    }
+
+    /// Finds the target of an undo that names no dispensing: the caller's newest, or else the pack's newest.
+    ///
+    /// Fails if the choice depends on a dispensing whose actor is unknown.
+    pub(crate) fn default_target(&self, rows: &dyn Rows, caller: &Caller) -> Result<Option<&Dispensing>> {
+        let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
+        for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
+            match Actor::find(rows, caller.member, &dispensing.id)? {
+                Some(actor) if actor.subject == caller.subject => {
+                    target = Some(dispensing);
+                    break;
+                }
+                None if dispensing.outstanding() > 0 => unknown.push(&dispensing.head),
+                _ => {}
+            }
+        }
+        if unknown.iter().any(|head| target.is_some_and(|target| target.head != **head)) {
+            return Err(NodeError::new(Code::NodeUndoAmbiguous));
+        }
+        Ok(target)
+    }
+
+    /// Returns why an undo (kind 1006) of `undone` would not reverse exactly what `caller` means.
+    pub(crate) fn undo_refusal(
+        &self,
+        rows: &dyn Rows,
+        caller: &Caller,
+        undone: EventKind,
+        amount: Option<NonZeroU16>,
+    ) -> Result<Option<Code>> {
+        let target = match self.default_target(rows, caller) {
+            Ok(Some(target)) if target.head.member == caller.member => target,
+            // The rules refuse these, with the codes that the European system expects.
+            Ok(_) => return Ok(None),
+            Err(error) if error.code() == Code::NodeUndoAmbiguous => return Ok(Some(error.code())),
+            Err(error) => return Err(error),
+        };
+        Ok(if target.outstanding() == 0 {
+            Some(Rule::UndoNothing.into())
+        } else if target.head.kind != undone {
+            Some(Rule::UndoKind.into())
+        } else {
+            (!self.is_undo_exact(target, amount)).then_some(Code::NodeUndoSingle)
+        })
+    }
+
+    fn undo(&mut self, by: Digest) {
+        if let Some(last) = self.undoable.take().and_then(|at| self.dispensings.get_mut(at)) {
+            (last.returned, last.returned_by) = (last.amount, Some(by));
+        }
+    }
+
+    fn put_back(&mut self, event: &DecodedEvent) {
+        self.undoable = None;
+        let Act::DispenseReturn(fields) = &event.act else { return };
+        if let Some(named) = self.dispensings.iter_mut().find(|dispensing| dispensing.head.id() == fields.dispensing) {
+            named.returned = named.returned.saturating_add(fields.amount.get()).min(named.amount);
+            named.returned_by = Some(event.id);
+        }
+    }
+}
+
+impl<'a> HistoryReader<'a> {
+    pub(crate) fn new(index: &'a Index<'a>) -> Self {
+        Self { index, events: HashMap::new() }
+    }
+
+    /// Reads the history of a pack, given by its canonical identity.
+    pub(crate) fn read(&mut self, pack: &PackId) -> Result<History> {
+        let path = self.index.paths().pack(pack);
+        let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(NodeError::new(Rule::PackAbsent)) };
+        let steps = self.index.custody(&path)?;
+        let before_last = if let Some(Prior::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
+        let mut history = History { leaf, dispensings: Vec::new(), undoable: None };
+        // Units removed from the pack so far. The registration is read only if needed, because it is large and may be
+        // archived.
+        let mut taken = 0_i64;
+        for (at, (index, step)) in steps.iter().enumerate() {
+            match step.entry().kind {
+                number::DISPENSE | number::DISPENSE_PARTLY => {
+                    let event = self.event(*index)?;
+                    let known = event.portions.get(pack).copied().or(before_last.filter(|_| at + 1 == steps.len()));
+                    let amount = known.map_or_else(|| self.left_after(steps.first().map(|step| step.0), taken), Ok)?;
+                    taken += i64::from(amount);
+                    history.undoable = Some(history.dispensings.len());
+                    let dispensing = Dispensing::new(event.id, event.head.clone(), amount);
+                    history.dispensings.push(Dispensing { site: event.act.site(), ..dispensing });
+                }
+                number::SAMPLE | number::EXPORT => history.undoable = None,
+                number::UNDO => {
+                    let last = history.undoable.and_then(|at| history.dispensings.get(at));
+                    taken -= last.map_or(0, |last| i64::from(last.amount));
+                    history.undo(self.event(*index)?.id);
+                }
+                number::DISPENSE_RETURN => {
+                    let event = self.event(*index)?;
+                    if let Act::DispenseReturn(fields) = &event.act {
+                        taken -= i64::from(fields.amount.get());
+                    }
+                    history.put_back(&event);
+                }
+                _ => {}
+            }
+        }
+        // A hold or a change of holder makes the undo unavailable.
+        history.undoable = history.undoable.filter(|_| before_last.is_some());
+        Ok(history)
+    }
+
+    /// Returns the quantity in `registration` minus `taken`.
+    fn left_after(&mut self, registration: Option<LeafIndex>, taken: i64) -> Result<u16> {
+        let event = self.event(registration.ok_or_else(broken)?)?;
+        let Act::PackRegister(fields) = &event.act else { return Err(broken()) };
+        u16::try_from(i64::from(fields.quantity.get()) - taken).map_err(|_| broken())
+    }
+
+    fn event(&mut self, index: LeafIndex) -> Result<Rc<DecodedEvent>> {
+        if let Some(event) = self.events.get(&index.0) {
+            return Ok(Rc::clone(event));
+        }
+        let event = self.index.event(index)?.ok_or_else(broken)?;
+        let head = event.head().clone();
+        let Body { idempotency, act, .. } = Body::decode(head.kind, event.body()).map_err(|_| broken())?;
+        let portions = if let Act::DispensePartly(fields) = &act { fields.portions.as_slice() } else { &[] };
+        let portions = portions.iter().map(|portion| (portion.pack.clone(), portion.amount.get())).collect();
+        let id = if idempotency == Digest::ZERO { head.id() } else { idempotency };
+        let decoded = Rc::new(DecodedEvent { id, head, act, portions });
+        self.events.insert(index.0, Rc::clone(&decoded));
+        Ok(decoded)
+    }
+}
+
+fn broken() -> NodeError {
+    NodeError::new(Code::NodeIndex).with("table", "events")
+}

@@ -1,0 +1,67 @@
+//! Checks that run before the rules, because they need the request or the outbox.
+
+use super::{PackAction, entry::Entry, uses_outbox};
+use crate::{
+    api::problem::Problem,
+    events::service::outbox::refusal,
+    packs::service::{action::ActionParams, history::HistoryReader, scanned::disagreement},
+};
+use medproof_basics::code::Code;
+use medproof_core::event::EventKind;
+use medproof_ledger::{index::Index, items::Canonical};
+use medproof_rules::body::number;
+
+impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
+    /// Returns the items that fail a check, each with its position in the request.
+    pub(super) fn mismatches(
+        &self,
+        index: &Index<'_>,
+        entries: &[Entry],
+        places: &[(usize, Canonical)],
+    ) -> Result<Vec<(usize, Problem)>, Problem> {
+        let (mut histories, mut found) = (HistoryReader::new(index), Vec::new());
+        for (place, item) in places {
+            let Some(entry) = entries.get(*place) else { continue };
+            let code = self.mismatch(index, &mut histories, item, entry)?;
+            found.extend(code.map(|code| (*place, Problem::new(code).of_kind(self.kind))));
+        }
+        Ok(found)
+    }
+
+    fn mismatch(
+        &self,
+        index: &Index<'_>,
+        histories: &mut HistoryReader<'_>,
+        item: &Canonical,
+        entry: &Entry,
+    ) -> Result<Option<Code>, Problem> {
+        let kind = self.kind;
+        if (leaves_supply_chain(kind) || uses_outbox(kind) || kind == number::UNDO)
+            && let Some(waiting) = self.services.outbox.waiting(item)?
+        {
+            return Ok(Some(refusal(waiting).code()));
+        }
+        let Canonical::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
+        // Compare the printed lot and expiry date when the pack leaves the supply chain.
+        if leaves_supply_chain(kind)
+            && let Ok((_, reading)) = &entry.read
+            && let Some(rule) = disagreement(index, reading)?
+        {
+            return Ok(Some(rule.into()));
+        }
+        let undone = if kind == number::UNDO { Some(self.params.undone()?) } else { None };
+        if let Some(undone @ (number::DISPENSE | number::DISPENSE_PARTLY)) = undone {
+            let history = histories.read(pack)?;
+            return Ok(history.undo_refusal(&*self.services.rows, self.call.caller, undone, entry.amount)?);
+        }
+        let Some(amount) = entry.amount.filter(|_| kind != number::DISPENSE_PARTLY) else { return Ok(None) };
+        // An empty pack is left to the rules: "already dispensed" raises an alert, and this refusal does not.
+        let left = index.quantity_left(pack)?.filter(|left| *left > 0 || kind != number::DISPENSE);
+        Ok(left.is_some_and(|left| left != amount.get()).then_some(Code::RequestAmount))
+    }
+}
+
+/// Returns true for the kinds that take a pack out of the supply chain.
+const fn leaves_supply_chain(kind: EventKind) -> bool {
+    matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::SAMPLE | number::EXPORT)
+}

@@ -1,0 +1,336 @@
+//! Actions on packs and units. All valid items of a request go into one event, and the others are skipped with a
+//! reason.
+
+pub(crate) mod action;
+mod entry;
+pub(crate) mod goods;
+pub(crate) mod history;
+mod mismatch;
+pub(crate) mod scanned;
+pub(crate) mod undoable;
+pub(crate) mod units;
+pub(crate) mod verdicts;
+
+pub(crate) use entry::Item;
+
+use crate::{
+    access::{Caller, Staff},
+    api::{names::parameter, problem::Problem},
+    dispensing::service::{actor, actor::Actor},
+    events::service::{call::MemberRequest, outbox::ItemGuard},
+    services::Services,
+};
+use action::ActionParams;
+use entry::Entry;
+use medproof_basics::{alert::storage::Alert, code::Code};
+use medproof_core::{
+    event::{Event, EventKind},
+    hash::Digest,
+};
+use medproof_ledger::{
+    index::Index,
+    items,
+    items::{Canonical, Subject},
+    node::SubmitStatus,
+};
+use medproof_rules::body::{Act, Body, Capacity, Items, PackItem, Portion, number};
+use scanned::item_view;
+use serde_json::json;
+use std::time::Duration;
+use tokio::task::block_in_place;
+
+/// A requested action and its caller.
+pub(crate) struct ActionRequest<'a, S> {
+    pub(crate) kind: EventKind,
+    pub(crate) call: MemberRequest<'a>,
+    /// The capacity in which the member acts, if the caller gave one.
+    pub(crate) capacity: Option<&'a str>,
+    /// The action's other parameters.
+    pub(crate) params: S,
+}
+
+/// The result of an action.
+pub(crate) struct ActionResult {
+    /// The event, or `None` if all items were skipped.
+    pub(crate) acted: Option<SubmitStatus>,
+    /// For each item, the reason why it was skipped, if any.
+    pub(crate) left_out: Vec<Option<Problem>>,
+}
+
+/// An action that is being applied to items.
+struct PackAction<'a, S> {
+    services: &'a Services,
+    kind: EventKind,
+    call: MemberRequest<'a>,
+    capacity: Capacity,
+    params: S,
+}
+
+/// Applies the requested action to every item that allows it.
+pub(crate) async fn act<S: ActionParams<Error = Problem>>(
+    services: &Services,
+    request: ActionRequest<'_, S>,
+    items: Vec<Item>,
+) -> Result<ActionResult, Problem> {
+    if items.is_empty() || items.len() > MAX_ITEMS {
+        return Err(Problem::new(Code::ProofKeys).with("most", MAX_ITEMS));
+    }
+    let ActionRequest { kind, mut call, capacity: named, params } = request;
+    if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
+        call = actor::ensure_request_id(call)?;
+        let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
+        block_in_place(|| Actor::save(&*services.rows, &call, is_return))?;
+    }
+    let action = PackAction { services, kind, call, capacity: capacity(kind, call.caller, named)?, params };
+    let mut entries = action.entries(items);
+    let acted = action.act(&mut entries).await?;
+    Ok(ActionResult { acted, left_out: entries.into_iter().map(Entry::into_problem).collect() })
+}
+
+impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
+    fn entries(&self, items: Vec<Item>) -> Vec<Entry> {
+        let view = self.services.node.view();
+        let index = Index::new(&view);
+        items.into_iter().map(|item| Entry::new(&index, item, self.kind)).collect()
+    }
+
+    async fn act(&self, entries: &mut [Entry]) -> Result<Option<SubmitStatus>, Problem> {
+        let (services, call) = (self.services, &self.call);
+        if let Some((event, receipt)) = call.sent_before(services)? {
+            self.mark_skipped(&event, entries)?;
+            return Ok(Some(SubmitStatus::Accepted(receipt)));
+        }
+        if let Some(event) = services.outbox.find_by_request(call.caller.member, &call.id)? {
+            self.mark_skipped(&event, entries)?;
+            return Ok(Some(SubmitStatus::Waiting(event)));
+        }
+        if let Some(event) = services.sent.waiting(&services.node, &call.id) {
+            self.mark_skipped(&event, entries)?;
+        }
+        let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
+        let sent = self.send_valid_items(entries).await;
+        // An attempt from before a restart may have reached the ledger meanwhile, and be the cause of the refusal.
+        if !matches!(sent, Ok(Some(_)))
+            && let Some((event, receipt)) = call.sent_before(services)?
+        {
+            entries.iter_mut().zip(problems).for_each(|(entry, problem)| entry.problem = problem);
+            self.mark_skipped(&event, entries)?;
+            return Ok(Some(SubmitStatus::Accepted(receipt)));
+        }
+        let acted = sent?;
+        self.raise_alerts(entries)?;
+        Ok(acted)
+    }
+
+    /// Marks the items that are missing from `event` as skipped.
+    fn mark_skipped(&self, event: &Event, entries: &mut [Entry]) -> Result<(), Problem> {
+        let body = Body::decode(event.head().kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
+        let (view, named) = (self.services.node.view(), in_body_order(&body));
+        let index = Index::new(&view);
+        for entry in entries {
+            let is_named = match &entry.read {
+                Ok((Subject::Pack(pack), _)) => {
+                    index.canonical_pack(pack)?.is_some_and(|pack| named.contains(&Canonical::Pack(pack)))
+                }
+                Ok((Subject::Unit(sscc), _)) => {
+                    named.iter().any(|name| matches!(name, Canonical::Unit(unit) if unit.sscc == *sscc))
+                }
+                Err(_) => true,
+            };
+            if !is_named && entry.problem.is_none() {
+                entry.problem = Some(Problem::new(Code::RequestItemLeftOut));
+            }
+        }
+        Ok(())
+    }
+
+    /// Sends the items, dropping each rejected one and retrying until the rest succeed or none remain. After the first
+    /// rejection it checks all items individually, because thousands of retries would take too long.
+    async fn send_valid_items(&self, entries: &mut [Entry]) -> Result<Option<SubmitStatus>, Problem> {
+        for round in 0..MAX_ROUNDS {
+            let (items, places) = self.resolve_items(entries)?;
+            if items.is_empty() {
+                return Ok(None);
+            }
+            let body = Body::new(self.call.id, self.build(items.clone(), entries, &places)?);
+            let order = in_body_order(&body);
+            let sent = match self.hold(&order).await {
+                // The previous lock holder may have changed the packs' quantity or history.
+                Ok(Some(_)) if self.depends_on_quantity(entries) && self.resolve_items(entries)?.0 != items => continue,
+                Ok(Some(held)) if uses_outbox(self.kind) => self.send_or_queue(&held, &body).await,
+                Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(SubmitStatus::Accepted),
+                Err(problem) => Err(problem),
+            };
+            let problem = match sent {
+                Ok(acted) => return Ok(Some(acted)),
+                Err(problem) => problem,
+            };
+            let named = problem.item().and_then(|item| order.get(item));
+            let culprit = named.and_then(|name| places.iter().find(|(_, of)| of == name));
+            let Some((place, _)) = culprit else { return Err(problem) };
+            self.refuse(entries.get_mut(*place), problem)?;
+            if round == 0 {
+                for (place, problem) in block_in_place(|| self.rejected_items(entries))? {
+                    self.refuse(entries.get_mut(place), problem)?;
+                }
+            }
+        }
+        Err(Problem::new(Code::NodeBusy).retry_after_s(1))
+    }
+
+    /// Checks each item individually against the newest state, and returns the rejected ones with their indexes.
+    fn rejected_items(&self, entries: &mut [Entry]) -> Result<Vec<(usize, Problem)>, Problem> {
+        let (items, places) = self.resolve_items(entries)?;
+        let (mut packs, mut units) = (items.packs.into_iter(), items.units.into_iter());
+        let mut bodies = Vec::with_capacity(places.len());
+        for (_, canonical) in &places {
+            let mut alone = Items::new(self.capacity);
+            match canonical {
+                Canonical::Pack(_) => alone.packs.extend(packs.next()),
+                Canonical::Unit(_) => alone.units.extend(units.next()),
+            }
+            bodies.push(Body::new(Digest::ZERO, self.build(alone, entries, &places)?));
+        }
+        let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
+        let checked = self.services.node.check_each(self.call.caller.member, role, &bodies)?;
+        let refused = places.into_iter().zip(checked).filter_map(|((place, _), checked)| Some((place, checked.err()?)));
+        Ok(refused.map(|(place, error)| (place, Problem::from(error).of_kind(self.kind))).collect())
+    }
+
+    /// Records why an item is skipped.
+    fn refuse(&self, entry: Option<&mut Entry>, problem: Problem) -> Result<(), Problem> {
+        let Some(entry) = entry else { return Err(problem) };
+        entry.problem = Some(if self.is_own_last(entry)? { problem.by_own_event(self.kind) } else { problem });
+        Ok(())
+    }
+
+    /// Locks the items against other requests, for the kinds that need it.
+    async fn hold(&self, items: &[Canonical]) -> Result<Option<ItemGuard<'_>>, Problem> {
+        if !uses_outbox(self.kind) && self.kind != number::UNDO {
+            return Ok(None);
+        }
+        self.services.outbox.hold(items).await.map(Some).map_err(|error| Problem::from(error).of_kind(self.kind))
+    }
+
+    fn depends_on_quantity(&self, entries: &[Entry]) -> bool {
+        self.kind == number::UNDO || entries.iter().any(|entry| entry.amount.is_some())
+    }
+
+    /// Sends the event through the outbox. A ward cannot wait for a quorum, so the event is queued if the ledger does
+    /// not accept it quickly.
+    async fn send_or_queue(&self, held: &ItemGuard<'_>, body: &Body) -> Result<SubmitStatus, Problem> {
+        let to_problem = |error| Problem::from(error).of_kind(self.kind);
+        let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
+        let acted = self.services.outbox.submit(held, (self.call.caller.member, role), body, COMMIT_TIMEOUT).await;
+        acted.map_err(to_problem)
+    }
+
+    /// Returns true if the caller's member made the pack's last undoable change.
+    fn is_own_last(&self, entry: &Entry) -> Result<bool, Problem> {
+        let view = self.services.node.view();
+        let index = Index::new(&view);
+        let Ok((Subject::Pack(pack), _)) = &entry.read else { return Ok(false) };
+        let Some(canonical) = index.canonical_pack(pack)? else { return Ok(false) };
+        let last = index.undo(&index.paths().pack(&canonical))?;
+        Ok(last.is_some_and(|(member, _)| member == self.call.caller.member))
+    }
+
+    /// Resolves the items that have not been rejected, and returns them with their indexes.
+    fn resolve_items(&self, entries: &mut [Entry]) -> Result<(Items, Vec<(usize, Canonical)>), Problem> {
+        let view = self.services.node.view();
+        let index = Index::new(&view);
+        let open: Vec<(usize, Subject)> =
+            entries.iter().enumerate().filter_map(|(place, entry)| entry.pending_subject(place)).collect();
+        let subjects: Vec<Subject> = open.iter().map(|(_, subject)| subject.clone()).collect();
+        let named = items::resolve(&index, self.capacity, &subjects)?;
+        let mut places = Vec::new();
+        for ((place, _), found) in open.iter().zip(named.found) {
+            let Some(entry) = entries.get_mut(*place) else { continue };
+            match found {
+                Ok(canonical) => places.push((*place, canonical)),
+                Err(error) => entry.problem = Some(Problem::from(error).of_kind(self.kind)),
+            }
+        }
+        let mismatched = self.mismatches(&index, entries, &places)?;
+        if mismatched.is_empty() {
+            return Ok((named.items, places));
+        }
+        for (place, problem) in mismatched {
+            if let Some(entry) = entries.get_mut(place) {
+                entry.problem = Some(problem);
+            }
+        }
+        self.resolve_items(entries)
+    }
+
+    fn build(&self, items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> Result<Act, Problem> {
+        action::act(self.kind, items, &self.params, |items| portions(items, entries, places))
+    }
+
+    /// Adds an alert for each refusal that would raise one in the European system (EMVS).
+    fn raise_alerts(&self, entries: &[Entry]) -> Result<(), Problem> {
+        let (mut changes, member) = (Vec::new(), self.call.caller.member);
+        for entry in entries {
+            let (Some(problem), Ok((subject, _))) = (&entry.problem, &entry.read) else { continue };
+            let Some(code) = problem.member("emvs_alert") else { continue };
+            let item = item_view(subject);
+            let details = json!({ "emvs_alert": code, "kind": self.kind.0, "member": member.0, "item": item });
+            let alert = Alert::new("refusal", problem.code(), self.services.node.clock().now(), details)?;
+            changes.extend(alert.for_member(member).changes()?);
+        }
+        // Use a single commit, since a request can have thousands of rejected items.
+        if changes.is_empty() { Ok(()) } else { Ok(self.services.rows.put(changes)?) }
+    }
+}
+
+fn portions(items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> Result<Vec<Portion>, Problem> {
+    let portion = |item: PackItem| {
+        let place = places.iter().find(|(_, name)| matches!(name, Canonical::Pack(pack) if *pack == item.pack));
+        let amount = place.and_then(|(place, _)| entries.get(*place)).and_then(|entry| entry.amount);
+        let (Some(amount), Some(salt)) = (amount, item.salt) else { return Err(parameter("amount")) };
+        Ok(Portion { pack: item.pack, salt, amount })
+    };
+    items.packs.into_iter().map(portion).collect()
+}
+
+/// Returns the items in the order of the encoded body, which is how the rules index them.
+fn in_body_order(body: &Body) -> Vec<Canonical> {
+    Body::decode(body.kind(), &body.to_bytes()).map_or_else(|_| Vec::new(), |read| items::affected_by(&read.act))
+}
+
+/// Returns the capacity in which the member acts: the `named` one, or the default for the kind and the caller's role.
+fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Capacity, Problem> {
+    let is_regulator = caller.staff.contains(&Staff::Regulator);
+    match named {
+        Some("holder") => return Ok(Capacity::Holder),
+        Some("issuer") => return Ok(Capacity::Issuer),
+        Some("regulator") if is_regulator => return Ok(Capacity::Regulator),
+        Some("regulator") => return Err(Problem::new(Code::AccessStaffRole)),
+        Some("shipper") => return Ok(Capacity::Shipper),
+        Some(_) => return Err(parameter("capacity")),
+        None => {}
+    }
+    Ok(match kind {
+        number::SHIP_CANCEL | number::UNDO => Capacity::Shipper,
+        number::LOCK | number::UNLOCK | number::RELEASE | number::SAMPLE | number::DESTROY | number::STOLEN
+            if is_regulator =>
+        {
+            Capacity::Regulator
+        }
+        _ => Capacity::Holder,
+    })
+}
+
+/// Returns true for kinds that are queued when there is no quorum: dispensing, and holds that block dispensing.
+const fn uses_outbox(kind: EventKind) -> bool {
+    matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::QUARANTINE | number::LOCK)
+}
+
+/// Time to wait for the ledger before queuing the event.
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Maximum items per request.
+const MAX_ITEMS: usize = 10_000;
+
+/// Maximum send attempts before the caller is asked to retry.
+const MAX_ROUNDS: usize = 200;

@@ -1,0 +1,97 @@
+//! Resolves scans and compares a pack's printed data with the ledger, by applying core's verdict rules to the node's
+//! state.
+
+use crate::{
+    api::{names::product_text, problem::Problem},
+    packs::types::ItemName,
+};
+use medproof_basics::{code::Code, error::Result};
+use medproof_core::{
+    identity::PackId,
+    prove::{judge_own, scan_keys},
+    scan::{Mode, Reading, Scan, Target, parse},
+    verdict::{self, Policy, Purpose, Verdict, codes, fits, settle},
+};
+use medproof_ledger::{chain::tip, index::Index, items::Subject, proofs};
+use medproof_rules::Rule;
+use serde_json::{Value, json};
+
+/// Returns the scanned pack or unit.
+pub(crate) fn subject(index: &Index<'_>, scan: &str) -> std::result::Result<Subject, Problem> {
+    read(index, scan).map(|(subject, _)| subject)
+}
+
+/// Returns the scanned pack or unit and its other printed data. For an ambiguous scan, uses the reading that core
+/// selects. For a pack with several codes, uses the first registered one.
+pub(crate) fn read(index: &Index<'_>, scan: &str) -> std::result::Result<(Subject, Reading), Problem> {
+    let scan = parse(scan, Mode::Tolerant);
+    if let Scan::Unreadable(error) = scan {
+        return Err(Problem::new(error));
+    }
+    let none = || Problem::new(Code::RequestBody).with("cause", "a scan names no pack and no unit");
+    let mut readings = scan.plausible();
+    let reading =
+        if readings.len() > 1 { select_reading(index, &readings)? } else { readings.pop().ok_or_else(none)? };
+    Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
+}
+
+/// Selects one reading. Fails if the scan could mean another pack, even if both have the same verdict.
+fn select_reading(index: &Index<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
+    let verdicts = readings.iter().map(|reading| local_verdict(index, reading)).collect::<Result<Vec<_>>>()?;
+    let fitting = readings.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
+    let fitting: Vec<&Target> = fitting.map(|(reading, _)| &reading.target).collect();
+    let is_one = fitting.iter().all(|target| fitting.first() == Some(target));
+    let settled = settle(readings, &verdicts);
+    if settled.verdict.reasons.contains(&codes::TYPED) {
+        return Err(Problem::new(Code::IdentifierTyped));
+    }
+    settled.reading.filter(|_| is_one).ok_or_else(|| Problem::new(Code::IdentifierScanAmbiguous))
+}
+
+/// Returns the verdict that a client would reach for this reading from a proof.
+fn local_verdict(index: &Index<'_>, reading: &Reading) -> Result<Verdict> {
+    let facts = proofs::facts(index.view(), &scan_keys(reading))?;
+    let policy = Policy::new(Purpose::Dispenser, verdict::Mode::Online);
+    Ok(judge_own(reading, facts, tip(index.view())?, &policy))
+}
+
+fn subject_of(index: &Index<'_>, reading: &Reading) -> Result<Option<Subject>> {
+    Ok(match &reading.target {
+        Target::Pack(packs) => first_registered(index, packs)?.map(Subject::Pack),
+        Target::Unit(sscc) => Some(Subject::Unit(*sscc)),
+        _ => None,
+    })
+}
+
+/// Returns the API representation of a pack or unit.
+pub(crate) fn item_name(subject: &Subject) -> ItemName {
+    match subject {
+        Subject::Pack(pack) => ItemName {
+            product: Some(product_text(&pack.product)),
+            serial: Some(pack.serial.as_str().to_owned()),
+            sscc: None,
+        },
+        Subject::Unit(sscc) => ItemName { sscc: Some(sscc.digits()), ..ItemName::default() },
+    }
+}
+
+/// Returns [`item_name`] as JSON.
+pub(crate) fn item_view(subject: &Subject) -> Value {
+    json!(item_name(subject))
+}
+
+fn first_registered(index: &Index<'_>, packs: &[PackId]) -> Result<Option<PackId>> {
+    for pack in packs {
+        if index.canonical_pack(pack)?.is_some() {
+            return Ok(Some(pack.clone()));
+        }
+    }
+    Ok(packs.first().cloned())
+}
+
+/// Returns the first mismatch between a pack's printed data and the ledger, checking codes, then lot, then expiry date.
+pub(crate) fn disagreement(index: &Index<'_>, reading: &Reading) -> Result<Option<Rule>> {
+    let reasons = local_verdict(index, reading)?.reasons;
+    let differing = [Rule::CodesDiffer, Rule::LotMismatch, Rule::ExpiryMismatch];
+    Ok(differing.into_iter().find(|rule| reasons.contains(&rule.code())))
+}

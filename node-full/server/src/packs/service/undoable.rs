@@ -1,0 +1,38 @@
+//! Checks whether a pack's last event can be undone, using a dry run of the rules.
+
+use crate::{events::service::call::MemberRequest, services::Services};
+use medproof_basics::error::Result;
+use medproof_core::{
+    event::EventKind,
+    hash::Digest,
+    identity::PackId,
+    leaf::{Leaf, State, StateCode},
+};
+use medproof_ledger::{index::Index, items, items::Subject};
+use medproof_rules::body::{Act, Body, Capacity, Site, Undo, number};
+
+/// Returns the kind of event that took all or part of a pack out of stock, if the caller may undo it now.
+pub(crate) fn undoable(services: &Services, call: &MemberRequest<'_>, pack: &PackId) -> Result<Option<EventKind>> {
+    let view = services.node.view();
+    let index = Index::new(&view);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(None) };
+    let Some(undone) = undoable_kind(leaf.state) else { return Ok(None) };
+    // A missing role is reported by the undo request itself.
+    let Ok(role) = call.role(services, number::UNDO, Some(Capacity::Shipper)) else { return Ok(None) };
+    let named = items::resolve(&index, Capacity::Shipper, &[Subject::Pack(pack.clone())])?;
+    let site = Site(services.node.config().member.site);
+    let body = Body::new(Digest::ZERO, Act::Undo(Undo { undone, site, items: named.items }));
+    let checked = services.node.check_each(call.caller.member, role, &[body])?;
+    Ok(checked.first().is_some_and(std::result::Result::is_ok).then_some(undone))
+}
+
+/// Returns the undoable kind of event that leads to this state, if any.
+fn undoable_kind(state: StateCode) -> Option<EventKind> {
+    Some(match state.known()? {
+        State::PartlyDispensed => number::DISPENSE_PARTLY,
+        State::Dispensed => number::DISPENSE,
+        State::Sample => number::SAMPLE,
+        State::Exported => number::EXPORT,
+        _ => return None,
+    })
+}

@@ -1,0 +1,57 @@
+//! Builds packing, unpacking and alias actions from scans.
+
+use super::scanned::subject;
+use crate::api::{names, names::parameter, problem::Problem};
+use medproof_basics::code::Code;
+use medproof_ledger::{index::Index, items, items::Subject, node::Node, proofs::check_scan_count};
+use medproof_rules::body::{Act, Aggregate, AliasPair, Capacity, Disaggregate, Dissolve, Items, PackAlias};
+
+/// Builds the action that registers pack aliases. Each pair has the scan of the new code, then that of the known code.
+pub(crate) fn aliases<'s>(node: &Node, scans: impl Iterator<Item = (&'s str, &'s str)>) -> Result<Act, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let pack = |scan: &str| match subject(&index, scan)? {
+        Subject::Pack(pack) => Ok(pack),
+        Subject::Unit(_) => Err(parameter("aliases")),
+    };
+    let pairs = scans.map(|(alias, known)| Ok(AliasPair { alias: pack(alias)?, canonical: pack(known)? }));
+    Ok(Act::PackAlias(PackAlias { aliases: pairs.collect::<Result<_, Problem>>()? }))
+}
+
+/// Builds the action that packs the scanned items into a unit, creating the unit if needed.
+pub(crate) fn packing(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let (unit, subjects) = (names::sscc(sscc)?, subjects(&index, scans)?);
+    let (unit, unit_salt) = items::unit_to_pack(&index, unit)?;
+    let items = resolve_all(&index, &subjects)?;
+    Ok(Act::Aggregate(Aggregate { unit, unit_salt, items }))
+}
+
+/// Builds the action that removes the scanned items from a unit, or all items if there are no scans.
+pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let subjects = subjects(&index, scans)?;
+    let unit = items::unit_item(&index, Capacity::Holder, names::sscc(sscc)?)?;
+    let salt = unit.salt.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+    if subjects.is_empty() {
+        return Ok(Act::Dissolve(Dissolve { unit: unit.unit, salt }));
+    }
+    let items = items::without_salts(resolve_all(&index, &subjects)?);
+    Ok(Act::Disaggregate(Disaggregate { unit: unit.unit, unit_salt: salt, items }))
+}
+
+fn subjects(index: &Index<'_>, scans: &[String]) -> Result<Vec<Subject>, Problem> {
+    check_scan_count(scans.len())?;
+    scans.iter().map(|scan| subject(index, scan)).collect()
+}
+
+/// Resolves all subjects, and fails if any of them cannot be resolved.
+fn resolve_all(index: &Index<'_>, subjects: &[Subject]) -> Result<Items, Problem> {
+    let named = items::resolve(index, Capacity::Holder, subjects)?;
+    for (place, found) in named.found.into_iter().enumerate() {
+        found.map_err(|error| Problem::from(error).extra("item", place))?;
+    }
+    Ok(named.items)
+}

@@ -1,0 +1,141 @@
+//! Verdicts for programs that cannot verify proofs themselves. They must trust this node, and the response says so.
+
+use super::{scanned, undoable::undoable};
+use crate::{
+    api::problem::Problem,
+    events::service::call::MemberRequest,
+    packs::types::{NodeVerdict, Verdicts},
+    services::Services,
+};
+use medproof_basics::code::Code;
+use medproof_core::{
+    anchor::Anchor,
+    encoding::Message,
+    header::UnixMillis,
+    plain::{Client, ManySettled, Policy, Settled, scan_codes},
+    proof::{Key, MAX_KEYS, Proof},
+};
+use medproof_ledger::{
+    chain::tip,
+    index::Index,
+    items::{Canonical, Subject},
+    proofs,
+};
+use medproof_store::View;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
+
+/// Returns a verdict for each scan. `purpose` uses the client's names.
+pub(crate) fn verdicts(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    scans: &[String],
+    purpose: &str,
+    now: UnixMillis,
+) -> Result<Verdicts, Problem> {
+    proofs::check_scan_count(scans.len())?;
+    let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
+    let many = Judge { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
+    let responses =
+        many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(services, call, settled, scan));
+    let verdicts = responses.collect::<Result<_, _>>()?;
+    Ok(Verdicts { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
+}
+
+/// The context for judging scans against one ledger state.
+struct Judge<'a> {
+    view: &'a View,
+    anchor: &'a Anchor,
+    purpose: &'a str,
+    now: UnixMillis,
+}
+
+impl Judge<'_> {
+    /// Judges `scans`, using several proofs if their readings do not fit into one.
+    fn settle(&self, scans: &[String]) -> Result<ManySettled, Problem> {
+        let key_sets = keys_for_scans(scans)?;
+        if scans.len() < 2 || key_sets.iter().flatten().collect::<BTreeSet<_>>().len() <= MAX_KEYS {
+            return self.settle_with_one_proof(scans, &key_sets);
+        }
+        let (first, second) = scans.split_at(scans.len() / 2);
+        let (mut many, rest) = (self.settle(first)?, self.settle(second)?);
+        many.settled.extend(rest.settled);
+        if !many.contents.is_empty() || !rest.contents.is_empty() {
+            // Count each unit's contents over all scans, using the reading selected for each scan.
+            let codes: Vec<String> = many.settled.iter().filter_map(|settled| settled.code.clone()).collect();
+            many.contents = self.settle_with_one_proof(&codes, &self::keys_for_scans(&codes)?)?.contents;
+        }
+        Ok(many)
+    }
+
+    fn settle_with_one_proof(&self, scans: &[String], key_sets: &[Vec<Key>]) -> Result<ManySettled, Problem> {
+        let proof = proofs::prove(self.view, key_sets, Some(self.anchor.header().height()))?;
+        verify_as_client(self.anchor, scans, &proof, self.purpose, self.now)
+    }
+}
+
+/// Returns the keys for every reading of every scan. Fails at the first unreadable scan.
+fn keys_for_scans(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
+    let mut key_sets = Vec::with_capacity(scans.len());
+    for scan in scans {
+        let codes = scan_codes(scan);
+        for code in if codes.is_empty() { std::slice::from_ref(scan) } else { &codes } {
+            key_sets.push(proofs::keys_for_scan(code)?);
+        }
+    }
+    Ok(key_sets)
+}
+
+/// Judges one scan for the purpose `receiver`.
+pub(crate) fn for_receiver(anchor: &Anchor, scan: &str, proof: &Proof, now: UnixMillis) -> Result<Settled, Problem> {
+    let mut many = verify_as_client(anchor, &[scan.to_owned()], proof, "receiver", now)?;
+    many.settled.pop().ok_or_else(|| Problem::new(Code::NodeState))
+}
+
+/// Verifies a proof like a client that has only the anchor.
+fn verify_as_client(
+    anchor: &Anchor,
+    scans: &[String],
+    proof: &Proof,
+    purpose: &str,
+    now: UnixMillis,
+) -> Result<ManySettled, Problem> {
+    let mut client = Client::new(&anchor.to_bytes()).map_err(|_| Problem::new(Code::NodeState))?;
+    let policy = Policy {
+        purpose: purpose.into(),
+        mode: "online".into(),
+        max_age_online_ms: None,
+        max_age_carried_ms: None,
+        clock_tolerance_ms: None,
+    };
+    let many = client.settle_many(scans, &proof.to_bytes(), now.0, &policy);
+    many.map_err(|problem| Problem::new(Code::RequestBody).with("cause", problem.code))
+}
+
+fn verdict_response(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    settled: &Settled,
+    scan: &str,
+) -> Result<NodeVerdict, Problem> {
+    let verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
+    let item = canonical(services, scan)?;
+    let waiting = item.as_ref().map(|item| services.outbox.waiting(item)).transpose()?.flatten();
+    let undoable = match &item {
+        Some(Canonical::Pack(pack)) => undoable(services, call, pack)?,
+        _ => None,
+    };
+    let [waiting, undoable] = [waiting, undoable].map(|kind| kind.map(|kind| kind.0));
+    Ok(NodeVerdict { verdict, reading: json!(settled.reading), waiting, undoable })
+}
+
+/// Returns the registered pack or unit for a scan.
+fn canonical(services: &Services, scan: &str) -> Result<Option<Canonical>, Problem> {
+    let view = services.node.view();
+    let index = Index::new(&view);
+    Ok(match scanned::subject(&index, scan) {
+        Ok(Subject::Pack(pack)) => index.canonical_pack(&pack)?.map(Canonical::Pack),
+        Ok(Subject::Unit(sscc)) => index.unit(sscc)?.map(Canonical::Unit),
+        Err(_) => None,
+    })
+}

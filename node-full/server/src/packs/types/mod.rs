@@ -1,0 +1,184 @@
+//! Actions on packs and units.
+
+pub mod goods;
+
+use schemars::JsonSchema;
+use serde::{
+    Deserialize, Deserializer, Serialize,
+    de::{MapAccess, Visitor, value::MapAccessDeserializer},
+};
+use serde_json::{Map, Value};
+use std::{fmt, num::NonZeroU16};
+
+/// A scanned pack or unit, optionally with an amount to take from the pack.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[serde(untagged, deny_unknown_fields)]
+pub enum PackItem {
+    /// A scan.
+    Code(String),
+    /// A scan with the number of units taken from the pack.
+    Portion {
+        /// The scan.
+        code: String,
+        /// The number of units.
+        #[serde(default)]
+        amount: Option<NonZeroU16>,
+    },
+}
+
+impl PackItem {
+    /// Returns the scanned code.
+    pub(crate) fn into_code(self) -> String {
+        match self {
+            Self::Code(code) | Self::Portion { code, .. } => code,
+        }
+    }
+}
+
+/// Implemented manually because the derive for an untagged enum does not report which field is invalid.
+impl<'de> Deserialize<'de> for PackItem {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        #[serde(deny_unknown_fields)]
+        struct Portion {
+            code: String,
+            amount: Option<NonZeroU16>,
+        }
+        struct ItemVisitor;
+        impl<'de> Visitor<'de> for ItemVisitor {
+            type Value = PackItem;
+
+            fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+                formatter.write_str("a scan, or an object with `code` and `amount`")
+            }
+
+            fn visit_str<E>(self, code: &str) -> Result<PackItem, E> {
+                Ok(PackItem::Code(code.to_owned()))
+            }
+
+            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<PackItem, A::Error> {
+                let Portion { code, amount } = Portion::deserialize(MapAccessDeserializer::new(map))?;
+                Ok(PackItem::Portion { code, amount })
+            }
+        }
+        deserializer.deserialize_any(ItemVisitor)
+    }
+}
+
+/// The result of an action on packs and units.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct PacksResult {
+    /// The event's id, hexadecimal.
+    pub event: String,
+    /// The height of its block, once the ledger has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub height: Option<u64>,
+    /// Its index in the log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub index: Option<u64>,
+    /// The event time, in ms since 1970.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_ms: Option<u64>,
+    /// `pending` if the event is not on the ledger yet because no quorum is reachable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ledger: Option<String>,
+    /// The event's kind.
+    pub kind: u16,
+    /// One result per item, in request order.
+    pub items: Vec<ItemResult>,
+}
+
+/// The result for one item.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ItemResult {
+    /// 200 or 202 on success.
+    pub status: u16,
+    /// On failure, the fields of a problem document: `type`, `title`, `detail`, `next` and any machine-readable values.
+    #[serde(flatten)]
+    pub problem: Map<String, Value>,
+}
+
+/// The identifier of a pack or unit.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+pub struct ItemName {
+    /// A pack's product.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub product: Option<String>,
+    /// A pack's serial.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub serial: Option<String>,
+    /// A unit's SSCC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sscc: Option<String>,
+}
+
+/// The events waiting to reach the ledger.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct Outbox {
+    /// The pending events.
+    pub waiting: Vec<WaitingEvent>,
+}
+
+/// An event that the ledger does not have yet.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct WaitingEvent {
+    /// Its id, hexadecimal.
+    pub event: String,
+    /// Its kind.
+    pub kind: u16,
+    /// The acting member.
+    pub member: u32,
+    /// The affected packs and units.
+    pub items: Vec<ItemName>,
+    /// The time it was queued, in ms since 1970.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+}
+
+/// Verdicts for clients that cannot verify proofs themselves.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct Verdicts {
+    /// One for each scan.
+    pub verdicts: Vec<NodeVerdict>,
+    /// For a unit scanned with its packs: whether they match the contents recorded on the ledger.
+    pub contents: Value,
+    /// The height of the block that the verdicts are based on.
+    pub height: u64,
+}
+
+/// A verdict with additional information from this node.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct NodeVerdict {
+    /// The verdict, with the same fields as in the verifier libraries.
+    #[serde(flatten)]
+    pub verdict: Map<String, Value>,
+    /// The parsed scan, or null.
+    pub reading: Value,
+    /// The kind of the pending event by which this node dispensed the item or set it aside, if the ledger does not have
+    /// it yet.
+    pub waiting: Option<u16>,
+    /// The kind of the event that removed the pack from stock, if the caller's member can still undo it.
+    pub undoable: Option<u16>,
+}
+
+/// Partly dispensed packs.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct OpenedPacks {
+    /// The packs, most recently used first.
+    pub opened: Vec<OpenedPack>,
+}
+
+/// A partly dispensed pack.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct OpenedPack {
+    /// Its product's code.
+    pub product: String,
+    /// Its serial.
+    pub serial: String,
+    /// Its lot.
+    pub lot: Option<String>,
+    /// The number of units left.
+    pub left: u16,
+    /// The date on which units were last taken from it.
+    pub since: String,
+}

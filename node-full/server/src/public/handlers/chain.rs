@@ -1,0 +1,68 @@
+//! The chain itself: anchor, headers, updates.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::Shared,
+        request::{RequestContext, parameter},
+        response,
+        response::{ANCHOR, JSON, Representation, UPDATE, negotiate},
+    },
+    public::{
+        service::{chain, chain::header_view},
+        types::chain::UpdateView,
+    },
+};
+use axum::{
+    extract::{Path, State},
+    response::Response,
+};
+use medproof_core::{header::Height, log::TreeSize};
+
+/// Returns the anchor in use, or the newest one.
+pub(crate) async fn anchor(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let anchor = chain::anchor(&app.node, context.optional("newest")?.unwrap_or(false));
+    if negotiate(&context.headers, &[(Representation::Bytes, ANCHOR), (Representation::Json, JSON)])?
+        == Representation::Bytes
+    {
+        return Ok(response::message(&anchor, ANCHOR));
+    }
+    Ok(response::json(&chain::anchor_view(&app.node, &anchor, app.gate.clock.now())?))
+}
+
+/// Returns the update that takes a client from `from` to the newest header. `size` is the client's log size if it
+/// differs from its header's.
+pub(crate) async fn update(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, &[(Representation::Bytes, UPDATE), (Representation::Json, JSON)])?;
+    let from = Height(context.optional("from")?.unwrap_or(0));
+    let size = context.optional("size")?.map(TreeSize);
+    let update = chain::update(&app.node, from, size)?;
+    if form == Representation::Bytes {
+        return Ok(response::message(&update, UPDATE));
+    }
+    Ok(response::json(&UpdateView {
+        header: header_view(&update.header),
+        hand_overs: update.hand_overs.len(),
+        history_shown: update.consistency.is_some(),
+    }))
+}
+
+/// Returns a header and its certificate, as an update without hand-overs or a consistency proof.
+pub(crate) async fn header(
+    State(app): State<Shared>,
+    Path(height): Path<String>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, &[(Representation::Bytes, UPDATE), (Representation::Json, JSON)])?;
+    let height = match height.as_str() {
+        "latest" => None,
+        text => Some(Height(text.parse().map_err(|_| parameter("height"))?)),
+    };
+    let response = match form {
+        Representation::Bytes => response::message(&chain::certified_header(&app.node, height)?, UPDATE),
+        _ => response::json(&header_view(&chain::header(&app.node, height)?)),
+    };
+    Ok(if height.is_none() { response } else { response::cacheable_for(A_DAY_S, response) })
+}
+
+const A_DAY_S: u32 = 86_400;

@@ -1,0 +1,88 @@
+//! GS1 Digital Link on the node's own address: the page for a phone's camera, a link set, or the proof.
+
+use super::{page, proof::guess_quota};
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::Shared,
+        request::RequestContext,
+        response,
+        response::{PROOF, Representation, negotiate},
+    },
+    public::service::proofs,
+};
+use axum::{
+    extract::{Request, State},
+    http::{HeaderValue, header},
+    response::Response,
+};
+use medproof_core::header::Height;
+use serde_json::json;
+
+/// Resolves a link according to `Accept`: the page with the code filled in, a link set (RFC 9264) or the proof.
+pub(crate) async fn link(
+    State(app): State<Shared>,
+    context: RequestContext,
+    request: Request,
+) -> Result<Response, Problem> {
+    let wanted = context.text("linkType");
+    let form = match wanted {
+        Some("linkset" | "all") => Representation::Links,
+        _ => negotiate(&context.headers, FORMS)?,
+    };
+    let uri = format!(
+        "https://id.example{}",
+        request.uri().path_and_query().map_or(request.uri().path(), |uri| uri.as_str())
+    );
+    let mut response = match form {
+        Representation::Html => return Ok(page::patient(&app, &context.headers)),
+        Representation::Links => link_set(&context.path),
+        _ => {
+            let have = context.optional("have")?.map(Height);
+            let proof = proofs::prove(&app.node, &[&uri], have, guess_quota(&app, &context))?;
+            response::message(&proof, PROOF)
+        }
+    };
+    let links = format!("<{}?linkType=linkset>; rel=\"linkset\"; type=\"application/linkset+json\"", context.path);
+    if let Ok(value) = HeaderValue::from_str(&links) {
+        response.headers_mut().insert(header::LINK, value);
+    }
+    Ok(response)
+}
+
+/// Builds the set of related links for `path` (GS1 Digital Link, resolver section 7).
+fn link_set(path: &str) -> Response {
+    let target =
+        |href: String, title: &str, media_type: &str| json!({ "href": href, "title": title, "type": media_type });
+    let code = encoded(path);
+    let set = json!({ "linkset": [{
+        "anchor": path,
+        "https://ref.gs1.org/voc/defaultLink": [target(path.into(), "Check this pack", "text/html")],
+        "https://ref.gs1.org/voc/verificationService": [target(path.into(), "Proof", PROOF)],
+        "https://ref.gs1.org/voc/traceability": [target(format!("/v1/timeline?code={code}"), "Timeline", response::JSON)],
+    }]});
+    let mut response = response::json(&set);
+    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("application/linkset+json"));
+    response
+}
+
+/// Encodes the path as a query value, in the form of a link to a placeholder host.
+fn encoded(path: &str) -> String {
+    let link = format!("https://id.example{path}");
+    link.bytes()
+        .map(|byte| {
+            if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+                char::from(byte).to_string()
+            } else {
+                format!("%{byte:02X}")
+            }
+        })
+        .collect()
+}
+
+const FORMS: &[(Representation, &str)] = &[
+    (Representation::Html, "text/html"),
+    (Representation::Links, "application/linkset+json"),
+    (Representation::Links, "application/json"),
+    (Representation::Bytes, PROOF),
+];

@@ -1,0 +1,33 @@
+//! Public product details, as they should be printed on the box.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::Shared,
+        request,
+        request::RequestContext,
+        response,
+        response::{JSON, PROOF, Representation, negotiate},
+    },
+    public::service::products,
+};
+use axum::{
+    extract::{Path, State},
+    response::Response,
+};
+use medproof_core::header::Height;
+
+/// Returns a product's details, or the proof of its leaf.
+pub(crate) async fn product(
+    State(app): State<Shared>,
+    Path((scheme, code)): Path<(String, String)>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, &[(Representation::Json, JSON), (Representation::Bytes, PROOF)])?;
+    let code = request::product(&format!("{scheme}:{code}"))?;
+    if form == Representation::Bytes {
+        let proof = products::prove(&app.node, code, context.optional("have")?.map(Height))?;
+        return Ok(response::message(&proof, PROOF));
+    }
+    Ok(response::json(&products::find(&app.node, &code)?))
+}

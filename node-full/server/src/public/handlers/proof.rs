@@ -1,0 +1,136 @@
+//! Proofs for scans, and buckets.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::{AppState, Shared},
+        request,
+        request::{RequestContext, parameter},
+        response,
+        response::{BUCKET, JSON, PROOF, Representation, negotiate},
+    },
+    public::{
+        service::{
+            proofs,
+            proofs::{BucketSource, GuessQuota},
+        },
+        types::proof::{BucketView, ProofRequest, ProofView},
+    },
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    response::Response,
+};
+use medproof_basics::code::Code;
+use medproof_core::{
+    bucket::{MAX_BITS, MIN_BITS},
+    encoding::Message,
+    header::Height,
+    proof::{Proof, QrProof},
+    state::{self, Prefix},
+    text,
+};
+
+/// Returns the proof for the scan `code`, or for the commitment to the patient record `record`.
+pub(crate) async fn one(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, FORMS)?;
+    let have = context.optional("have")?.map(Height);
+    if let Some(record) = context.text("record") {
+        let record = medproof_basics::keyring::from_hex(record).ok_or_else(|| parameter("record"))?;
+        return serve(&proofs::prove_record(&app.node, record, have)?, form);
+    }
+    let code = context.text("code").ok_or_else(|| parameter("code"))?;
+    serve(&proofs::prove(&app.node, &[code], have, guess_quota(&app, &context))?, form)
+}
+
+/// Returns one proof for many scans.
+pub(crate) async fn many(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, FORMS)?;
+    let many: ProofRequest = request::json(&context, &bytes)?;
+    // Proving thousands of leaves is slow, so keep it off the async workers.
+    let work = tokio::task::spawn_blocking(move || {
+        let codes: Vec<&str> = many.codes.iter().map(String::as_str).collect();
+        let proof = proofs::prove(&app.node, &codes, many.have.map(Height), guess_quota(&app, &context))?;
+        serve(&proof, form)
+    });
+    work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
+}
+
+/// Returns all packs of `product` under a prefix, which hides the pack that the client is interested in.
+pub(crate) async fn bucket(
+    State(app): State<Shared>,
+    Path((bits, hex)): Path<(String, String)>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, &[(Representation::Bytes, BUCKET), (Representation::Json, JSON)])?;
+    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
+    let bits =
+        bits.parse().ok().filter(|bits| (MIN_BITS..=MAX_BITS).contains(bits)).ok_or_else(|| parameter("bits"))?;
+    let prefix = prefix(bits, &hex).ok_or_else(|| parameter("prefix"))?;
+    let source = BucketSource::find(&app.node, &product)?;
+    let bucket = source.bucket(prefix, context.optional("have")?.map(Height))?;
+    if form == Representation::Bytes {
+        return Ok(response::message(&bucket, BUCKET));
+    }
+    let leaves = bucket.state.as_state_proof().leaves().count();
+    Ok(response::json(&BucketView { height: bucket.header.height().0, bits, leaves }))
+}
+
+/// Returns the rate limit on guessable keys. Authenticated callers are exempt.
+pub(super) fn guess_quota<'a>(app: &'a AppState, context: &'a RequestContext) -> GuessQuota<'a> {
+    if context.caller.is_some() {
+        return None;
+    }
+    Some(Box::new(|count| app.gate.limits.check_exact(&context.key, count)))
+}
+
+fn serve(proof: &Proof, form: Representation) -> Result<Response, Problem> {
+    Ok(match form {
+        Representation::Bytes => response::message(proof, PROOF),
+        Representation::Text => {
+            let qr = QrProof::from_proof(proof).ok_or_else(|| Problem::new(Code::ProofSize))?;
+            response::bytes(text::to_qr_text(&qr.to_bytes()).into_bytes(), "text/plain; charset=utf-8")
+        }
+        _ => response::json(&ProofView {
+            height: proof.header().height().0,
+            time_ms: proof.header().time().0,
+            keys: proof.keys().len(),
+            hand_overs: proof.hand_overs().len(),
+            len_bytes: proof.to_bytes().len(),
+            fragment: text::to_fragment(&proof.to_bytes()),
+        }),
+    })
+}
+
+/// Parses a prefix of `bits` bits from the minimum number of hexadecimal digits.
+fn prefix(bits: u8, hex: &str) -> Option<Prefix> {
+    let digits = usize::from(bits).div_ceil(4);
+    if hex.len() != digits {
+        return None;
+    }
+    let whole = medproof_basics::keyring::from_hex::<32>(&format!("{hex:0<64}"))?;
+    let (path, prefix) = (state::Path::new(whole), Prefix::new(&state::Path::new(whole), bits));
+    (prefix.first() == &path).then_some(prefix)
+}
+
+const FORMS: &[(Representation, &str)] =
+    &[(Representation::Bytes, PROOF), (Representation::Json, JSON), (Representation::Text, "text/plain")];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn prefix_needs_exact_digit_count_and_zero_padding() {
+        assert_eq!(prefix(36, "123456789").map(|prefix| prefix.len_bits()), Some(36));
+        assert!(prefix(33, "123456788").is_some());
+        assert!(prefix(33, "123456789").is_none());
+        assert!(prefix(36, "12345678").is_none());
+        assert!(prefix(32, "1234567g").is_none());
+    }
+}

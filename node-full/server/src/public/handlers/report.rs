@@ -1,0 +1,37 @@
+//! Public submissions: reports of suspected falsification, and fork evidence.
+
+use crate::{
+    api::problem::Problem,
+    http::{app_state::Shared, request, request::RequestContext, response, response::FORK},
+    public::service::submissions,
+};
+use axum::{
+    body::Bytes,
+    extract::State,
+    http::{StatusCode, header},
+    response::Response,
+};
+use medproof_basics::code::Code;
+
+/// Adds a report to the alert inbox.
+pub(crate) async fn report(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let receipt = submissions::report(&app, request::json(&context, &bytes)?, app.gate.clock.now())?;
+    Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
+}
+
+/// Accepts fork evidence: two certified headers at the same height.
+pub(crate) async fn fork(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    if context.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != FORK) {
+        return Err(Problem::new(Code::RequestMediaType));
+    }
+    let receipt = submissions::fork(&app, &bytes, app.gate.clock.now())?;
+    Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
+}

@@ -1,0 +1,90 @@
+//! Proofs about scans and records, buckets, and recall notices.
+
+use crate::api::problem::Problem;
+use medproof_basics::{code::Code, error::NodeError};
+use medproof_core::{
+    bucket::Bucket,
+    header::Height,
+    identity::{Lot, ProductCode},
+    notice::Notice,
+    proof::{Key, Proof},
+    state::Prefix,
+};
+use medproof_ledger::{index::Index, node::Node, notices, proofs};
+use medproof_rules::Rule;
+use medproof_store::View;
+
+/// A callback that charges a number of guessable keys to the caller's rate limit. `None` exempts the caller.
+pub(crate) type GuessQuota<'a> = Option<Box<dyn FnOnce(usize) -> Result<(), Problem> + 'a>>;
+
+/// A product with random serials, and the snapshot of the ledger in which it was found.
+pub(crate) struct BucketSource {
+    view: View,
+    product: ProductCode,
+}
+
+impl BucketSource {
+    /// Looks up a product. Fails if its serials are guessable, because a bucket would not hide them.
+    pub(crate) fn find(node: &Node, product: &ProductCode) -> Result<Self, Problem> {
+        let view = node.view();
+        let (product, leaf) = Index::new(&view).product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+        if !leaf.random_serials {
+            return Err(Problem::new(Code::ProofBucket));
+        }
+        Ok(Self { view, product })
+    }
+
+    /// Builds the bucket of all packs under `prefix`.
+    pub(crate) fn bucket(&self, prefix: Prefix, have: Option<Height>) -> Result<Bucket, Problem> {
+        Ok(proofs::bucket(&self.view, &self.product, prefix, have)?)
+    }
+}
+
+/// Builds one proof for all `codes`.
+pub(crate) fn prove(
+    node: &Node,
+    codes: &[&str],
+    have: Option<Height>,
+    quota: GuessQuota<'_>,
+) -> Result<Proof, Problem> {
+    proofs::check_scan_count(codes.len())?;
+    let questions: Result<Vec<_>, NodeError> = codes.iter().map(|code| proofs::keys_for_scan(code)).collect();
+    let (questions, view) = (questions?, node.view());
+    count_guessable(&Index::new(&view), questions.iter().flatten(), quota)?;
+    Ok(proofs::prove(&view, &questions, have)?)
+}
+
+/// Builds the proof of the commitment to a patient's record.
+pub(crate) fn prove_record(node: &Node, record: [u8; 32], have: Option<Height>) -> Result<Proof, Problem> {
+    Ok(proofs::prove(&node.view(), &[vec![Key::Record(record)]], have)?)
+}
+
+/// Returns the recall notice of a product or lot.
+pub(crate) fn notice(
+    node: &Node,
+    product: ProductCode,
+    lot: Option<Lot>,
+    have: Option<Height>,
+) -> Result<Notice, Problem> {
+    notices::notice(&node.view(), product, lot, have)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
+}
+
+/// Charges the guessable packs and units among `keys` to the quota.
+pub(super) fn count_guessable<'k>(
+    index: &Index<'_>,
+    keys: impl Iterator<Item = &'k Key>,
+    quota: GuessQuota<'_>,
+) -> Result<(), Problem> {
+    let Some(charge) = quota else { return Ok(()) };
+    let mut guessable = 0;
+    for key in keys {
+        guessable += usize::from(match key {
+            // Unknown products count as guessable too.
+            Key::Pack(pack) => !index.product(&pack.product)?.is_some_and(|(_, leaf)| leaf.random_serials),
+            // Cases and pallets have sequential numbers.
+            Key::Unit(_) => true,
+            _ => false,
+        });
+    }
+    charge(guessable)
+}

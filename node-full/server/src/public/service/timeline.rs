@@ -1,0 +1,52 @@
+//! Public timelines of packs and units. They show each event's kind, day and role, but never the member.
+
+use super::proofs::{GuessQuota, count_guessable};
+use crate::{
+    api::problem::Problem,
+    public::types::proof::{LogEntryView, Timeline, TimelineStep, TimelineUnit},
+};
+use medproof_basics::{clock, error::NodeError, keyring::to_hex};
+use medproof_core::{custody::Step, encoding::Wire, event::LogEntry, log::LeafIndex};
+use medproof_ledger::{bundles, chain::tip, index::Index, node::Node, proofs};
+use medproof_rules::Rule;
+use medproof_store::View;
+
+/// Returns the custody chain of a scanned pack or unit, oldest step first.
+pub(crate) fn of_scan(node: &Node, code: &str, quota: GuessQuota<'_>) -> Result<Timeline, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let keys = proofs::keys_for_scan(code)?;
+    count_guessable(&index, keys.iter(), quota)?;
+    let path = bundles::item_path(&index, &keys)?.ok_or_else(|| Problem::new(Rule::PackAbsent))?;
+    let steps: Result<_, Problem> =
+        index.custody(&path)?.iter().map(|(place, step)| step_view(&view, *place, step)).collect();
+    Ok(Timeline { height: tip(&view)?.height().0, path: to_hex(path.as_bytes()), steps: steps? })
+}
+
+/// Converts a log entry to its JSON form.
+pub(crate) fn entry_view(entry: &LogEntry) -> LogEntryView {
+    LogEntryView {
+        kind: entry.kind.0,
+        name: medproof_rules::kind::find(entry.kind).map_or("other", |kind| kind.name).to_owned(),
+        day: clock::format_day(entry.day),
+        role: entry.role.0,
+    }
+}
+
+fn step_view(view: &View, place: LeafIndex, step: &Step) -> Result<TimelineStep, Problem> {
+    let entry = step.entry();
+    let height = view.height_of(place).map_err(NodeError::from)?;
+    let unit = match step {
+        Step::Unit(path, unit, _) => {
+            Some(TimelineUnit { path: to_hex(path.as_bytes()), events: unit.events, hash: to_hex(&unit.hash.0) })
+        }
+        _ => None,
+    };
+    Ok(TimelineStep {
+        entry_view: entry_view(entry),
+        index: place.0,
+        height: height.map(|height| height.0),
+        entry: to_hex(&entry.to_wire()),
+        unit,
+    })
+}

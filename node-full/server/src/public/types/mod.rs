@@ -1,0 +1,6 @@
+//! Request and response types of the public endpoints.
+
+pub mod chain;
+pub mod proof;
+pub mod report;
+pub mod verification;

@@ -1,0 +1,6 @@
+//! Recalls and other restrictions on lots and products.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;

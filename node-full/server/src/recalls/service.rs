@@ -1,0 +1,170 @@
+//! Recalls and other restrictions on lots and products.
+
+use crate::{
+    access::Caller,
+    api::{
+        names,
+        names::{parameter, product_text, state_name},
+        problem::Problem,
+    },
+    events::service::{call::MemberRequest, role},
+    inventory::service::stock,
+    medicines::types::Names,
+    recalls::types::{
+        Impact, NewRestriction, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction, Restrictions,
+    },
+    services::Services,
+};
+use medproof_basics::{clock, error};
+use medproof_core::{
+    identity::{Lot, ProductCode},
+    leaf::State,
+};
+use medproof_ledger::{index::Index, node::Node};
+use medproof_rules::{
+    Rule,
+    body::{
+        Act, HoldReason, LotHold, LotRecallReason, LotRestriction, ProductLift, ProductRecallReason,
+        ProductRestriction, RecallDepth, RecallReason, Severity,
+    },
+};
+
+/// Records a recall or another measure on the ledger.
+pub(crate) async fn apply(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    request: &NewRestriction,
+) -> Result<RecordedRestriction, Problem> {
+    let (act, cause_recorded) = act(&services.node, request)?;
+    Ok(RecordedRestriction { recorded: call.submit(services, act).await?, cause_recorded })
+}
+
+/// Lists the products and lots that are recalled, withdrawn, quarantined or locked.
+pub(crate) fn in_force(node: &Node) -> Result<Restrictions, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let (mut products, mut lots) = (Vec::new(), Vec::new());
+    for (product, info) in index.products()? {
+        let names = Names::from(&info);
+        if let Some((_, leaf)) = index.product(&product)?
+            && is_measure(leaf.state.known())
+        {
+            products.push(RestrictedProduct {
+                product: product_text(&product),
+                names: names.clone(),
+                state: state_name(leaf.state).to_owned(),
+            });
+        }
+        for lot in index.lots(&product)?.into_iter().filter(|lot| is_measure(lot.state.known())) {
+            lots.push(RestrictedLot {
+                product: product_text(&product),
+                names: names.clone(),
+                lot: lot.lot.as_str().to_owned(),
+                expiry: clock::format_day(lot.expiry),
+                state: state_name(lot.state).to_owned(),
+            });
+        }
+    }
+    Ok(Restrictions { products, lots })
+}
+
+/// Lists who holds packs of a product or lot. The regulator and the issuer see all stock, others only their own.
+pub(crate) fn impact(
+    node: &Node,
+    caller: &Caller,
+    product: &ProductCode,
+    lot: Option<&Lot>,
+) -> Result<Impact, Problem> {
+    let view = node.view();
+    let index = Index::new(&view);
+    let (product, leaf) = index.product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+    let sees_all = role::is_regulator(node, caller)? || leaf.issuer == caller.member;
+    let stock = index.stock(Some(&product), lot)?;
+    let seen = stock.iter().filter(|row| sees_all || row.member == caller.member);
+    let stock = seen.map(stock::row).collect();
+    Ok(Impact { product: product_text(&product), sees_all, stock })
+}
+
+const fn is_measure(state: Option<State>) -> bool {
+    matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
+}
+
+/// Builds the action for a request. If the request states a cause, also returns whether the ledger will record it.
+fn act(node: &Node, request: &NewRestriction) -> Result<(Act, Option<bool>), Problem> {
+    let (act, cause) = (request.act()?, request.cause()?);
+    let (act, is_recorded) = with_cause(node, act, cause)?;
+    Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))
+}
+
+/// Adds the cause to a recall, and returns whether the chain supports causes. On an older chain the recall goes ahead
+/// without it.
+fn with_cause(node: &Node, act: Act, reason: RecallReason) -> error::Result<(Act, bool)> {
+    let supports_causes = node.ledger().rules_version(&node.view())? >= CAUSES_SINCE;
+    let act = match act {
+        act if !supports_causes || reason == RecallReason::NotStated => act,
+        Act::LotRecall(measure) => Act::LotRecallReason(LotRecallReason { measure, reason }),
+        Act::ProductRecall(measure) => Act::ProductRecallReason(ProductRecallReason { measure, reason }),
+        act => act,
+    };
+    Ok((act, supports_causes))
+}
+
+impl NewRestriction {
+    fn act(&self) -> Result<Act, Problem> {
+        let product = names::product(&self.product)?;
+        match self.lot.as_deref().map(names::lot).transpose()? {
+            Some(lot) => self.of_lot(product, lot),
+            None => self.of_product(product),
+        }
+    }
+
+    fn of_lot(&self, product: ProductCode, lot: Lot) -> Result<Act, Problem> {
+        if matches!(self.measure, RestrictionAction::Recall | RestrictionAction::Withdraw) {
+            let fields = LotRestriction { product, lot, severity: self.severity()?, depth: self.depth()? };
+            return Ok(if matches!(self.measure, RestrictionAction::Recall) {
+                Act::LotRecall(fields)
+            } else {
+                Act::LotWithdraw(fields)
+            });
+        }
+        let fields = LotHold { product, lot, reason: self.reason()? };
+        Ok(match self.measure {
+            RestrictionAction::Quarantine => Act::LotQuarantine(fields),
+            RestrictionAction::ReleaseQuarantine => Act::LotReleaseQuarantine(fields),
+            RestrictionAction::Lock => Act::LotLock(fields),
+            RestrictionAction::Unlock => Act::LotUnlock(fields),
+            _ => Act::LotLift(fields),
+        })
+    }
+
+    fn of_product(&self, product: ProductCode) -> Result<Act, Problem> {
+        let measure = |product| Ok(ProductRestriction { product, severity: self.severity()?, depth: self.depth()? });
+        match self.measure {
+            RestrictionAction::Recall => measure(product).map(Act::ProductRecall),
+            RestrictionAction::Withdraw => measure(product).map(Act::ProductWithdraw),
+            RestrictionAction::Lift => Ok(Act::ProductLift(ProductLift { product, reason: self.reason()? })),
+            _ => Err(parameter("lot")),
+        }
+    }
+
+    fn severity(&self) -> Result<Severity, Problem> {
+        Severity::from_number(self.severity).ok_or_else(|| parameter("severity"))
+    }
+
+    fn depth(&self) -> Result<RecallDepth, Problem> {
+        RecallDepth::from_number(self.depth).ok_or_else(|| parameter("depth"))
+    }
+
+    fn cause(&self) -> Result<RecallReason, Problem> {
+        let cause = RecallReason::from_number(self.cause).ok_or_else(|| parameter("cause"))?;
+        let is_allowed = cause == RecallReason::NotStated || matches!(self.measure, RestrictionAction::Recall);
+        if is_allowed { Ok(cause) } else { Err(parameter("cause")) }
+    }
+
+    fn reason(&self) -> Result<HoldReason, Problem> {
+        HoldReason::from_number(self.reason).ok_or_else(|| parameter("reason"))
+    }
+}
+
+/// The rules version that introduced kinds 406 and 508.
+const CAUSES_SINCE: u32 = 2;

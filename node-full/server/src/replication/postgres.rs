@@ -1,0 +1,105 @@
+//! Background PostgreSQL replication. A writer copies blocks, a reader monitors the height, and both upload their EPCIS
+//! events.
+
+use super::arrived_after;
+use crate::epcis::service::capture;
+use medproof_basics::{
+    blocking,
+    code::Code,
+    config::ServerRole,
+    error::{NodeError, Result},
+};
+use medproof_core::{header::Height, identity::MemberId};
+use medproof_ledger::{
+    node::{Node, peer_name},
+    postgres::{Database, SharedEvent},
+};
+use std::{convert::Infallible, sync::Arc, time::Duration};
+use tokio::{
+    task::block_in_place,
+    time::{sleep, timeout},
+};
+
+/// Replicates to PostgreSQL until the node stops.
+pub async fn run(node: Arc<Node>) {
+    let Some(database) = node.database() else { return };
+    loop {
+        let Err(error) = session(&node, database).await;
+        database.lag.record(&Err(error));
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// Rebuilds all rows from the node's ledger and returns their height.
+pub fn rebuild(node: &Node) -> Result<Height> {
+    let settings =
+        node.config().postgres.as_ref().ok_or_else(|| NodeError::new(Code::CliNotSet).with("key", "postgres"))?;
+    if settings.role == ServerRole::Read {
+        return Err(NodeError::new(Code::CliPostgresReader));
+    }
+    // Use separate connections, because a running node's are busy.
+    let database = Database::new(settings, *node.ledger().chain_id())?;
+    blocking::wait(async {
+        let mut writer = database.writer().await?;
+        writer.reset().await?;
+        let height = writer.catch_up(node.ledger().store()).await?;
+        while send_events(node, &database).await? {}
+        Ok(height)
+    })?
+}
+
+/// Uploads a batch of EPCIS events that the database lacks. Returns true if there were any.
+async fn send_events(node: &Node, database: &Database) -> Result<bool> {
+    let (rows, mut has_sent) = (&**node.ledger(), false);
+    for member in capture::owners(rows)? {
+        let name = peer_name(node.folder())?;
+        let last = match database.last_sent(name, member).await? {
+            // A restored ledger reuses numbers for different events, so compare the key too.
+            Some(last) if capture::events_since(rows, member, last.0, 1)?.first() == Some(&last) => last.0,
+            _ => 0,
+        };
+        let events = block_in_place(|| shared(node, member, last))?;
+        database.send(name, member, &events).await?;
+        has_sent |= !events.is_empty();
+    }
+    Ok(has_sent)
+}
+
+async fn session(node: &Node, database: &Arc<Database>) -> Result<Infallible> {
+    let writes = node.config().postgres_role() == Some(ServerRole::Write);
+    let (mut writer, mut tip) = (if writes { Some(database.writer().await?) } else { None }, node.ledger().tip());
+    loop {
+        let height = match &mut writer {
+            Some(writer) => writer.catch_up(node.ledger().store()).await?,
+            None => {
+                let (database, view) = (Arc::clone(database), node.view());
+                blocking::detached(move || database.height_for(&view)).await?
+            }
+        };
+        let has_sent = send_events(node, database).await?;
+        database.lag.record(&Ok(height));
+        match (has_sent, writes) {
+            (true, _) => {}
+            (false, true) => drop(timeout(POLL_INTERVAL, tip.changed()).await),
+            (false, false) => sleep(POLL_INTERVAL).await,
+        }
+    }
+}
+
+fn shared(node: &Node, member: MemberId, last: u64) -> Result<Vec<SharedEvent>> {
+    let mut events = Vec::new();
+    for (place, stored) in arrived_after(&**node.ledger(), member, last)? {
+        let rows = stored.rows(member, &place.1)?;
+        events.push(SharedEvent {
+            cursor: place,
+            id: stored.id,
+            event_ms: stored.event_ms,
+            record_ms: stored.record_ms,
+            text: stored.bytes,
+            rows,
+        });
+    }
+    Ok(events)
+}
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);

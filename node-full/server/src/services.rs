@@ -1,0 +1,144 @@
+//! The node's services and their background tasks.
+
+use crate::{
+    audit::service::{Audit, anchor},
+    auth::service::accounts::{Accounts, openid::OpenId},
+    epcis::service::{capture::Captures, subscriptions::Subscriptions},
+    events::service::{in_flight::InFlightEvents, outbox::Outbox, queued},
+    fhir::service::commitments,
+    inventory::service::Inventory,
+    public::service::witnesses::Witnesses,
+    replication,
+    trade::service::parties::TradeIndex,
+};
+use medproof_basics::{error::Result, rows::Rows};
+use medproof_core::header::UnixMillis;
+use medproof_ledger::{chain::Ledger, index::Index, node::Node, pool::Receipt};
+use medproof_records::Records;
+use std::{sync::Arc, time::Duration};
+use tokio::{
+    task::block_in_place,
+    time::{MissedTickBehavior, timeout},
+};
+
+/// A node together with all its services.
+pub struct Services {
+    /// The node.
+    pub node: Arc<Node>,
+    /// Rows stored outside blocks.
+    pub rows: Arc<dyn Rows>,
+    /// The rows in which queries look up EPCIS events.
+    pub events: Arc<dyn Rows>,
+    /// Staff accounts and API keys.
+    pub accounts: Accounts,
+    /// The client for the member's own OpenID provider.
+    pub openid: OpenId,
+    /// The audit log.
+    pub audit: Arc<Audit>,
+    /// The EPCIS capture service.
+    pub captures: Arc<Captures>,
+    /// Wards, reorder levels and dispensing totals.
+    pub house: Inventory,
+    /// Dispensings and holds that are waiting for a quorum.
+    pub outbox: Outbox,
+    /// Submitted events that are not in a block yet.
+    pub sent: InFlightEvents,
+    /// Trade steps by member.
+    pub parties: TradeIndex,
+    /// Patients and their records.
+    pub records: Arc<Records>,
+    /// Subscriptions of other systems to new events.
+    pub subscriptions: Arc<Subscriptions>,
+    /// The witnesses that cosign the log.
+    pub witnesses: Arc<Witnesses>,
+}
+
+impl Services {
+    /// Creates the services for `node`.
+    pub fn new(node: Arc<Node>) -> Result<Self> {
+        let rows: Arc<dyn Rows> = Arc::<Ledger>::clone(node.ledger());
+        Ok(Self {
+            events: replication::events(&node),
+            accounts: Accounts::new(Arc::clone(&rows)).with_failure_quota(node.config().api.limits.report),
+            openid: OpenId::new(node.config().login.clone()),
+            audit: Arc::new(Audit::open(Arc::clone(&rows))?),
+            captures: Arc::new(Captures::new(Arc::clone(&node), Arc::clone(&rows))),
+            house: Inventory::new(Arc::clone(&rows)),
+            outbox: Outbox::new(Arc::clone(&node), Arc::clone(&rows)),
+            sent: InFlightEvents::default(),
+            parties: TradeIndex::default(),
+            subscriptions: Arc::new(Subscriptions::new(Arc::clone(&node), Arc::clone(&rows))),
+            records: Records::open(node.folder(), Arc::clone(&rows), node.config().records.clone()),
+            witnesses: Arc::new(Witnesses::new(Arc::clone(&node))?),
+            rows,
+            node,
+        })
+    }
+
+    /// Resumes interrupted capture jobs. Then, until the node stops, periodically flushes and anchors the audit log,
+    /// retries the outbox and updates the inventory.
+    pub async fn run_maintenance(self: Arc<Self>) {
+        if let Err(error) = self.captures.resume() {
+            tracing::error!(code = error.code().as_str(), "capture jobs were not taken up again");
+        }
+        let mut tick = tokio::time::interval(TICK);
+        for round in 0_u64.. {
+            tick.tick().await;
+            let now = self.node.clock().now();
+            let mut done = self.audit.flush(now).and(queued::retry_outbox(&self.outbox, self.node.clock()).await);
+            done = done.and(block_in_place(|| self.house.refresh(&Index::new(&self.node.view()))));
+            if round % ANCHOR_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
+                // Time out so that the outbox is not delayed. Without a quorum, this is retried in an hour.
+                let anchored = timeout(ANCHOR_TIMEOUT, self.anchor()).await;
+                done = done.and(anchored.map_or(Ok(()), |anchored| anchored.map(|_| ())));
+            }
+            if let Err(error) = done {
+                tracing::error!(code = error.code().as_str(), "the node's own records were not kept");
+            }
+        }
+    }
+
+    /// Renews the anchors whenever a new block makes them due, until the node stops.
+    pub async fn run_anchor_renewal(self: Arc<Self>) {
+        let mut tip = self.node.ledger().tip();
+        loop {
+            if let Err(error) = block_in_place(|| self.node.anchors().renew(&self.node.view())) {
+                tracing::error!(fault = %error, "the anchors were not renewed");
+                tokio::time::sleep(TICK).await;
+            } else if tip.changed().await.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// Submits record commitments to the ledger as they become due, until the node stops.
+    pub async fn run_record_commitments(self: Arc<Self>) {
+        let mut tick = tokio::time::interval(TICK);
+        tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            tick.tick().await;
+            if let Err(error) = self.commit_records(self.node.clock().now()).await {
+                tracing::error!(code = error.code().as_str(), "commitments to patients' records could not be read");
+            }
+        }
+    }
+
+    /// Sends the commitments to patients' records that are due at `now` to the ledger.
+    pub async fn commit_records(&self, now: UnixMillis) -> Result {
+        commitments::commit(&self.node, &self.records, now).await
+    }
+
+    /// Anchors the audit log's newest hash on the ledger. Does nothing if there are no new entries.
+    pub async fn anchor(&self) -> Result<Option<Receipt>> {
+        anchor::anchor(&self.node, &self.audit, &*self.rows).await
+    }
+}
+
+/// Timeout for anchoring the audit log.
+const ANCHOR_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Interval of the background tasks.
+const TICK: Duration = Duration::from_secs(10);
+
+/// Number of ticks between audit anchor checks: one hour.
+const ANCHOR_ROUNDS: u64 = 360;

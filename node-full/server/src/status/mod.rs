@@ -1,0 +1,6 @@
+//! Health checks and monitoring.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub mod service;
+pub mod types;

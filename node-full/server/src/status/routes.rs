@@ -1,0 +1,28 @@
+//! Endpoints for health checks and monitoring.
+
+use crate::{
+    access::{Rate, Staff::Admin},
+    http::route::Route,
+    public::types::chain::{Liveness, Readiness},
+    status::{handlers, types::NodeHealth},
+};
+use axum::routing::on;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::get("/health/live", |method| on(method, handlers::live))
+        .summary("Reports that the node is running")
+        .public(Rate::Light)
+        .returns::<Liveness>(),
+    Route::get("/health/ready", |method| on(method, handlers::ready))
+        .summary("Reports whether the node is ready to serve requests")
+        .public(Rate::Light)
+        .returns::<Readiness>(),
+    Route::get("/metrics", |method| on(method, handlers::metrics))
+        .summary("Returns metrics in the Prometheus text format")
+        .loopback_only()
+        .produces(&["text/plain"]),
+    Route::get("/v1/node", |method| on(method, handlers::node))
+        .summary("Returns the node's status: blocks, disk space and last backup")
+        .staff(&[Admin])
+        .returns::<NodeHealth>(),
+];

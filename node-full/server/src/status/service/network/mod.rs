@@ -1,0 +1,126 @@
+//! The health of the chain's nodes, with member names and messages in the caller's language.
+
+mod watch;
+
+pub use watch::watch;
+
+use crate::public::service::witnesses::Witnesses;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    keyring::{public_key, to_hex},
+    messages,
+    messages::Language,
+};
+use medproof_consensus::Role;
+use medproof_core::identity::MemberId;
+use medproof_ledger::{
+    chain,
+    health::{Finding, NetworkHealth, PeerHealth},
+    index::Index,
+    node::{Node, peer_name, validator_key},
+    peers::{NetworkStatus, NodeStatus},
+    report::{Owner, Report, Signing},
+};
+use medproof_rules::RULES_VERSION;
+use std::{collections::BTreeMap, time::Instant};
+
+/// Returns the status of every node and the problems found.
+pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> Result<NetworkHealth> {
+    let (survey, view) = (survey(node)?, node.view());
+    let to_health = |(place, one)| peer_health(one, place == 0, survey.height, &Index::new(&view), language);
+    let mut nodes = survey.nodes.iter().enumerate().map(to_health).collect::<Vec<_>>();
+    nodes.sort_by_key(|one| (one.power == 0, one.member.is_none(), one.member));
+    let mut findings = Vec::new();
+    if !survey.has_quorum {
+        let missing: Vec<&str> = nodes.iter().filter(|one| one.power > 0 && !one.votes).map(|one| &*one.name).collect();
+        let comma = if language == Language::Chinese { "、" } else { ", " };
+        findings.push(finding("node.quorum-lost", &[("name", missing.join(comma))], language));
+    }
+    findings.extend(
+        witnesses.errors(view.log_size()).iter().map(|error| finding(error.code().as_str(), error.values(), language)),
+    );
+    // This response is public, so the cause, which may contain host and user names, is only logged.
+    for lag in node.lags().filter(|lag| lag.is_late()) {
+        findings.push(finding("node.server-late", &[("name", lag.name.to_owned())], language));
+    }
+    for one in nodes.iter().filter(|one| !one.condition.is_healthy()) {
+        let seconds = (one.clock_ms.unwrap_or(0).unsigned_abs() + 500) / 1_000;
+        let values =
+            [("name", one.name.clone()), ("seconds", seconds.to_string()), ("count", one.lag.unwrap_or(0).to_string())];
+        findings.push(finding(one.condition.code(), &values, language));
+    }
+    Ok(NetworkHealth { quorum: survey.has_quorum, nodes, findings })
+}
+
+/// Returns the reason why a pending event is not in a block yet.
+pub(crate) fn delay_reason(node: &Node) -> NodeError {
+    NodeError::new(if survey(node).is_ok_and(|survey| survey.has_quorum) { Code::NodeSlow } else { Code::NodeQuorum })
+}
+
+fn survey(node: &Node) -> Result<NetworkStatus> {
+    let member = Some(node.config().member.id()).filter(|member| node.author().members().contains(member));
+    let validator = to_hex(&public_key(&validator_key(node.folder())?.key).0);
+    let own = (
+        peer_name(node.folder())?,
+        Owner { member: member.map(|member| member.0), validator: Some(validator) },
+        report(node)?,
+    );
+    let set = chain::signing_set(&node.view())?;
+    Ok(node.ledger().peers().survey(own, &set, Instant::now()))
+}
+
+fn report(node: &Node) -> Result<Report> {
+    Ok(Report {
+        height: chain::tip(&node.view())?.height().0,
+        time_ms: node.clock().now().0,
+        signing: match node.link().filter(|link| !link.has_ended()).map(|link| link.role()) {
+            Some(Role::Validator) => Signing::Yes,
+            Some(Role::LostLog(_)) => Signing::Later,
+            _ => Signing::No,
+        },
+        version: env!("CARGO_PKG_VERSION").into(),
+        rules_version: RULES_VERSION,
+    })
+}
+
+fn peer_health(node: &NodeStatus, own: bool, height: u64, index: &Index<'_>, language: Language) -> PeerHealth {
+    let id = node.name.map(|name| name.to_string()).or_else(|| node.owner.validator.clone());
+    let id: String = id.unwrap_or_default().chars().take(ID_DIGITS).collect();
+    // An unreadable name must not hide the node's status.
+    let info = node.owner.member.and_then(|member| index.member(MemberId(member)).ok()?);
+    let names = info.map(|info| {
+        if language == Language::Chinese { [info.name_zh, info.name_en] } else { [info.name_en, info.name_zh] }
+    });
+    let name = names.into_iter().flatten().find(|name| !name.is_empty());
+    let report = node.report.as_ref();
+    PeerHealth {
+        name: name.map_or_else(|| id.clone(), |name| name.replace(char::is_control, " ")),
+        id,
+        member: node.owner.member,
+        own,
+        power: node.power,
+        votes: node.votes(),
+        condition: node.condition,
+        condition_text: messages::render(node.condition.code(), &BTreeMap::new(), language).title,
+        height: report.map(|report| report.height),
+        lag: report.map(|report| height.saturating_sub(report.height)),
+        clock_ms: report.map(|_| node.clock_ms),
+        version: report.map(|report| report.version.clone()),
+        rules_version: report.map(|report| report.rules_version),
+    }
+}
+
+fn finding(code: &str, values: &[(&str, String)], language: Language) -> Finding {
+    let mut values: BTreeMap<String, String> =
+        values.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
+    let message = messages::render(code, &values, language);
+    Finding {
+        code: code.into(),
+        name: values.remove("name").unwrap_or_default(),
+        detail: message.detail,
+        next: message.next,
+    }
+}
+
+const ID_DIGITS: usize = 12;

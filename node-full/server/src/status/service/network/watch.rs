@@ -1,0 +1,110 @@
+//! Sends the node's status to its peers once a second, and logs when problems start and end.
+
+use super::{health, report, survey};
+use crate::public::service::witnesses::Witnesses;
+use medproof_basics::{
+    error::{NodeError, Result},
+    folder,
+    messages::Language,
+};
+use medproof_ledger::{
+    health::Finding,
+    index::Index,
+    network_file::NetworkFile,
+    node::{Node, peer_name, validator_key},
+    report::{Owner, SignedReport, claim},
+};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use tokio::time::MissedTickBehavior;
+
+/// Monitors the network until the node stops.
+pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
+    let (mut owners, mut finding_log, mut silent_ticks) = (load_owners(&node), FindingLog::default(), 0);
+    let mut tick = tokio::time::interval(Duration::from_secs(1));
+    tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        tick.tick().await;
+        let done = exchange(&node, &mut silent_ticks).await.and_then(|()| {
+            finding_log.log(health(&node, &witnesses, Language::English)?.findings);
+            save_owners(&node, &mut owners)
+        });
+        if let Err(error) = done {
+            tracing::error!(fault = %error, "the node cannot watch its peers");
+        }
+    }
+}
+
+/// Records the connected peers and sends them a report.
+///
+/// The engine leaves a silent connection open even if its pings fail, so a node that receives nothing reconnects.
+async fn exchange(node: &Node, silent_ticks: &mut u64) -> Result {
+    let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
+    let (connected, survey) = (link.peers().await, survey(node)?);
+    node.ledger().peers().tick(&connected, survey.height);
+    *silent_ticks = if survey.are_all_peers_silent() { *silent_ticks + 1 } else { 0 };
+    if *silent_ticks % RECONNECT_EVERY == LOGGED_AFTER {
+        tracing::warn!("nothing arrives from any peer: this node connects anew");
+        link.restart();
+    } else if !connected.is_empty() {
+        link.broadcast(signed(node)?.to_bytes().into()).await;
+    }
+    Ok(())
+}
+
+fn signed(node: &Node) -> Result<SignedReport> {
+    let view = node.view();
+    let member = node.author().key(node.config().member.id(), &|path| Index::new(&view).leaf(path)).ok();
+    let claim = claim(node.ledger().chain_id(), peer_name(node.folder())?);
+    Ok(SignedReport::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
+}
+
+/// Loads the owners of nodes that have not reported yet, from the network file and from saved reports. Returns the
+/// saved owners. If either source is missing, the node just shows fewer names.
+fn load_owners(node: &Node) -> BTreeMap<String, Owner> {
+    let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let saved: BTreeMap<String, Owner> = saved.unwrap_or_default();
+    let entries = NetworkFile::load_from_folder(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
+    let listed =
+        entries.filter_map(|entry| Some((entry.name()?, Owner { member: entry.member, validator: entry.validator })));
+    let reported = saved.iter().filter_map(|(name, owner)| Some((name.parse().ok()?, owner.clone())));
+    listed.chain(reported).for_each(|(name, owner)| node.ledger().peers().set_initial_owner(name, owner));
+    saved
+}
+
+fn save_owners(node: &Node, saved: &mut BTreeMap<String, Owner>) -> Result {
+    let (owners, path) = (node.ledger().peers().owners(), node.folder().peers());
+    if owners == *saved {
+        return Ok(());
+    }
+    *saved = owners;
+    folder::write_public(&path, &serde_json::to_vec(saved).map_err(|cause| NodeError::invalid_file(&path, cause))?)
+}
+
+/// The age of each finding in ticks, by code and name.
+#[derive(Default)]
+struct FindingLog(BTreeMap<(String, String), u64>);
+
+impl FindingLog {
+    fn log(&mut self, findings: Vec<Finding>) {
+        let before = std::mem::take(&mut self.0);
+        for Finding { code, name, detail, next } in findings {
+            let key = (code, name);
+            let ticks = before.get(&key).map_or(1, |ticks| ticks + 1);
+            if ticks == LOGGED_AFTER {
+                tracing::warn!(code = key.0, "{detail} {next}");
+            }
+            self.0.insert(key, ticks);
+        }
+        for ((code, name), _) in
+            before.iter().filter(|(key, ticks)| **ticks >= LOGGED_AFTER && !self.0.contains_key(key))
+        {
+            tracing::info!(code, name, "this warning has ended");
+        }
+    }
+}
+
+/// Ticks between reconnection attempts.
+const RECONNECT_EVERY: u64 = 60;
+
+/// Ticks before a problem is logged. A node that starts or wakes up needs a moment to hear from its peers.
+const LOGGED_AFTER: u64 = 4;

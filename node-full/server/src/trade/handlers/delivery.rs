@@ -1,0 +1,21 @@
+//! Compares a delivery with the shipment recorded on the ledger.
+
+use crate::{
+    api::problem::Problem,
+    http::{app_state::Shared, request, request::RequestContext, response},
+    packs::types::PackItem,
+    trade::service::delivery,
+};
+use axum::{body::Bytes, extract::State, response::Response};
+
+/// Compares the scans in the body with the shipment under the despatch advice given in the query.
+pub(crate) async fn check(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let items: Vec<PackItem> = request::json(&context, &bytes)?;
+    let scans: Vec<String> = items.into_iter().map(PackItem::into_code).collect();
+    let (member, advice) = (context.caller()?.member, context.text("advice"));
+    Ok(response::json(&delivery::report(&app.node, member, advice, &scans, context.language)?))
+}

@@ -1,0 +1,43 @@
+//! Trades: orders, confirmations, sales, despatch advices, deliveries, discrepancies.
+//!
+//! The ledger holds a step's id, its predecessor, the counterparty and a commitment to its document. The document
+//! itself, with its lines and volumes, stays off the ledger.
+
+pub(crate) mod delivery;
+
+use crate::{
+    api::problem::Problem,
+    http::{app_state::Shared, request, request::RequestContext, response},
+    trade::{service, service::parties::StepFilter},
+};
+use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_core::log::LeafIndex;
+
+/// Records a trade step: stores its document and puts a commitment to it on the ledger.
+pub(crate) async fn step(
+    State(app): State<Shared>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json_with_names(&context, &bytes)?;
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &service::record_step(&app, &request::call(&context)?, &request).await?,
+    ))
+}
+
+/// Lists the trade steps that involve the caller's member, newest first, with the documents that this node has. `most`
+/// and `before` select the page. `awaited` returns only despatches with no reported delivery, and `unsent` only orders
+/// with no shipment.
+pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
+    let before = context.optional("before")?.map_or(LeafIndex(u64::MAX), LeafIndex);
+    let limit = context.optional("most")?;
+    let is = |name| Ok::<bool, Problem>(context.optional(name)?.unwrap_or_default());
+    let filter = match (is("awaited")?, is("unsent")?) {
+        (true, _) => StepFilter::Awaited,
+        (_, true) => StepFilter::Unsent,
+        _ => StepFilter::All,
+    };
+    Ok(response::json(&service::list(&app, member, filter, before, limit)?))
+}

@@ -1,0 +1,6 @@
+//! Orders, sales and deliveries.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub mod service;
+pub mod types;

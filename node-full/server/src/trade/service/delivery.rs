@@ -1,0 +1,244 @@
+//! Compares a delivery with the shipment on the ledger, and reports missing, surplus and mismatched packs.
+//!
+//! The shipment consists of the items in the despatch advice's movements that made the caller's member the holder. A
+//! closed case counts with all its contents. The result therefore needs no document from the sender and is the same for
+//! both parties. Run the check before unpacking the cases.
+
+use super as trade;
+use crate::{
+    api::{
+        names::{parameter, state_name},
+        problem::Problem,
+    },
+    packs::service::scanned::{disagreement, item_view, read},
+    trade::types::Delivery,
+};
+use medproof_basics::{clock, code::Code, messages::Language};
+use medproof_core::{
+    identity::{MemberId, PackId},
+    leaf::Leaf,
+    scan::Reading,
+};
+use medproof_ledger::{index::Index, items::Subject, node::Node};
+use medproof_rules::{
+    Rule,
+    body::{Act, Body, Items, TradeId},
+};
+use serde_json::{Map, Value};
+use std::collections::BTreeSet;
+
+/// The result of comparing a delivery with its shipment.
+pub(crate) struct Comparison {
+    /// The members that sent the shipment.
+    pub(crate) from: BTreeSet<MemberId>,
+    /// Number of packs sent. `arrived` counts those that were scanned.
+    pub(crate) advised: usize,
+    pub(crate) arrived: usize,
+    /// Number of arrived packs that match the ledger.
+    pub(crate) agreed: usize,
+    pub(crate) missing: Vec<Map<String, Value>>,
+    pub(crate) over: Vec<Finding>,
+    pub(crate) misaligned: Vec<Finding>,
+}
+
+/// A surplus or mismatched scan.
+pub(crate) struct Finding {
+    /// The index of the scan.
+    pub(crate) place: usize,
+    pub(crate) problem: Problem,
+    /// Known details of the pack or unit.
+    pub(crate) item: Map<String, Value>,
+}
+
+/// The packs sent under one despatch advice that the caller holds or has yet to receive.
+struct Shipment {
+    /// The members that sent the shipment.
+    from: BTreeSet<MemberId>,
+    packs: BTreeSet<PackId>,
+}
+
+/// The running results for the scans.
+#[derive(Default)]
+struct Tally {
+    agreed: BTreeSet<PackId>,
+    misaligned: Vec<Finding>,
+    over: Vec<Finding>,
+    seen: BTreeSet<PackId>,
+}
+
+/// Compares `scans` with a despatch advice, and explains each difference in `language`.
+pub(crate) fn report(
+    node: &Node,
+    member: MemberId,
+    advice: Option<&str>,
+    scans: &[String],
+    language: Language,
+) -> Result<Delivery, Problem> {
+    if scans.len() > MAX_SCANS {
+        return Err(Problem::new(Code::ProofKeys).with("most", MAX_SCANS));
+    }
+    let id = advice.and_then(trade::id).ok_or_else(|| parameter("advice"))?;
+    let found = check(&Index::new(&node.view()), member, id, scans)?;
+    let explain =
+        |findings: Vec<Finding>| findings.into_iter().map(|finding| finding_view(finding, language)).collect();
+    Ok(Delivery {
+        advice: advice.map(str::to_owned),
+        from: found.from.iter().map(|member| member.0).collect(),
+        advised: found.advised,
+        arrived: found.arrived,
+        agreed: found.agreed,
+        missing: found.missing,
+        over: explain(found.over),
+        misaligned: explain(found.misaligned),
+    })
+}
+
+/// Converts an unexpected or mismatched scan to JSON.
+fn finding_view(Finding { place, problem, item }: Finding, language: Language) -> Value {
+    let mut view = problem.to_item(language);
+    if let Value::Object(view) = &mut view {
+        view.insert("item".to_owned(), place.into());
+        view.extend(item);
+    }
+    view
+}
+
+/// Compares `scans` with the shipment to `member` under a despatch advice.
+fn check(index: &Index<'_>, member: MemberId, advice: TradeId, scans: &[String]) -> Result<Comparison, Problem> {
+    let shipment = Shipment::find(index, advice, member)?;
+    let mut tally = Tally::default();
+    for (place, scan) in scans.iter().enumerate() {
+        tally.add(index, &shipment, (place, scan))?;
+    }
+    let missing = shipment.packs.difference(&tally.seen).map(|pack| pack_view(index, pack));
+    Ok(Comparison {
+        missing: missing.collect::<Result<_, _>>()?,
+        advised: shipment.packs.len(),
+        arrived: shipment.packs.intersection(&tally.seen).count(),
+        agreed: tally.agreed.len(),
+        from: shipment.from,
+        over: tally.over,
+        misaligned: tally.misaligned,
+    })
+}
+
+impl Shipment {
+    fn find(index: &Index<'_>, advice: TradeId, member: MemberId) -> Result<Self, Problem> {
+        let (mut from, mut packs, mut is_known) = (BTreeSet::new(), BTreeSet::new(), false);
+        for place in index.of_trade(&advice.0)? {
+            is_known = true;
+            let event = index.event(place)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+            let Ok(body) = Body::decode(event.head().kind, event.body()) else { continue };
+            let items = match body.act {
+                Act::Ship(fields) if fields.consignee == member => fields.items,
+                Act::Return(fields) if fields.consignee == member => fields.items,
+                _ => continue,
+            };
+            from.insert(event.head().member);
+            collect_packs(index, &items, &mut packs)?;
+        }
+        if !is_known {
+            return Err(parameter("advice"));
+        }
+        // Packs that were cancelled or passed on since then are no longer expected.
+        let mut own = BTreeSet::new();
+        for pack in packs {
+            if holder(index, &pack)? == Some(member) {
+                own.insert(pack);
+            }
+        }
+        Ok(Self { from, packs: own })
+    }
+}
+
+impl Tally {
+    fn add(&mut self, index: &Index<'_>, shipment: &Shipment, (place, scan): (usize, &str)) -> Result<(), Problem> {
+        match read(index, scan) {
+            Err(problem) => self.over.push(Finding { place, problem, item: Map::new() }),
+            Ok((Subject::Pack(pack), reading)) => self.add_pack(index, shipment, (place, &pack, &reading))?,
+            Ok((Subject::Unit(sscc), _)) => {
+                let found = index.unit(sscc)?.map(|unit| index.packs_in(unit)).transpose()?;
+                match found {
+                    Some(packs) if packs.iter().any(|pack| shipment.packs.contains(pack)) => {
+                        self.agreed.extend(packs.iter().filter(|pack| shipment.packs.contains(pack)).cloned());
+                        self.seen.extend(packs);
+                    }
+                    known => {
+                        let code = if known.is_some() { Code::NodeItemNotSent } else { Rule::UnitAbsent.into() };
+                        let item = members(item_view(&Subject::Unit(sscc)));
+                        self.over.push(Finding { place, problem: Problem::new(code), item });
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn add_pack(
+        &mut self,
+        index: &Index<'_>,
+        shipment: &Shipment,
+        (place, scanned, reading): (usize, &PackId, &Reading),
+    ) -> Result<(), Problem> {
+        let Some(pack) = index.canonical_pack(scanned)? else {
+            let is_known = index.product(&scanned.product)?.is_some();
+            let problem = Problem::new(if is_known { Rule::PackAbsent } else { Rule::ProductAbsent });
+            self.over.push(Finding { place, problem, item: id_view(scanned) });
+            return Ok(());
+        };
+        if !self.seen.insert(pack.clone()) {
+            self.over.push(Finding { place, problem: Problem::new(Code::NodeItemTwice), item: id_view(&pack) });
+        } else if !shipment.packs.contains(&pack) {
+            let problem = Problem::new(Code::NodeItemNotSent);
+            self.over.push(Finding { place, problem, item: pack_view(index, &pack)? });
+        } else if let Some(code) = disagreement(index, reading)? {
+            let mut item = pack_view(index, &pack)?;
+            item.insert("lot_printed".into(), reading.lot.as_ref().map(|lot| lot.as_str()).into());
+            item.insert("expiry_printed".into(), reading.expiry.map(clock::format_day).into());
+            self.misaligned.push(Finding { place, problem: Problem::new(code), item });
+        } else {
+            self.agreed.insert(pack);
+        }
+        Ok(())
+    }
+}
+
+/// Collects the packs in `items`, including those inside units.
+fn collect_packs(index: &Index<'_>, items: &Items, packs: &mut BTreeSet<PackId>) -> Result<(), Problem> {
+    packs.extend(items.packs.iter().map(|item| item.pack.clone()));
+    for item in &items.units {
+        packs.extend(index.packs_in(item.unit)?);
+    }
+    Ok(())
+}
+
+fn holder(index: &Index<'_>, pack: &PackId) -> Result<Option<MemberId>, Problem> {
+    let path = index.paths().pack(pack);
+    match index.leaf(&path)? {
+        Some(Leaf::Pack(leaf)) => Ok(Some(index.pack_whereabouts(&path, &leaf)?.member)),
+        _ => Ok(None),
+    }
+}
+
+fn pack_view(index: &Index<'_>, pack: &PackId) -> Result<Map<String, Value>, Problem> {
+    let (path, mut view) = (index.paths().pack(pack), id_view(pack));
+    if let (Some(Leaf::Pack(leaf)), Some(lot)) = (index.leaf(&path)?, index.item(&path)?.and_then(|row| row.lot)) {
+        view.insert("lot".into(), lot.as_str().into());
+        view.insert("state".into(), state_name(leaf.state).into());
+        if let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&pack.product, &lot))? {
+            view.insert("expiry".into(), clock::format_day(lot.expiry).into());
+        }
+    }
+    Ok(view)
+}
+
+fn id_view(pack: &PackId) -> Map<String, Value> {
+    members(item_view(&Subject::Pack(pack.clone())))
+}
+
+fn members(view: Value) -> Map<String, Value> {
+    if let Value::Object(members) = view { members } else { Map::new() }
+}
+
+/// Maximum number of scans in one request.
+const MAX_SCANS: usize = 10_000;

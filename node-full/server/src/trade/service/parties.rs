@@ -1,0 +1,142 @@
+//! An in-memory index of trade steps by member, including expected deliveries and unshipped orders.
+//!
+//! The ledger indexes steps by kind only. A hospital lists its own steps on every visit to the home page, and scanning
+//! a whole region's would get slower with each trade. The node therefore caches log indexes by member and updates them
+//! incrementally.
+
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    event::{Event, EventKind},
+    hash::Digest,
+    identity::MemberId,
+    log::LeafIndex,
+};
+use medproof_ledger::index::Index;
+use medproof_rules::body::{Act, Body, TradeId, TradeStep, number};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Mutex,
+};
+
+/// The log indexes of each member's trade steps.
+#[derive(Debug, Default)]
+pub struct TradeIndex(Mutex<IndexedSteps>);
+
+#[derive(Debug, Default)]
+struct IndexedSteps {
+    /// All steps before this log index have been processed.
+    next: u64,
+    /// Oldest first.
+    steps: HashMap<MemberId, Vec<LeafIndex>>,
+    /// Despatch advices to each member, until a delivery follows them.
+    awaited: HashMap<MemberId, BTreeMap<LeafIndex, TradeId>>,
+    /// Orders to each member that have no despatch advice yet, each with its steps so far.
+    unsent: HashMap<MemberId, BTreeMap<LeafIndex, Vec<TradeId>>>,
+    /// The order to which each of these steps belongs.
+    order_of: HashMap<TradeId, (MemberId, LeafIndex)>,
+}
+
+/// A filter for trade steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum StepFilter {
+    /// Steps that the member sent, or in which it is the counterparty.
+    All,
+    /// Despatches to the member with no recorded delivery.
+    Awaited,
+    /// Orders to the member that have not been shipped.
+    Unsent,
+}
+
+impl TradeIndex {
+    /// Returns up to `limit` of a member's matching steps before `before`, newest first.
+    pub(crate) fn steps(
+        &self,
+        index: &Index<'_>,
+        (member, filter): (MemberId, StepFilter),
+        before: LeafIndex,
+        limit: usize,
+    ) -> Result<Vec<LeafIndex>> {
+        let mut indexed = self.0.lock().map_err(|_| NodeError::new(Code::NodeIndex))?;
+        indexed.catch_up(index)?;
+        match filter {
+            StepFilter::Awaited => return Ok(newest(indexed.awaited.get(&member), before, limit)),
+            StepFilter::Unsent => return Ok(newest(indexed.unsent.get(&member), before, limit)),
+            StepFilter::All => {}
+        }
+        let steps = indexed.steps.get(&member).map_or(&[][..], Vec::as_slice);
+        let end = steps.partition_point(|place| place.0 < before.0);
+        Ok(steps.iter().take(end).rev().take(limit).copied().collect())
+    }
+}
+
+impl IndexedSteps {
+    fn catch_up(&mut self, index: &Index<'_>) -> Result {
+        for place in index.of_kinds_since(&KINDS, LeafIndex(self.next), usize::MAX)? {
+            if let Some(event) = index.event(place)? {
+                self.add(place, &event);
+            }
+            self.next = place.0 + 1;
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, place: LeafIndex, event: &Event) {
+        let (head, Some((fields, _))) = (event.head(), read(event)) else { return };
+        for party in BTreeSet::from([head.member, fields.counterparty]) {
+            self.steps.entry(party).or_default().push(place);
+        }
+        if head.kind == number::DESPATCH_ADVICE {
+            self.awaited.entry(fields.counterparty).or_default().insert(place, fields.trade);
+        } else if head.kind == number::DELIVERY
+            && let Some(coming) = self.awaited.get_mut(&head.member)
+        {
+            coming.retain(|_, trade| Some(*trade) != fields.follows);
+        }
+        self.add_order(place, event, &fields);
+    }
+
+    fn add_order(&mut self, place: LeafIndex, event: &Event, fields: &TradeStep) {
+        let head = event.head();
+        if head.kind == number::ORDER {
+            self.unsent.entry(fields.counterparty).or_default().insert(place, vec![fields.trade]);
+            self.order_of.insert(fields.trade, (fields.counterparty, place));
+            return;
+        }
+        let Some((seller, order)) = fields.follows.and_then(|step| self.order_of.get(&step).copied()) else { return };
+        let Some(orders) = self.unsent.get_mut(&seller) else { return };
+        if head.kind == number::DESPATCH_ADVICE && head.member == seller {
+            for step in orders.remove(&order).into_iter().flatten() {
+                self.order_of.remove(&step);
+            }
+        } else if let Some(steps) = orders.get_mut(&order) {
+            steps.push(fields.trade);
+            self.order_of.insert(fields.trade, (seller, order));
+        }
+    }
+}
+
+/// Returns the last log indexes before `before`, newest first.
+fn newest<T>(places: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, limit: usize) -> Vec<LeafIndex> {
+    places.into_iter().flat_map(|places| places.range(..before).rev()).take(limit).map(|(place, _)| *place).collect()
+}
+
+/// Decodes a trade step and its document commitments. Returns `None` for other events.
+pub(crate) fn read(event: &Event) -> Option<(TradeStep, Vec<Digest>)> {
+    let body = Body::decode(event.head().kind, event.body()).ok()?;
+    let fields = match body.act {
+        Act::Order(fields)
+        | Act::Confirmation(fields)
+        | Act::Sale(fields)
+        | Act::DespatchAdvice(fields)
+        | Act::Delivery(fields)
+        | Act::Discrepancy(fields) => fields,
+        _ => return None,
+    };
+    Some((fields, body.documents))
+}
+
+const KINDS: [EventKind; 6] =
+    [number::ORDER, number::CONFIRMATION, number::SALE, number::DESPATCH_ADVICE, number::DELIVERY, number::DISCREPANCY];
