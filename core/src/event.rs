@@ -32,7 +32,7 @@ pub const MAX_BODY_BYTES: usize = 1 << 20;
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct MemberRole(pub u8);
 
-/// The number of a kind of event; `docs/EVENTS.md` lists them.
+/// The number of a kind of event; `docs/events.md` lists them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct EventKind(pub u16);

@@ -64,7 +64,7 @@ record! {
 record! {
     /// A timeline entry: kind, day and role. Only members can see which member acted.
     Happening {
-        /// The event kind, as in `docs/EVENTS.md`. Display an unknown kind as "other".
+        /// The event kind, as in `docs/events.md`. Display an unknown kind as "other".
         kind: u16,
         /// The day, counted from 1970-01-01.
         day: u32,

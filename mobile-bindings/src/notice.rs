@@ -5,7 +5,7 @@ use crate::{MemberInfo, record::record};
 record! {
     /// A recall or withdrawal that is in force.
     Recalled {
-        /// Number of the event's kind, as in `docs/EVENTS.md`.
+        /// Number of the event's kind, as in `docs/events.md`.
         kind: u16,
         /// The day on which it was ordered, counted from 1970-01-01.
         day: u32,

@@ -13,7 +13,7 @@ use medproof_tests::{report, suites};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-const PAGE: &str = include_str!("../../docs/EPCIS.md");
+const PAGE: &str = concat!(include_str!("../../docs/epcis.md"), include_str!("../../docs/fhir.en.md"));
 
 /// Returns each documented endpoint, such as `GET /events`, and whether the node implements it.
 fn listed() -> BTreeMap<String, bool> {

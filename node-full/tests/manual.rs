@@ -5,10 +5,11 @@ use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
 
 /// The pages in reading order. `LANGUAGE` is a placeholder for the language suffix.
-const PAGES: [&str; 6] = [
+const PAGES: [&str; 7] = [
     "README.LANGUAGE.md",
     "docs/lists.LANGUAGE.md",
     "docs/patients.LANGUAGE.md",
+    "docs/fhir.LANGUAGE.md",
     "docs/operate.LANGUAGE.md",
     "docs/scenario.LANGUAGE.md",
     "docs/network.LANGUAGE.md",

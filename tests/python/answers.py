@@ -1,4 +1,4 @@
-"""From scans and a proof to verdicts (FORMAT.md sections 11 to 13)."""
+"""From scans and a proof to verdicts (format.md sections 11 to 13)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Buckets: all packs of a product whose paths share a prefix (FORMAT.md section 9)."""
+"""Buckets: all packs of a product whose paths share a prefix (format.md section 9)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Bundles: a proof with names and custody chains (FORMAT.md section 9)."""
+"""Bundles: a proof with names and custody chains (format.md section 9)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Headers, validator sets and certificates (FORMAT.md section 3)."""
+"""Headers, validator sets and certificates (format.md section 3)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The light client: what it trusts, and how proofs and updates are checked against it (FORMAT.md section 11)."""
+"""The light client: what it trusts, and how proofs and updates are checked against it (format.md section 11)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Disclosed records: fields with proofs that they belong to a record (FORMAT.md section 9)."""
+"""Disclosed records: fields with proofs that they belong to a record (format.md section 9)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Events as members sign them (FORMAT.md section 8)."""
+"""Events as members sign them (format.md section 8)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Element strings: identifiers, values, and the rules over all elements of a scan (FORMAT.md section 13)."""
+"""Element strings: identifiers, values, and the rules over all elements of a scan (format.md section 13)."""
 
 from __future__ import annotations
 

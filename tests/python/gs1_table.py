@@ -1,4 +1,4 @@
-"""The identifiers and their pairing, as FORMAT.md section 13 lists them.
+"""The identifiers and their pairing, as format.md section 13 lists them.
 
 From the GS1 Barcode Syntax Dictionary, Copyright (c) 2020-2021 BWIPP project, Zint Project, (c) 2021-2025 GS1 AISBL,
 Apache License 2.0.

@@ -1,4 +1,4 @@
-"""Tagged hashes and the hashes of the event log's tree (FORMAT.md sections 1 and 7)."""
+"""Tagged hashes and the hashes of the event log's tree (format.md sections 1 and 7)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Product codes, serials, lots, SSCCs, and the keys that a proof is about (FORMAT.md sections 2 and 9)."""
+"""Product codes, serials, lots, SSCCs, and the keys that a proof is about (format.md sections 2 and 9)."""
 
 from __future__ import annotations
 

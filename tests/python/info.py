@@ -1,4 +1,4 @@
-"""Product and member information (FORMAT.md section 8)."""
+"""Product and member information (format.md section 8)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a scanner's key strokes become under another keyboard layout, and back (FORMAT.md section 13, tolerant 3)."""
+"""What a scanner's key strokes become under another keyboard layout, and back (format.md section 13, tolerant 3)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Paths of the state tree and the leaves at them (FORMAT.md section 5)."""
+"""Paths of the state tree and the leaves at them (format.md section 5)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A client's memory as a message, and the client that it describes (FORMAT.md section 9)."""
+"""A client's memory as a message, and the client that it describes (format.md section 9)."""
 
 from __future__ import annotations
 

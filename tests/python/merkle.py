@@ -1,4 +1,4 @@
-"""Inclusion and consistency proofs of the event log, RFC 6962 section 2.1 (FORMAT.md section 7)."""
+"""Inclusion and consistency proofs of the event log, RFC 6962 section 2.1 (format.md section 7)."""
 
 from __future__ import annotations
 

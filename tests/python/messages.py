@@ -1,4 +1,4 @@
-"""Genesis, anchor, update and fork (FORMAT.md sections 3 and 4)."""
+"""Genesis, anchor, update and fork (format.md sections 3 and 4)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which elements go together (FORMAT.md section 13, the identifiers)."""
+"""Which elements go together (format.md section 13, the identifiers)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Identifiers in brackets, as printed and typed (FORMAT.md section 13)."""
+"""Identifiers in brackets, as printed and typed (format.md section 13)."""
 
 from __future__ import annotations
 

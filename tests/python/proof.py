@@ -1,4 +1,4 @@
-"""Proofs: the full form, the QR form and its expansion, and both as text (FORMAT.md section 9)."""
+"""Proofs: the full form, the QR form and its expansion, and both as text (format.md section 9)."""
 
 from __future__ import annotations
 

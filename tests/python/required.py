@@ -1,4 +1,4 @@
-"""Which leaves a key asks for, and what was found at them (FORMAT.md section 10)."""
+"""Which leaves a key asks for, and what was found at them (format.md section 10)."""
 
 from __future__ import annotations
 

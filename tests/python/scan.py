@@ -1,4 +1,4 @@
-"""Reading a scan, strictly and tolerantly (FORMAT.md section 13)."""
+"""Reading a scan, strictly and tolerantly (format.md section 13)."""
 
 from __future__ import annotations
 

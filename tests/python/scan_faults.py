@@ -1,4 +1,4 @@
-"""Why a scan could not be read, in the way that helps most (FORMAT.md section 13)."""
+"""Why a scan could not be read, in the way that helps most (format.md section 13)."""
 
 from __future__ import annotations
 

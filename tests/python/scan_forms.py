@@ -1,4 +1,4 @@
-"""Digital Links, EPC URNs, envelopes, trace codes and bare GTINs (FORMAT.md section 13)."""
+"""Digital Links, EPC URNs, envelopes, trace codes and bare GTINs (format.md section 13)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Sellers: the member whose information holds a domain (FORMAT.md section 11)."""
+"""Sellers: the member whose information holds a domain (format.md section 11)."""
 
 from __future__ import annotations
 

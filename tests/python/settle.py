@@ -1,4 +1,4 @@
-"""Scans with several readings: the ledger settles what the reader cannot (FORMAT.md section 13)."""
+"""Scans with several readings: the ledger settles what the reader cannot (format.md section 13)."""
 
 from __future__ import annotations
 

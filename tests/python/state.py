@@ -1,4 +1,4 @@
-"""State proofs, plain and compact: decoding, folding to a root, and what they say of a path (FORMAT.md section 6)."""
+"""State proofs, plain and compact: decoding, folding to a root, and what they say of a path (format.md section 6)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The answer to one scan (FORMAT.md section 12)."""
+"""The answer to one scan (format.md section 12)."""
 
 from __future__ import annotations
 

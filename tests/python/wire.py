@@ -1,4 +1,4 @@
-"""Reading bytes strictly: integers, lengths, counts, text and the prelude (FORMAT.md section 1)."""
+"""Reading bytes strictly: integers, lengths, counts, text and the prelude (format.md section 1)."""
 
 from __future__ import annotations
 

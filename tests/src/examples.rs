@@ -1,4 +1,4 @@
-//! The worked examples of `docs/FORMAT.md` section 15: every message, split into its fields.
+//! The worked examples of `docs/format.md` section 15: every message, split into its fields.
 
 use crate::{
     ledger::{GENESIS_MS, Ledger, Quorum, public_key, read, signing_key},

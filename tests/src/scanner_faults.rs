@@ -102,9 +102,9 @@ fn typed(text: &str, layout: &str) -> String {
     text.chars().map(|c| if c == GS { c } else { layout.chars().nth(c as usize - 0x20).expect("a key") }).collect()
 }
 
-/// Returns the keyboard layouts of `docs/FORMAT.md`. Each maps the US characters from space to `~`.
+/// Returns the keyboard layouts of `docs/format.md`. Each maps the US characters from space to `~`.
 pub fn layouts() -> Vec<String> {
-    let page = include_str!("../../docs/FORMAT.md");
+    let page = include_str!("../../docs/format.md");
     let american: String = (' '..='~').collect();
     let mut lines = page.lines().skip_while(|line| !line.ends_with(&american));
     let start = lines.next().map_or(0, |line| line.len() - american.len());

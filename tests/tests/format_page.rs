@@ -1,18 +1,18 @@
-//! Checks that `docs/FORMAT.md` matches core: the worked examples, the verdict table and the pairing rules.
+//! Checks that `docs/format.md` matches core: the worked examples, the verdict table and the pairing rules.
 
 use medproof_core::verdict::{Overall, table::TABLE};
 use medproof_tests::{examples, report};
 use std::path::Path;
 
 fn page() -> String {
-    std::fs::read_to_string("../docs/FORMAT.md").expect("the page")
+    std::fs::read_to_string("../docs/format.md").expect("the page")
 }
 
 #[test]
 fn the_worked_examples_are_what_core_encodes() {
     let section = examples::section();
     assert!(page().contains(&section), "print them anew: cargo run -p medproof-tests --bin vectors -- --examples");
-    report::ran("FORMAT.md: worked examples", section.matches("**").count() / 2);
+    report::ran("format.md: worked examples", section.matches("**").count() / 2);
 }
 
 #[test]

@@ -156,7 +156,7 @@ proptest! {
     }
 }
 
-/// THREATS T17: a malicious code is either unreadable or takes its identifiers from the path alone.
+/// threats.md T17: a malicious code is either unreadable or takes its identifiers from the path alone.
 #[test]
 fn two_hundred_hostile_codes() {
     let codes = hostile_codes();

@@ -1,4 +1,4 @@
-//! The worked examples of FORMAT.md for the state tree and the event log.
+//! The worked examples of format.md for the state tree and the event log.
 //!
 //! `cargo test -p medproof-tests --test state_examples -- --nocapture` prints them.
 
@@ -60,7 +60,7 @@ fn examples() -> Vec<(&'static str, String)> {
 #[test]
 fn examples_appear_in_format_md() {
     let docs = std::path::Path::new("../docs");
-    let text = ["FORMAT.md"].map(|name| fs::read_to_string(docs.join(name)).unwrap_or_default());
+    let text = ["format.md"].map(|name| fs::read_to_string(docs.join(name)).unwrap_or_default());
     let text: String = text.concat().lines().filter_map(longest_hex).collect();
     let mut absent = Vec::new();
     for (name, hex) in examples() {

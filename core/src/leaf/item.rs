@@ -58,7 +58,7 @@ pub struct Lot {
     pub lot: identity::Lot,
 }
 
-/// A pack; see `docs/FORMAT.md` for the order of the fields.
+/// A pack; see `docs/format.md` for the order of the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Pack {

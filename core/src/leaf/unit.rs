@@ -46,7 +46,7 @@ pub enum UnitPlace {
     Dissolved(Digest),
 }
 
-/// One generation of a unit; see `docs/FORMAT.md` for the order of the fields.
+/// One generation of a unit; see `docs/format.md` for the order of the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Unit {

@@ -74,7 +74,7 @@ pub struct MemberInfo {
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Happening {
-    /// The event kind, as in `docs/EVENTS.md`. Clients display an unknown kind as "other".
+    /// The event kind, as in `docs/events.md`. Clients display an unknown kind as "other".
     pub kind: u16,
     /// The day.
     pub day: u32,

@@ -1,4 +1,4 @@
-//! The client's network flow (`docs/CLIENT.md`) as a sans-I/O state machine. It decides which requests to send and
+//! The client's network flow (`docs/client.md`) as a sans-I/O state machine. It decides which requests to send and
 //! evaluates the responses.
 //!
 //! ```text

@@ -17,7 +17,7 @@ use serde::Serialize;
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Recalled {
-    /// Number of the event's kind, as in `docs/EVENTS.md`.
+    /// Number of the event's kind, as in `docs/events.md`.
     pub kind: u16,
     /// The day on which it was ordered.
     pub day: u32,

@@ -40,7 +40,7 @@ pub type Fork<S> = (Option<S>, Option<S>);
 /// Builds the unique minimal proof for the paths `requested`, given in any order, from the tree rooted at `tree`.
 ///
 /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
-/// (FORMAT.md, section 6).
+/// (format.md, section 6).
 pub fn prove<S: Subtree>(tree: Option<S>, requested: &[Path]) -> Result<Option<StateProof>, S::Error> {
     let bytes = Prover::run(tree, requested.to_vec(), None)?;
     Ok(bytes.and_then(|bytes| StateProof::from_wire(&bytes).ok()))
@@ -72,7 +72,7 @@ impl MemoryTree {
     /// Builds the unique minimal proof for the paths `requested`, given in any order.
     ///
     /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
-    /// (FORMAT.md, section 6).
+    /// (format.md, section 6).
     pub fn prove(&self, requested: &[Path]) -> Option<StateProof> {
         let Ok(proof) = prove(self.top(), requested);
         proof

@@ -1,6 +1,6 @@
 //! The verdict table, which maps effective state and purpose to an overall result before freshness is applied.
 //!
-//! The table is documented in `docs/FORMAT.md`, and the shared test vectors cover every cell.
+//! The table is documented in `docs/format.md`, and the shared test vectors cover every cell.
 
 use super::{Freshness, Overall, Purpose};
 use crate::leaf::State;

@@ -171,5 +171,5 @@ export class Delivery {
 /** The most despatches that are looked through. */
 const MOST = 30;
 
-/** Why they are put aside, as docs/EVENTS.md numbers it: what is written about them does not agree. */
+/** Why they are put aside, as docs/events.md numbers it: what is written about them does not agree. */
 const DOCUMENTS = 4;

@@ -81,7 +81,7 @@ function fitting({ verdict: { overall, axes }, waits, undoable }: Seen): Deed[] 
 /** A case on its way is received as a whole. Of one that is here a verdict does not say whether it was unpacked: the node knows. */
 export const isInCase = ({ level, states }: Verdict["axes"]): boolean => level === "pack" && states.unit === IN_TRANSIT;
 
-/** States by their numbers: docs/FORMAT.md. Active and partly given out lie at their holder's. */
+/** States by their numbers: docs/format.md. Active and partly given out lie at their holder's. */
 const HERE = [1, 3];
 const [IN_TRANSIT, OPENED, LOCKED, QUARANTINED] = [2, 3, 7, 8];
 

@@ -52,5 +52,5 @@ export class Sorting {
   }
 }
 
-/** Why, as docs/EVENTS.md numbers it for returns and for holds. */
+/** Why, as docs/events.md numbers it for returns and for holds. */
 const [RECALL, RECALL_EXPECTED] = [2, 5];

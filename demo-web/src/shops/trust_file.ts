@@ -1,4 +1,4 @@
-// The trust file that a shop gets, and when the shop has to replace it. FORMAT.md, section 4, has the layout.
+// The trust file that a shop gets, and when the shop has to replace it. format.md, section 4, has the layout.
 
 import type { Verifier } from "@medproof/verify";
 import { anchor } from "../shared/hospital/trust.js";

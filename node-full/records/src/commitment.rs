@@ -1,4 +1,4 @@
-//! Ledger commitments to a record's fields, stored under a random ID (`FORMAT.md`, "Disclosed records").
+//! Ledger commitments to a record's fields, stored under a random ID (`format.md`, "Disclosed records").
 //!
 //! Each field has its own salt, derived from a secret that is stored and erased with the record: `salt =
 //! SHA-256("medproof record salt" ‖ secret 32 ‖ index u16)`. Undisclosed fields therefore cannot be guessed, and the

@@ -1,4 +1,4 @@
-//! The item checks shared by all kinds (`docs/EVENTS.md` section 4).
+//! The item checks shared by all kinds (`docs/events.md` section 4).
 //!
 //! They run in this order: existence, location, state, lot and product, and the sender's capacity.
 

@@ -1,4 +1,4 @@
-//! Holds on an item, one bit per party, and the state that results from them (`docs/EVENTS.md` section 3, holds).
+//! Holds on an item, one bit per party, and the state that results from them (`docs/events.md` section 3, holds).
 //!
 //! ```text
 //! state = 8 if quarantined or an excursion, else 7 if locked by anyone, else the prior state

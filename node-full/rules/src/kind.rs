@@ -1,4 +1,4 @@
-//! The event kinds: numbers, names and permitted senders (`docs/EVENTS.md` sections 3 and 11).
+//! The event kinds: numbers, names and permitted senders (`docs/events.md` sections 3 and 11).
 
 use crate::body::Capacity;
 use medproof_core::event::{EventKind, MemberRole};
@@ -11,7 +11,7 @@ pub struct Kind {
     pub number: EventKind,
     /// Its name, for messages and pages.
     pub name: &'static str,
-    /// The permitted capacities per role, from 1 regulator to 5 pharmacy, as letters from `docs/EVENTS.md`. Empty means
+    /// The permitted capacities per role, from 1 regulator to 5 pharmacy, as letters from `docs/events.md`. Empty means
     /// never.
     pub senders: [&'static str; 5],
     /// The capacities allowed for its items, if the kind has items.

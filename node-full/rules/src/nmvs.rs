@@ -1,4 +1,4 @@
-//! Mapping of refusals to EMVS alerts and NMVS return codes (`docs/EVENTS.md` section 9).
+//! Mapping of refusals to EMVS alerts and NMVS return codes (`docs/events.md` section 9).
 //!
 //! An alert means "potential suspect falsification", never "falsified". Refused events leave no trace on the ledger.
 
@@ -76,7 +76,7 @@ const FORWARD: &[EventKind] =
     &[number::SHIP, number::WARD_ISSUE, number::DISPENSE, number::DISPENSE_PARTLY, number::EXPORT];
 const ALREADY_SET: &str = "NMVS_NC_PCK_19";
 
-/// The mappings, in the order of `docs/EVENTS.md`. The first match applies.
+/// The mappings, in the order of `docs/events.md`. The first match applies.
 pub const ROWS: [AlertMapping; 17] = [
     row(&[Rule::ProductAbsent], ALL, "A1"),
     row(&[Rule::LotAbsent], LOTS, "A2").returns("NMVS_FE_LOT_03"),

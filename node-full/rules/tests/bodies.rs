@@ -297,7 +297,7 @@ fn enforces_documented_item_limits() {
     assert!(Body::decode(number::DISPENSE, &body(17).to_bytes()).is_err());
 }
 
-/// Checks the sizes given in `docs/EVENTS.md` section 1.
+/// Checks the sizes given in `docs/events.md` section 1.
 #[test]
 fn ten_thousand_packs_fit_an_event() {
     let serial = |n: usize| Serial::new(&format!("{n:020}")).expect("a serial");

@@ -1,4 +1,4 @@
-//! The invariants of `docs/EVENTS.md` section 8, over random walks of a small consortium.
+//! The invariants of `docs/events.md` section 8, over random walks of a small consortium.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 

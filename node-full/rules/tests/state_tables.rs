@@ -1,4 +1,4 @@
-//! Parses the state tables in `docs/EVENTS.md` and tests every cell with an event.
+//! Parses the state tables in `docs/events.md` and tests every cell with an event.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, clippy::type_complexity, reason = "tests")]
 

@@ -64,7 +64,7 @@ pub(crate) struct TargetArgs {
     lot: Option<String>,
 }
 
-/// The cause of a recall, as numbered in `docs/EVENTS.md`.
+/// The cause of a recall, as numbered in `docs/events.md`.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Cause {
     /// Another quality defect.

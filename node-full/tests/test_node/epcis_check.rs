@@ -33,9 +33,9 @@ static STANDARD: LazyLock<Option<Value>> = LazyLock::new(|| {
 /// Compiled schemas, keyed by operation and status.
 static SCHEMAS: LazyLock<Mutex<HashMap<String, Arc<ResponseSchema>>>> = LazyLock::new(Mutex::default);
 
-/// The deviating responses listed in `docs/EPCIS.md`, such as "POST /queries, 400".
+/// The deviating responses listed in `docs/epcis.md`, such as "POST /queries, 400".
 pub(crate) static DOCUMENTED_DEVIATIONS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    let page = include_str!("../../../docs/EPCIS.md");
+    let page = include_str!("../../../docs/epcis.md");
     let rows = page.lines().filter_map(|line| line.strip_prefix("- `")?.split_once(": "));
     rows.map(|(labels, _)| labels.replace('`', "")).filter(|labels| labels.contains(" /")).collect()
 });

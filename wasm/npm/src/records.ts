@@ -1,5 +1,5 @@
 /**
- * The records of the verifier, named as in `docs/FORMAT.md` and in the shared vectors.
+ * The records of the verifier, named as in `docs/format.md` and in the shared vectors.
  *
  * `u64` is a `bigint`; times and ages are in ms, times since 1970 UTC; days are counted from 1970-01-01.
  */
@@ -153,7 +153,7 @@ export interface Seller {
 
 /** One event: what, which day, by which role. Not by whom: that is for members. */
 export interface Happening {
-  /** A number of `docs/EVENTS.md`; a newer one has no sentence in the catalogue. */
+  /** A number of `docs/events.md`; a newer one has no sentence in the catalogue. */
   kind: number;
   day: number;
   role: number;
@@ -161,7 +161,7 @@ export interface Happening {
 
 /** A recall or withdrawal that is in force. */
 export interface Recalled {
-  /** A number of `docs/EVENTS.md`. */
+  /** A number of `docs/events.md`. */
   kind: number;
   /** The day on which it was ordered. */
   day: number;

@@ -157,7 +157,7 @@ const LABELS: Record<Deed, keyof ConsoleWords> = {
   quarantine: "deedQuarantine",
 };
 
-/** States by their numbers: docs/FORMAT.md. */
+/** States by their numbers: docs/format.md. */
 const [OPENED, DISPENSED] = [3, 4];
 
 const TWICE_MS = 60_000;

@@ -11,7 +11,7 @@ const state: Part = ["state", 1, "state"];
 const history: Part[] = [["events", 4, "number"], ["custody", 32]];
 const lotReference: Part = ["lotReference", 28];
 
-/** The fields of each type of leaf (`docs/FORMAT.md`, section 5), and what the record is called. */
+/** The fields of each type of leaf (`docs/format.md`, section 5), and what the record is called. */
 const LEAVES: Record<number, [GroupName, Part[]]> = {
   1: ["product", [state, ["issuer", 4, "number"], ["infoHash", 32], ["randomSerials", 1, "number"], limits]],
   2: ["alias", [["otherCode", (cursor) => 2 + cursor.peek(1), "text"]]],

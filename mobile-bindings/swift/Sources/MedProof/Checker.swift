@@ -36,7 +36,7 @@ public struct ManyOutcome: Sendable {
     public var failures: [Failure] = []
 }
 
-/// Checks scans against nodes of which it believes none (`docs/CLIENT.md`).
+/// Checks scans against nodes of which it believes none (`docs/client.md`).
 ///
 /// A memory that cannot be read is an error; to begin anew from the anchor instead would forget the newest
 /// header and a fork. One checker, and one process, for each memory.

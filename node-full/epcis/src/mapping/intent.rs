@@ -1,4 +1,4 @@
-//! Ledger events requested by an EPCIS event, modelled on the bodies in `docs/EVENTS.md` section 3.
+//! Ledger events requested by an EPCIS event, modelled on the bodies in `docs/events.md` section 3.
 
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use std::num::NonZeroU16;
@@ -100,7 +100,7 @@ pub struct Reading {
     pub highest_decicelsius: i16,
 }
 
-/// The ledger event kinds that an EPCIS event can map to (`docs/EVENTS.md` section 3).
+/// The ledger event kinds that an EPCIS event can map to (`docs/events.md` section 3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 #[repr(u16)]

@@ -1,4 +1,4 @@
-//! Maps an EPCIS event to ledger events, or explains why it is only stored (`docs/EVENTS.md` section 10).
+//! Maps an EPCIS event to ledger events, or explains why it is only stored (`docs/events.md` section 10).
 //!
 //! The result is a list of intents, which the rules still have to accept. If they refuse one, the event is only stored,
 //! together with the refusal code.

@@ -1,4 +1,4 @@
-//! The table that maps EPCIS events to ledger events, from `docs/EVENTS.md` section 10.
+//! The table that maps EPCIS events to ledger events, from `docs/events.md` section 10.
 //!
 //! The first matching row applies. An event that matches no row is only stored.
 
@@ -358,7 +358,7 @@ mod tests {
 
     #[test]
     fn table_matches_the_documentation() {
-        let page = include_str!("../../../../docs/EVENTS.md");
+        let page = include_str!("../../../../docs/events.md");
         let section = page.split("\n## 10. ").nth(1).and_then(|rest| rest.split("\n## ").next()).unwrap_or_default();
         let mut lines = section.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
         for row in TABLE {

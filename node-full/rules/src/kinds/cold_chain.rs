@@ -1,4 +1,4 @@
-//! Kind 1200: temperatures (`docs/EVENTS.md` section 7).
+//! Kind 1200: temperatures (`docs/events.md` section 7).
 
 use crate::{
     body::{

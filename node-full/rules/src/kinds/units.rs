@@ -1,4 +1,4 @@
-//! Kinds 700 to 702: aggregation and disaggregation of packs and units (`docs/EVENTS.md` section 5).
+//! Kinds 700 to 702: aggregation and disaggregation of packs and units (`docs/events.md` section 5).
 
 use crate::{
     body::{

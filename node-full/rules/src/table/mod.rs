@@ -1,4 +1,4 @@
-//! The state tables of `docs/EVENTS.md` section 6, transcribed cell by cell.
+//! The state tables of `docs/events.md` section 6, transcribed cell by cell.
 
 mod lot;
 mod market;
@@ -44,7 +44,7 @@ pub enum Cell {
 }
 
 impl Cell {
-    /// Returns the cell's notation in `docs/EVENTS.md`.
+    /// Returns the cell's notation in `docs/events.md`.
     pub fn notation(self) -> String {
         match self {
             Self::Refused => "×".into(),

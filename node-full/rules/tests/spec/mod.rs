@@ -1,4 +1,4 @@
-//! A parser for the headings and tables of `docs/EVENTS.md`.
+//! A parser for the headings and tables of `docs/events.md`.
 
 #![allow(
     dead_code,
@@ -14,7 +14,7 @@ use medproof_rules::table::Column;
 
 /// Returns the whole document.
 pub fn text() -> String {
-    std::fs::read_to_string("../../docs/EVENTS.md").expect("the page")
+    std::fs::read_to_string("../../docs/events.md").expect("the page")
 }
 
 /// Returns the text under the heading that starts with `heading`, up to the next heading of any level.

@@ -1,4 +1,4 @@
-//! Roles, purposes and permissions. `docs/ACCESS.md` lists them for each endpoint.
+//! Roles, purposes and permissions. `docs/access.md` lists them for each endpoint.
 //!
 //! A request is allowed if its endpoint is public, or if the token has one of the endpoint's staff roles and purposes and
 //! the token's member has one of its member roles on the ledger. Requests for undeclared endpoints are refused.

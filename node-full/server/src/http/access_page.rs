@@ -1,4 +1,4 @@
-//! Renders `docs/ACCESS.md` from the endpoint declarations.
+//! Renders `docs/access.md` from the endpoint declarations.
 
 use super::ENDPOINTS;
 use crate::access::{Access, Endpoint, Purpose, Rate, Staff, role_name};
@@ -65,7 +65,7 @@ The node refuses every request that is not listed here. This page is generated f
 the `routes.rs` files of `node-full/server/src/`. To update it, run `MEDPROOF_WRITE_PAGES=1 cargo test -p medproof-server access_page`.
 
 A token or API key needs one of the endpoint's *staff roles* and one of its *purposes*. Its member needs one of the
-*member roles* on the ledger. The rules in [EVENTS.md](EVENTS.md) then decide what the member may do to a pack.
+*member roles* on the ledger. The rules in [events.md](events.md) then decide what the member may do to a pack.
 
 | staff role | who has it |
 |---|---|
@@ -112,11 +112,11 @@ mod tests {
 
     #[test]
     fn committed_page_matches_table() {
-        let path = "../../docs/ACCESS.md";
+        let path = "../../docs/access.md";
         if env::var_os("MEDPROOF_WRITE_PAGES").is_some() {
             fs::write(path, render_access_page()).expect("written");
         }
-        let page = fs::read_to_string(path).expect("docs/ACCESS.md");
-        assert!(page == render_access_page(), "docs/ACCESS.md is out of date: MEDPROOF_WRITE_PAGES=1 updates it");
+        let page = fs::read_to_string(path).expect("docs/access.md");
+        assert!(page == render_access_page(), "docs/access.md is out of date: MEDPROOF_WRITE_PAGES=1 updates it");
     }
 }

@@ -23,7 +23,7 @@ pub(crate) const LIMIT: Param = optional("most", "the maximum number of results"
 pub(crate) const ROLE: Param = optional("as", "the member role in which to act");
 pub(crate) const CAPACITY: Param = optional("capacity", "holder, issuer, regulator, shipper");
 pub(crate) const SITE: Param = optional("site", "a GLN as a number; defaults to the node's site");
-pub(crate) const REASON: Param = optional("reason", "a reason number from EVENTS.md");
+pub(crate) const REASON: Param = optional("reason", "a reason number from events.md");
 
 /// The parameters of every endpoint under `/v1/packs/`.
 pub(crate) const PACK_PARAMS: &[Param] = &[ROLE, CAPACITY, SITE, REASON];

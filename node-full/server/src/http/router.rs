@@ -1,6 +1,6 @@
 //! All endpoints, collected from the features.
 //!
-//! The router, the permission lookup, `/openapi.json` and `docs/ACCESS.md` are all built from these declarations.
+//! The router, the permission lookup, `/openapi.json` and `docs/access.md` are all built from these declarations.
 
 use super::{Shared, route::Route};
 use crate::access::{Endpoint, Verb};

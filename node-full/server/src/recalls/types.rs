@@ -22,7 +22,7 @@ pub struct NewRestriction {
     /// The recall depth: 1 wholesalers, 2 dispensers, 3 patients.
     #[serde(default = "patients")]
     pub depth: u8,
-    /// The reason, as numbered in `docs/EVENTS.md`.
+    /// The reason, as numbered in `docs/events.md`.
     #[serde(default)]
     pub reason: u8,
     /// The public cause of the recall, as numbered for event kinds 406 and 508.

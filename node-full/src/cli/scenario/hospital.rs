@@ -305,6 +305,6 @@ const WARD: &str = "10000000000042";
 const TO_WARD: usize = 20;
 /// The number of packs lost in transit.
 const LOST: usize = 2;
-/// Reason codes from `docs/EVENTS.md`.
+/// Reason codes from `docs/events.md`.
 const DOCUMENTS: &str = "4";
 const WRONG_GOODS: &str = "1";

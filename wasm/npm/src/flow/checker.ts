@@ -28,7 +28,7 @@ export interface Options<Anchor = Uint8Array> {
 
 type Either = Options<Uint8Array | string>;
 
-/** Answers scans by the steps of `docs/CLIENT.md`. */
+/** Answers scans by the steps of `docs/client.md`. */
 export class Checker {
   readonly #options: Either;
   readonly #nodes: Node[];

@@ -1,6 +1,6 @@
 //! Members and their keys: admitting, roles, suspending; registering, rotating and revoking keys.
 //!
-//! Changes to regulators, and irreversible changes to other members, need the validators' approval (`docs/EVENTS.md`,
+//! Changes to regulators, and irreversible changes to other members, need the validators' approval (`docs/events.md`,
 //! kinds 100 to 203). With `approval=request`, an endpoint changes nothing and returns the request for them to sign.
 
 pub(crate) mod approval;

@@ -58,7 +58,7 @@ pub struct BundleView {
 /// The public part of a log entry. Only members can see who acted.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct LogEntryView {
-    /// The event's kind, as numbered in `docs/EVENTS.md`.
+    /// The event's kind, as numbered in `docs/events.md`.
     pub kind: u16,
     /// The kind's name.
     pub name: String,

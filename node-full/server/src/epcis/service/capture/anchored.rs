@@ -36,7 +36,7 @@ pub struct AnchoringProof {
     pub salt: String,
     /// The log index of the ledger event that carries the commitment.
     pub index: u64,
-    /// The ledger event with its body and signature (FORMAT.md section 8), base64.
+    /// The ledger event with its body and signature (format.md section 8), base64.
     pub ledger_event: String,
     /// The inclusion proof of its entry (section 7), base64.
     pub inclusion: String,

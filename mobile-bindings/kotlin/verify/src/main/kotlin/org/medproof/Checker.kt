@@ -43,7 +43,7 @@ class ManyOutcome(
 )
 
 /**
- * Checks scans against nodes of which it believes none (`docs/CLIENT.md`).
+ * Checks scans against nodes of which it believes none (`docs/client.md`).
  *
  * It blocks while it waits for the network: call it off the main thread. A memory that cannot be read is
  * an error; to begin anew from the anchor instead would forget the newest header and a fork. One checker,
