@@ -1,4 +1,4 @@
-//! Single sign-on against a provider that can misbehave. `tests/web/single.test.js` uses a real one.
+//! Single sign-on against a provider that can misbehave. `tests/e2e/single_sign_on.test.js` uses a real one.
 
 use crate::{
     accounts::post,

@@ -15,7 +15,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     let node = DemoNode::start()?;
     let token = token(&node)?;
     let mut python = setup::package_python();
-    python.arg(paths::root().join("tests/clients/fhir/hospital_system.py"));
+    python.arg(paths::root().join("tests/interop/fhir/hospital_system.py"));
     check_client(run, "FHIR with fhirpy", python.arg(&node.address).arg(&token))?;
     if let Some(mut java) = java()? {
         check_client(run, "FHIR with HAPI", java.arg(&node.address).arg(&token))?;
@@ -59,7 +59,7 @@ fn java() -> Result<Option<Command>> {
 pub(crate) fn build() -> Result {
     build_cache::once_per_run("the FHIR client", || {
         bindings::recreate_dir(&project())?;
-        paths::copy(&paths::root().join("tests/clients/fhir"), &project())?;
+        paths::copy(&paths::root().join("tests/interop/fhir"), &project())?;
         command::run(maven::project(&project()).args(["--quiet", "process-classes"]))
     })
 }

@@ -31,7 +31,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     let address = repository(&folder.join("repository"))?;
     let pack = node(run, &address, &folder)?;
     rust(run, &address, &folder.join("rust"), &pack)?;
-    javascript(run, &folder.join("node"), &pack)?;
+    javascript(run, &folder.join("nodejs"), &pack)?;
     python(run, &address, &folder.join("python"), &pack)?;
     bindings::kotlin::install(&folder.join("maven"))?
         .map_or_else(|| Ok(()), |mut java| pack.verify_with(run, "installed: jar in a Maven project", &mut java))?;
@@ -104,7 +104,7 @@ fn rust(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Result 
 
 /// Tests the packed npm package.
 fn javascript(run: &mut TestRun, folder: &Path, pack: &Pack) -> Result {
-    paths::copy(&projects().join("node"), folder)?;
+    paths::copy(&projects().join("nodejs"), folder)?;
     fs::write(folder.join("package.json"), "{\"private\": true, \"type\": \"module\"}\n")?;
     let mut install = command::program("npm");
     install.args(["install", "--no-audit", "--no-fund", "--offline"]).arg(npm::pack(&npm::build()?)?);
@@ -132,5 +132,5 @@ fn python(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Resul
 
 /// Returns the directory of the sample consumer projects.
 pub(crate) fn projects() -> PathBuf {
-    paths::root().join("tests/install")
+    paths::root().join("tests/packaging/install")
 }

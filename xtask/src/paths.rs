@@ -30,7 +30,7 @@ pub(crate) fn corpus(fuzz_target: &str) -> PathBuf {
 
 /// Returns the directory of the Node tests and their packages.
 pub(crate) fn node_tests() -> PathBuf {
-    root().join("tests/node")
+    root().join("tests/conformance/nodejs")
 }
 
 /// Returns the directory of the pages and their packages.
@@ -40,7 +40,7 @@ pub(crate) fn demo_web() -> PathBuf {
 
 /// Returns the directory of the npm package's sample consumers and their packages.
 pub(crate) fn consumers() -> PathBuf {
-    root().join("tests/consumers")
+    root().join("tests/packaging/bundlers")
 }
 
 /// Returns the directory of the committed test vectors.

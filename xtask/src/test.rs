@@ -198,7 +198,7 @@ fn vectors_node(run: &mut TestRun) -> Result<Outcome> {
 }
 
 fn vectors_python(run: &mut TestRun) -> Result<Outcome> {
-    let script = paths::root().join("tests/python/verify.py");
+    let script = paths::root().join("tests/conformance/python/verify.py");
     run.check(setup::python()?.arg(script).arg(paths::vectors()))
 }
 

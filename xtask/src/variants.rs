@@ -65,8 +65,8 @@ const VARIANTS: &[Variant] = &[
 /// The wasm-opt levels that are applied to each variant.
 const LEVELS: &[(&str, &[&str])] = &[("as-shipped", size::PASSES), ("-Oz", &["-Oz"]), ("-O3", &["-O3"])];
 
-/// Builds every variant and prints the sizes. The files remain, so that `node tests/node/bench.mjs FILE FIXTURE` can
-/// time them.
+/// Builds every variant and prints the sizes. The files remain, so that
+/// `node tests/conformance/nodejs/bench.mjs FILE FIXTURE` can time them.
 pub(crate) fn compare() -> Result {
     let mut rows = Vec::new();
     for variant in VARIANTS {

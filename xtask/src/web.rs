@@ -84,7 +84,7 @@ pub(crate) fn bench() -> Result {
     let mut runner = in_browser(&build()?)?;
     // Run one at a time so that they do not disturb each other, and use the full browser that users have.
     runner.env("MEDPROOF_CHROMIUM", "/usr/bin/chromium");
-    let benches = ["speed.bench.js", "giving.bench.js", "lists.bench.js", "day.bench.js"];
+    let benches = ["speed.bench.js", "dispensing.bench.js", "lists.bench.js", "hospital_day.bench.js"];
     command::run(runner.arg("--test-concurrency=1").args(benches))
 }
 
@@ -94,12 +94,12 @@ pub(crate) fn photographs(folder: &Path) -> Result {
     command::run(runner.env("MEDPROOF_PICTURES", folder).arg("photographs.bench.js"))
 }
 
-/// Creates the test runner command for the files in `tests/web`.
+/// Creates the test runner command for the files in `tests/e2e`.
 fn in_browser(site: &Path) -> Result<Command> {
     let mut runner = command::program("node");
     // Run two files at a time. Node would run only one on two cores, and the tests spend much of their time waiting.
     runner.args(["--test", "--test-concurrency=2", "--test-reporter=tap"]);
-    runner.current_dir(paths::root().join("tests/web"));
+    runner.current_dir(paths::root().join("tests/e2e"));
     runner.env("MEDPROOF_SITE", site).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
     runner.env("MEDPROOF_NODE", programs::build(programs::NODE)?);
     runner.env("MEDPROOF_DEMO", demonstration::data()?);
@@ -154,6 +154,6 @@ const LAZY_LOADED: &[&str] = &[
     "en-",
 ];
 
-/// The maximum gzipped size of the patient page up to its first verdict. `light.test.js` checks the same in a browser,
-/// including the node's responses.
+/// The maximum gzipped size of the patient page up to its first verdict. `download_size.test.js` checks the same in a
+/// browser, including the node's responses.
 const MAX_GZIP_BYTES: u64 = 300 * 1024;

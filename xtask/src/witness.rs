@@ -32,7 +32,7 @@ pub(crate) fn build() -> Result {
 
 fn go(arguments: &[&str]) -> Command {
     let mut go = command::program("go");
-    go.args(arguments).current_dir(paths::root().join("tests/clients/tlog"));
+    go.args(arguments).current_dir(paths::root().join("tests/interop/tlog"));
     go
 }
 

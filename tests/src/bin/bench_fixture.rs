@@ -1,4 +1,4 @@
-//! Writes the fixture for `tests/node/bench.mjs` into the directory given as the first argument.
+//! Writes the fixture for `tests/conformance/nodejs/bench.mjs` into the directory given as the first argument.
 //!
 //! The ledger has a product with 2^20 packs, among other products, and ten validators, of which seven signed.
 

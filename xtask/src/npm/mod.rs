@@ -49,7 +49,7 @@ pub(crate) fn build_inputs() -> Vec<PathBuf> {
         "core/messages",
         "core/src",
         "wasm",
-        "tests/node/package-lock.json",
+        "tests/conformance/nodejs/package-lock.json",
         "xtask/src",
         "xtask/glue",
     ];

@@ -49,5 +49,5 @@ fn add(consumer: &Path, tarball: &Path) -> Result {
 }
 
 fn tests() -> PathBuf {
-    paths::root().join("tests/npm")
+    paths::root().join("tests/packaging/npm")
 }

@@ -1,0 +1,80 @@
+// A real node with a small region's year, on ports that the system gives.
+
+import { spawn } from "node:child_process";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { launch } from "../packaging/npm/browser.js";
+
+/** Gives the tests of a file the node that `begin` starts and a browser, which end after them. What else they need, `prepare` makes with the two. */
+export function withDemo(prepare, { begin = startDemo, timeout = 180_000 } = {}) {
+  const here = {};
+  before(async () => {
+    [here.node, here.browser] = await Promise.all([begin(), launch()]);
+    await prepare(here);
+  }, { timeout });
+  after(async () => {
+    await here.browser?.close();
+    await here.node?.stop();
+  });
+}
+
+/** Starts `medproof demo`, with `more` arguments, over a copy of the year that was made for all tests; the answer has the node's address and data folder, what `demo.json` says, and `stop`. */
+export const startDemo = (...more) => startDemoWith("", ...more);
+
+/** The same with more settings in its `config.toml`. */
+export async function startDemoWith(settings, ...more) {
+  const place = mkdtempSync(join(tmpdir(), "medproof-demo-"));
+  const data = join(place, "data");
+  cpSync(process.env.MEDPROOF_DEMO, data, { recursive: true });
+  // Left behind, it would be taken for the new node's.
+  rmSync(join(data, "run.json"), { force: true });
+  // A validator does not sign from a copy of its folder, unless it is told that the other one is gone.
+  rmSync(join(data, "signing/place"));
+  appendFileSync(join(data, "config.toml"), settings);
+  return run(place, ["--lots", "8", "--products", "20", ...more]);
+}
+
+/** Starts `medproof demo` over a year of its own with so many packs, by the thousand. */
+export const startLarge = (thousands) => run(mkdtempSync(join(tmpdir(), "medproof-demo-")), ["--lots", `${thousands}`]);
+
+async function run(place, more) {
+  const node = await start(place, ["demo", "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0", "--web-dir", process.env.MEDPROOF_SITE, ...more]);
+  return { ...node, demo: JSON.parse(readFileSync(join(node.data, "demo.json"), "utf8")) };
+}
+
+/** Runs a command that serves the folder `data` in `place`; `stop` removes the place. */
+export async function start(place, command) {
+  const data = join(place, "data");
+  const child = spawn(process.env.MEDPROOF_NODE, ["--data", data, ...command], { stdio: "ignore" });
+  const ended = new Promise((resolve) => child.once("exit", resolve));
+  const stop = async () => {
+    child.kill("SIGTERM");
+    await ended;
+    await rm(place, { recursive: true, force: true });
+  };
+  try {
+    return { ...(await ready(data, child)), data, stop };
+  } catch (cause) {
+    await stop();
+    throw cause;
+  }
+}
+
+/** Waits for `run.json`, which the node writes when it serves. */
+async function ready(data, child) {
+  for (let waited = 0; waited < 240; waited += 1) {
+    if (child.exitCode !== null) throw new Error(`the demonstration ended with ${child.exitCode}`);
+    try {
+      const { api } = JSON.parse(readFileSync(join(data, "run.json"), "utf8"));
+      if (api && (await fetch(`${api}/health/ready`)).ok) return { url: api };
+    } catch {
+      // Not there yet.
+    }
+    await pause(500);
+  }
+  throw new Error("the demonstration was not ready within two minutes");
+}

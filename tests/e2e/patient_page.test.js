@@ -1,0 +1,549 @@
+// The patient page against the lying node: every lie, every hostile code, every way to give a code.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { boxPng } from "../conformance/nodejs/qr.mjs";
+import { HOSTILE } from "../packaging/npm/hostile.js";
+import { faults } from "./axe.js";
+import { servePage, withLiar } from "./liar.js";
+import { answer, check, choose, home, listed, openSaved, picture, reasons, reload, says, scanned, screen, type, untilTaken, visit } from "./person.js";
+
+const here = withLiar();
+const { open, gtin, proofOf } = here;
+
+/** Requests that went neither to the page's own server nor to the lying node. */
+const foreign = (page) => page.requests.filter((url) => !url.startsWith(`${page.server.url}/`) && !url.startsWith(`${here.liar.address}/`));
+
+test("each outcome in the words of its purpose, in both languages", { timeout: 180_000 }, async () => {
+  for (const [language, locale] of [["en", "en-GB"], ["zh-Hans", "zh-CN"]]) {
+    const page = await open(["honest"], { locale });
+    for (const [name, { scan, purpose, overall, reasons: codes }] of Object.entries(here.liar.outcomes)) {
+      assert.equal(await check(page, scan, purpose), says(`overall.${overall}.${purpose}`, language), name);
+      assert.deepEqual(await reasons(page), listed(codes, overall, purpose, language), name);
+    }
+    assert.deepEqual(foreign(page), []);
+    // This node has no order of a recall to show.
+    assert.deepEqual(page.complaints.filter((complaint) => !complaint.includes("404 (Answer)")), []);
+    await page.context().close();
+  }
+});
+
+/** What the page must say to each behaviour: the title, and the code of the first reason where there is a verdict. */
+const LIES = {
+  tampered: "cannot-tell",
+  incomplete: "cannot-tell",
+  old: "cannot-tell",
+  "other-chain": "cannot-tell",
+  "weak-quorum": "cannot-tell",
+  garbage: "cannot-tell",
+  error: "The server did not give an answer",
+  slow: "The server took too long",
+  "cut-off": "No server answered",
+  "too-large": "The server sent too much",
+  redirect: "No server answered",
+};
+
+test("each behaviour of a lying node is refused in words of its own", { timeout: 180_000 }, async () => {
+  const { scan } = here.liar.outcomes.recalled;
+  const said = new Map();
+  for (const [name, expected] of Object.entries(LIES)) {
+    const page = await open([name]);
+    const title = await check(page, scan, "holder");
+    if (expected === "cannot-tell") {
+      assert.equal(title, says("overall.cannot-tell.holder"), name);
+      said.set(name, (await reasons(page))[0]);
+    } else {
+      assert.equal(title, expected, name);
+      said.set(name, title);
+    }
+    assert.deepEqual(foreign(page), [], name);
+    await picture(page, `lie-en-${name}`);
+    await page.context().close();
+  }
+  console.log([...said].map(([name, words]) => `# ${name}: ${words}`).join("\n"));
+  // An answer that breaks off and one that leads elsewhere are both none: a browser tells a page no more.
+  assert.equal(new Set(said.values()).size, said.size - 1);
+});
+
+test("what is hidden is named: history that was not shown, and a node that wants to know the pack", { timeout: 60_000 }, async () => {
+  const quiet = await open(["no-history"]);
+  // At the first visit there is no history to compare with.
+  await check(quiet, here.liar.outcomes.ok.scan, "holder");
+  await check(quiet, here.liar.outcomes.ok.scan, "holder");
+  assert.ok((await quiet.locator("#answer details[part=not-proved]").textContent()).includes(says("not-proved.history")));
+  await quiet.context().close();
+  const nosy = await open(["nosy"]);
+  await check(nosy, here.liar.outcomes.ok.scan, "holder");
+  assert.match(await nosy.locator("#answer details[part=how]").textContent(), /learnt which pack/);
+  await nosy.context().close();
+});
+
+test("one lying node beside an honest one changes nothing", { timeout: 120_000 }, async () => {
+  const { scan, overall } = here.liar.outcomes.recalled;
+  for (const lie of ["tampered", "incomplete", "old", "garbage", "error", "weak-quorum"]) {
+    const page = await open([lie, "honest"]);
+    assert.equal(await check(page, scan, "holder"), says(`overall.${overall}.holder`), lie);
+    await page.context().close();
+  }
+});
+
+test("a fork is told and stays told", { timeout: 60_000 }, async () => {
+  const page = await open(["honest", "fork"]);
+  for (const visits of [1, 2]) {
+    await check(page, here.liar.outcomes.ok.scan, "holder");
+    assert.equal((await reasons(page))[0], says("trust.fork"), `visit ${visits}`);
+    if (visits === 1) await picture(page, "lie-en-fork");
+    await reload(page);
+  }
+  await page.context().close();
+});
+
+test("one byte changed in the wasm or the worker: the page says that it cannot start", { timeout: 60_000 }, async () => {
+  const spoilt = (part, at) => (bytes, path) => {
+    if (!part.test(path)) return bytes;
+    const changed = Buffer.from(bytes);
+    changed[at] ^= 1;
+    return changed;
+  };
+  for (const [name, change] of [["wasm", spoilt(/medproof_wasm/, 3)], ["worker", spoilt(/check_worker-[^/]*\.js$/, 0)]]) {
+    const page = await open(["honest"], { change });
+    await page.locator("#way-type").click();
+    await page.locator("#code").fill(here.liar.outcomes.ok.scan);
+    await page.locator('button[type="submit"]').click();
+    // Whether it can be read comes to light later: for whom is asked first, as always.
+    assert.equal(await choose(page, "buyer"), "The check cannot start", name);
+    await picture(page, `no-start-en-${name}`);
+    await page.context().close();
+  }
+});
+
+/** A server that once does not give a file; `refused` counts. */
+function once(part) {
+  const server = { refused: 0 };
+  server.change = (bytes, path) => {
+    if (part.test(path) && server.refused === 0) {
+      server.refused += 1;
+      throw new Error("not there");
+    }
+    return bytes;
+  };
+  return server;
+}
+
+test("a part that did not arrive is asked for again", { timeout: 60_000 }, async () => {
+  for (const part of [/medproof_wasm_bg/, /check_worker-[^/]*\.js$/]) {
+    const server = once(part);
+    const page = await open(["honest"], server);
+    assert.equal(await check(page, here.liar.outcomes.ok.scan, "holder"), says("overall.ok.holder"), String(part));
+    assert.equal(server.refused, 1, String(part));
+    await page.context().close();
+  }
+});
+
+test("a bundle that was kept counts where no node answers", { timeout: 60_000 }, async () => {
+  const { scan } = here.liar.outcomes.recalled;
+  const page = await open(["error"]);
+  const bundle = await fetch(`${here.liar.nodes.honest}v1/bundles?code=${encodeURIComponent(scan)}&have=0`);
+  await openSaved(page, Buffer.from(await bundle.arrayBuffer()), "pack.mpbundle");
+  assert.equal(await check(page, scan, "holder"), says("overall.do-not-use.holder"));
+  await page.context().close();
+});
+
+test("a pack's own link opens the page with the code filled in", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"], { path: `/01/${gtin()}/21/GIVEN-OUT` });
+  await page.locator("#purpose-holder").waitFor();
+  assert.match(await page.locator("dl.pairs").innerText(), /GIVEN-OUT/);
+  assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
+  await page.context().close();
+});
+
+test("a code as it is printed below the square, in fields or with brackets", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  assert.equal(await check(page, `(01)${gtin()}(21)GIVEN-OUT(10)LOT-7A`, "holder"), says("overall.ok.holder"));
+  assert.match(await page.locator("#answer .card dl").first().textContent(), /Batch number agrees/);
+  await page.locator("#again").click();
+  await page.locator("#way-type").click();
+  await page.locator("#code").fill(gtin());
+  await page.locator("#serial").fill("GIVEN-OUT");
+  await page.locator("#lot").fill("LOT-7A");
+  await page.locator('button[type="submit"]').click();
+  assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
+  // What stands beside (01) goes with it.
+  await home(page);
+  await page.locator("#way-type").click();
+  await page.locator("#code").fill(`(01)${gtin()}`);
+  await page.locator("#serial").fill("CALLED-BACK");
+  await page.locator('button[type="submit"]').click();
+  assert.equal(await choose(page, "holder"), says("overall.do-not-use.holder"));
+  await page.context().close();
+});
+
+test("an answer belongs to its pack, its purpose and its reading", { timeout: 90_000 }, async () => {
+  const page = await open(["honest"]);
+  const { ok, recalled } = here.liar.outcomes;
+  const back = async (name) => {
+    await page.locator("button.back").click();
+    await screen(page, name);
+  };
+  assert.equal(await check(page, ok.scan, "holder"), says("overall.ok.holder"));
+  await back("purpose");
+  assert.equal(await choose(page, "dispenser"), says("overall.do-not-use.dispenser"));
+  // An answer that comes when another pack is in hand.
+  assert.equal(await check(page, ok.scan, "holder"), says("overall.ok.holder"));
+  await page.route("**/v1/**", async (route) => {
+    await new Promise((resolve) => setTimeout(resolve, 1_000));
+    await route.continue();
+  });
+  await page.locator("#recheck").click();
+  await type(page, recalled.scan);
+  await screen(page, "purpose");
+  await page.waitForTimeout(4_000);
+  assert.equal(await choose(page, "holder"), says("overall.do-not-use.holder"));
+  await page.context().close();
+});
+
+test("the page works where a browser stores nothing for it", { timeout: 60_000 }, async () => {
+  for (const storage of ["throw new DOMException('storage is off', 'SecurityError')", "return null"]) {
+    const context = await here.browser.newContext({ locale: "en-GB" });
+    const page = await context.newPage();
+    await page.addInitScript(`Object.defineProperty(window, "localStorage", { get() { ${storage}; } })`);
+    const server = await servePage(here.liar, ["honest"]);
+    await page.goto(server.url);
+    await page.locator("h1").waitFor();
+    await page.locator("button.language").click();
+    await page.getByText("核验一盒药").first().waitFor();
+    await context.close();
+    await server.close();
+  }
+});
+
+test("dates are in the calendar and the digits of the pack, whatever the browser's language", { timeout: 60_000 }, async () => {
+  for (const locale of ["th-TH", "fa-IR", "ar-SA"]) {
+    const page = await open(["honest"], { locale });
+    await check(page, here.liar.outcomes.recalled.scan, "holder");
+    assert.match(await page.locator("#answer .card > p.quiet").first().innerText(), /\b20\d\d\b/, locale);
+    await page.context().close();
+  }
+});
+
+test("several packs: what cannot be read is named, and what must not be used stands first", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  await page.locator("#way-several").click();
+  await page.locator("#codes").fill(["hello", here.liar.outcomes.ok_buyer.scan, here.liar.outcomes.recalled.scan].join("\n"));
+  await page.locator("#purpose-buyer").check();
+  await page.locator("button.language").click();
+  await page.locator("button.language", { hasText: "中文" }).or(page.locator("button.language", { hasText: "English" })).waitFor();
+  await page.locator("button.language", { hasText: "English" }).click();
+  await page.locator("button.language", { hasText: "中文" }).waitFor();
+  assert.equal((await page.locator("#codes").inputValue()).split("\n").length, 3, "what was entered stays");
+  await page.locator("#purpose-buyer").check();
+  await page.locator('button[type="submit"]').click();
+  await page.locator("#results h2", { hasText: "Nothing is recorded against 1 of 3" }).waitFor({ timeout: 20_000 });
+  const rows = await page.locator("#results li").allInnerTexts();
+  assert.match(rows[0], /^CALLED-BACK/);
+  assert.match(rows[1], /^hello/);
+  await page.context().close();
+});
+
+test("typing is helped: digits that are wrong, missing or doubled, and what is still wanted", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  await page.locator("#way-type").click();
+  await page.locator('button[type="submit"]').click();
+  await page.locator(".summary").getByText("Enter the product code").waitFor();
+  assert.equal(await page.evaluate(() => document.activeElement?.className), "summary");
+  const code = gtin();
+  const wrong = code.slice(0, -1) + ((Number(code.at(-1)) + 1) % 10);
+  for (const [typed, help] of [[wrong, /digit .* is wrong/], [`(01)${code.slice(1)}`, /has 13 digits; 14 are needed.*missing/], [`(01)${code}7`, /has 15 digits; 14 are needed.*twice/], [code, /check digit .* is correct/]]) {
+    await page.locator("#code").fill(typed);
+    assert.match(await page.locator("#code ~ .told").innerText(), help, typed);
+  }
+  await page.locator("#code").fill(wrong);
+  await page.locator('button[type="submit"]').click();
+  await page.locator("#code-error").getByText("is wrong, or two digits are swapped").waitFor();
+  assert.equal(await page.locator("#code ~ .told").innerText(), "", "it is said above the field, and not again below");
+  await picture(page, "type-en-wrong-digit");
+  await page.locator("#code").fill(code);
+  await page.locator('button[type="submit"]').click();
+  await page.locator("#serial-error").getByText("Enter the serial number").waitFor();
+  await page.getByRole("button", { name: "Check only the product" }).click();
+  await choose(page, "buyer");
+  assert.match(await page.locator("#answer .card dl").first().textContent(), /A product/);
+  await page.context().close();
+});
+
+test("a scanner that types: the separator as GS, Ctrl ], F8 or Alt 029", { timeout: 60_000 }, async () => {
+  const separators = {
+    "Ctrl ]": async (keyboard) => { await keyboard.down("Control"); await keyboard.press("]"); await keyboard.up("Control"); },
+    F8: (keyboard) => keyboard.press("F8"),
+    "Alt 029": async (keyboard) => { await keyboard.down("Alt"); for (const digit of "029") await keyboard.press(`Numpad${digit}`); await keyboard.up("Alt"); },
+    "{GS}": (keyboard) => keyboard.type("{GS}"),
+  };
+  for (const [name, separator] of Object.entries(separators)) {
+    const page = await open(["honest"]);
+    const parts = here.liar.outcomes.ok.scan.split("\u001d");
+    await untilTaken(page.locator("#purpose-holder"), name, async () => {
+      await page.keyboard.type(parts[0]);
+      for (const part of parts.slice(1)) {
+        await separator(page.keyboard);
+        await page.keyboard.type(part);
+      }
+      await page.keyboard.press("Enter");
+    });
+    const read = await page.locator("dl.pairs").innerText();
+    assert.match(read, /GIVEN-OUT\n/, name);
+    assert.match(read, /LOT-7A/, name);
+    assert.equal(await choose(page, "holder"), says("overall.ok.holder"), name);
+    await page.context().close();
+  }
+});
+
+test("a proof that was brought along is one pack's: another is judged by its own", { timeout: 90_000 }, async () => {
+  const page = await open(["honest"]);
+  const { ok, ok_buyer: shelf, recalled } = here.liar.outcomes;
+  const bad = says("overall.do-not-use.holder");
+  assert.equal(await check(page, recalled.scan, "holder"), bad);
+  await home(page);
+  await page.context().setOffline(true);
+  await openSaved(page, await proofOf(ok.scan));
+  assert.equal(await check(page, ok.scan, "holder"), says("overall.ok.holder"));
+  await scanned(page, recalled.scan, "#purpose-holder");
+  assert.equal(await choose(page, "holder"), bad, "what is known of it by itself");
+  // Back at the start no pack is in hand: the next file is about the next one.
+  while ((await page.locator("body").getAttribute("data-screen")) !== "start") {
+    const now = await page.locator("body").getAttribute("data-screen");
+    await page.locator("button.back").click();
+    await page.locator(`body:not([data-screen="${now}"])`).waitFor();
+  }
+  await openSaved(page, await proofOf(shelf.scan));
+  assert.equal(await check(page, shelf.scan, "buyer"), says("overall.ok.buyer"));
+  // A file that is about another pack hides nothing.
+  await home(page);
+  await openSaved(page, await proofOf(shelf.scan));
+  assert.equal(await check(page, recalled.scan, "holder"), bad);
+  await page.context().close();
+});
+
+test("a pack's own link brings its proof along", { timeout: 60_000 }, async () => {
+  const path = `/01/${gtin()}/21/GIVEN-OUT`;
+  const proof = await proofOf(`https://id.example${path}`);
+  const page = await open(["error"], { path: `${path}#mp1=${proof.toString("base64url")}` });
+  await page.locator("#purpose-holder").waitFor();
+  assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
+  assert.match(await page.locator("#saved-age").innerText(), /From a saved answer/);
+  await page.context().close();
+});
+
+test("a report of a patient's wristband has nothing of its code", { timeout: 60_000 }, async () => {
+  const number = "950400005910000014";
+  const page = await open(["honest"]);
+  await scanned(page, `]d28018${number}`, "#answer .card");
+  assert.deepEqual(await reasons(page), [says("identifier.scan.patient-data")]);
+  await page.locator("#way-report").click();
+  await page.locator("#signs-other").check();
+  let sent = "";
+  await page.route("**/v1/reports", (route) => {
+    sent = route.request().postData();
+    return route.fulfill({ status: 202, headers: { "access-control-allow-origin": "*" }, json: { id: "1" } });
+  });
+  await page.locator('button[type="submit"]').click();
+  await page.getByText("The report was sent").waitFor();
+  assert.equal(JSON.parse(sent).code, "");
+  assert.ok(!sent.includes(number), sent);
+  await page.context().close();
+});
+
+test("a trace code is typed as it is printed, in groups", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  await type(page, "8100 0010 0000 0000 0123");
+  await page.locator("#purpose-holder").waitFor();
+  assert.match(await page.locator("dl.pairs").innerText(), /8100001\n/);
+  await page.context().close();
+});
+
+test("several packs: one code on two boxes is named", { timeout: 60_000 }, async () => {
+  for (const [locale, language, said] of [["en-GB", "en", /one is a copy/], ["zh-CN", "zh-Hans", /复制/]]) {
+    const page = await open(["honest"], { locale });
+    await page.locator("#way-several").click();
+    await page.locator("#codes").fill([here.liar.outcomes.ok_buyer.scan, `(01)${gtin()}(21)ON-THE-SHELF`].join("\n"));
+    await page.locator("#purpose-buyer").check();
+    await page.locator('button[type="submit"]').click();
+    await page.locator("#results li").waitFor({ timeout: 20_000 });
+    assert.match(await page.locator("#results h2").first().innerText(), /1[^]*2|2[^]*1/);
+    assert.match(await page.locator("#results li").innerText(), said);
+    await picture(page, `several-${language}-repeated`);
+    await page.context().close();
+  }
+});
+
+test("a scanner types into the field for several packs, with its separators and with Tab at the end", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  await page.locator("#way-several").click();
+  const field = page.locator("#codes");
+  await field.focus();
+  await page.keyboard.type("21A");
+  await page.keyboard.press("F8");
+  await page.keyboard.type("10B");
+  await page.keyboard.press("Control+]");
+  await page.keyboard.type("17C");
+  // Two keys in one breath, as no person presses them.
+  await field.evaluate((input) => {
+    for (const key of ["C", "Tab"]) input.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+  });
+  assert.equal(await field.inputValue(), "21A\u001d10B\u001d17C\n");
+  await page.locator("button.language").click();
+  await page.locator("button.language", { hasText: "English" }).waitFor();
+  assert.equal(await field.inputValue(), "21A\u001d10B\u001d17C\n", "it is kept as what was typed is");
+  await field.focus();
+  await page.waitForTimeout(200);
+  await page.keyboard.press("Tab");
+  assert.notEqual(await page.evaluate(() => document.activeElement?.id), "codes", "a person's Tab goes on");
+  await page.context().close();
+});
+
+test("what changes is said in a place that was there before", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  await page.route("**/v1/**", async (route) => {
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    await route.continue();
+  });
+  const said = async (place, act) => {
+    const status = await page.locator(place).elementHandle();
+    await act();
+    return status.evaluate((node) => (node.isConnected ? node.textContent : "gone"));
+  };
+  await type(page, here.liar.outcomes.recalled.scan);
+  await page.locator("#purpose-holder").check();
+  await page.locator('button[type="submit"]').click();
+  await screen(page, "answer");
+  assert.equal(await said('main > p[role="status"]', () => answer(page)), says("overall.do-not-use.holder"));
+  await page.locator("#way-report").click();
+  await page.locator("#signs-other").check();
+  assert.match(await said("#sent[role=status]", async () => {
+    await page.locator('button[type="submit"]').click();
+    await page.locator("#sent h2").waitFor();
+  }), /report/);
+  await home(page);
+  await page.locator("#way-several").click();
+  await page.locator("#codes").fill(here.liar.outcomes.ok_buyer.scan);
+  await page.locator("#purpose-buyer").check();
+  assert.match(await said("#results [role=status]", async () => {
+    await page.locator('button[type="submit"]').click();
+    await page.locator("#results h2").waitFor();
+  }), /Nothing is recorded against 1 of 1/);
+  await page.context().close();
+});
+
+test("an answer begins with the medicine's name, for which no server learns the pack", { timeout: 90_000 }, async () => {
+  for (const [locale, name] of [["en-GB", "Amoxicillin 500 mg, pack of 30"], ["zh-CN", "阿莫西林 500 mg×30/盒"]]) {
+    const page = await open(["honest"], { locale });
+    await check(page, here.liar.outcomes.ok_buyer.scan, "buyer");
+    await page.locator("#medicine", { hasText: name }).waitFor({ timeout: 20_000 });
+    for (const url of page.requests.filter((url) => url.includes("/v1/"))) assert.ok(!url.includes("ON-THE-SHELF"), url);
+    const loaded = page.waitForResponse(/\/cabinet-[^/]+\.js$/).then((response) => page.evaluate((url) => import(url), response.url()));
+    await page.locator("#keep").click();
+    await Promise.all([page.locator("#keep").waitFor({ state: "detached" }), loaded]);
+    await page.context().setOffline(true);
+    await home(page);
+    await page.locator("#way-cabinet").click();
+    assert.equal(await page.locator(".packs h2").innerText(), name);
+    await picture(page, `cabinet-${locale}-named`);
+    await page.context().close();
+  }
+});
+
+test("a holder's answer says the day, and a No changes all of it and leads to the report", { timeout: 90_000 }, async () => {
+  const today = (locale) => new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }).format(new Date());
+  for (const [locale, title, denied] of [["en-GB", `Registered. Given to a patient on ${today("en-GB")}.`, "Do not take this medicine"], ["zh-CN", `已登记。${today("zh-CN")}已发给患者。`, "请勿使用这盒药"]]) {
+    const page = await open(["honest"], { locale, more: { bypassCSP: true } });
+    const card = page.locator("#answer .card");
+    await check(page, here.liar.outcomes.ok.scan, "holder");
+    assert.equal(await card.locator("h2").innerText(), title);
+    await picture(page, `answer-${locale}-given-out`);
+    await card.locator(".question button").nth(1).click();
+    assert.equal(await card.locator("h2").innerText(), denied);
+    assert.equal(await card.getAttribute("part"), "card bad");
+    assert.deepEqual(await faults(page), []);
+    await picture(page, `answer-${locale}-denied`);
+    await card.locator("button").nth(1).click();
+    assert.equal(await card.locator("h2").innerText(), title, "a slip is taken back");
+    await card.locator(".question button").nth(1).click();
+    await card.locator("button.main").click();
+    await screen(page, "report");
+    assert.ok(await page.locator("#signs-not-given-to-me").isChecked());
+    await page.context().close();
+  }
+});
+
+test("a date on the pack that has passed is said first: registered or not, with a connection or without", { timeout: 90_000 }, async () => {
+  const late = `${here.liar.outcomes.unknown_product.scan}\u001d17200131`;
+  for (const [locale, title] of [["en-GB", "This pack expired on 31 January 2020"], ["zh-CN", "这盒药已于2020年1月31日过期"]]) {
+    const page = await open(["honest"], { locale });
+    assert.equal(await check(page, late, "holder"), title);
+    assert.equal((await reasons(page))[0], says("identifier.unknown-product", locale === "en-GB" ? "en" : "zh-Hans"));
+    assert.equal(await page.locator("#answer .card").getAttribute("part"), "card bad");
+    await picture(page, `answer-${locale}-expired-unknown`);
+    await home(page);
+    await page.context().setOffline(true);
+    assert.equal(await check(page, late.replace("GIVEN-OUT", "NEVER-SEEN"), "holder"), title);
+    await picture(page, `answer-${locale}-expired-offline`);
+    await page.context().close();
+  }
+});
+
+test("200 hostile codes: nothing leaves but questions to the node, and nothing becomes markup", { timeout: 180_000 }, async () => {
+  assert.equal(HOSTILE.length, 200);
+  const page = await open(["honest"]);
+  const before = new Set(page.requests);
+  await page.evaluate(() => (window.alert = () => (document.title = "ALERT")));
+  for (const code of HOSTILE) {
+    await scanned(page, code);
+    if (await page.locator("#purpose-buyer").count()) {
+      await page.locator("#purpose-buyer").check();
+      await page.locator('button[type="submit"]').click();
+      await page.locator("#reading-none, #answer .card h2").first().waitFor({ timeout: 30_000 });
+    }
+    if (await page.locator("#reading-none").count()) {
+      assert.equal(await page.locator("main img, main script, main iframe, main a[href^='http']").count(), 0, code.slice(0, 80));
+      await page.locator("#reading-0").check();
+      await page.locator('button[type="submit"]').click();
+      await answer(page);
+    }
+    assert.equal(await page.locator("main img, main script, main iframe, main a[href^='http'], #answer .card a, #answer .card img").count(), 0, code.slice(0, 80));
+    assert.equal(await page.locator("#answer .card.ok").count(), 0, code.slice(0, 80));
+    await page.locator("#again").click();
+    await page.locator("#way-type").waitFor();
+  }
+  assert.notEqual(await page.title(), "ALERT");
+  const asked = page.requests.filter((url) => !before.has(url));
+  for (const url of asked) assert.match(url, /^http:\/\/127\.0\.0\.1:\d+\/(honest\/v1\/(updates|proofs|bundles\?code=%5Dd201\d{14}&|buckets\/\d+\/[0-9a-f]+)|assets\/|anchor\.mpanchor)/, url.slice(0, 120));
+  assert.deepEqual(foreign(page), []);
+  await page.context().close();
+});
+
+test("a photo of a QR code is read and checked, on the device", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  const photo = (text) => ({ name: "pack.png", mimeType: "image/png", buffer: boxPng(text) });
+  await page.locator("#photo").setInputFiles(photo(null));
+  await page.getByText("No code was found in this photo").waitFor({ timeout: 20_000 });
+  await page.locator("#photo").setInputFiles(photo(`https://id.example/01/${gtin()}/21/ON-THE-SHELF`));
+  await page.locator("#purpose-buyer").waitFor({ timeout: 20_000 });
+  assert.match(await page.locator("main").innerText(), /a link to id\.example\. It was read as data/);
+  await picture(page, "purpose-en-link");
+  assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
+  assert.deepEqual(foreign(page), []);
+  await page.context().close();
+});
+
+test("the language changes in the middle, and what was given stays", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  await check(page, here.liar.outcomes.recalled.scan, "holder");
+  // The medicine's name, and who recalled it, come a moment after the answer.
+  for (const part of ["#medicine", "#recall"]) await page.locator(`${part}:empty`).waitFor({ state: "detached" });
+  const asked = page.requests.length;
+  await page.locator("button.language").click();
+  await page.locator(`#answer .card h2:text-is("${says("overall.do-not-use.holder", "zh-Hans")}")`).waitFor();
+  assert.deepEqual(page.requests.slice(asked).filter((url) => url.includes("/v1/")), [], "nobody is asked again");
+  await reload(page);
+  assert.equal(await page.locator("html").getAttribute("lang"), "zh-Hans");
+  await page.context().close();
+});

@@ -1,0 +1,83 @@
+// How many of ten hard photographs the patient page reads.
+
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { greyPng } from "../conformance/nodejs/png.mjs";
+import { withLiar } from "./liar.js";
+import { choose, home, picture, says } from "./person.js";
+import { isRead } from "./photographed.js";
+import { photographs } from "./photographs.js";
+import { ean13, qrCode, squareMatrix } from "./symbols.js";
+
+const here = withLiar();
+
+/** The fewest that may be read. */
+const FLOOR = 10;
+
+test("ten photographs that are hard to read", { timeout: 120_000 }, async () => {
+  const page = await here.open(["honest"]);
+  const read = [];
+  for await (const { name, serial, ...pixels } of photographs()) {
+    const buffer = greyPng(pixels);
+    keep(name, buffer);
+    const begin = performance.now();
+    const is = await isRead(page, buffer, serial);
+    console.log(`# ${name}: ${is ? "read" : "not read"} in ${Math.round(performance.now() - begin)} ms`);
+    if (is) read.push(name);
+  }
+  console.log(`# ${read.length} of 10 were read`);
+  assert.ok(read.length >= FLOOR, `only ${read.join(", ")}`);
+  await page.context().close();
+});
+
+/** Symbols below each other on white paper. */
+function sheet(...symbols) {
+  const [width, height] = [1_000, 400 * symbols.length];
+  const data = new Uint8Array(width * height).fill(255);
+  symbols.forEach((symbol, at) => {
+    for (let y = 0; y < symbol.height * SIZE; y += 1) {
+      const row = symbol.data.subarray(Math.floor(y / SIZE) * symbol.width);
+      for (let x = 0; x < symbol.width * SIZE; x += 1) data[(at * 400 + 100 + y) * width + 100 + x] = row[Math.floor(x / SIZE)];
+    }
+  });
+  return greyPng({ data, width, height });
+}
+
+const SIZE = 4;
+
+test("a shop's barcode: the page asks for the other code, and still tells about the product", { timeout: 60_000 }, async () => {
+  const shop = await ean13(here.gtin().slice(1));
+  const give = (page, buffer) => page.locator("#photo").setInputFiles({ name: "pack.png", mimeType: "image/png", buffer });
+  for (const [language, locale, hint] of [["en", "en-GB", /^This is the shop’s barcode.*Look for the other code/], ["zh-Hans", "zh-CN", /^这是商品条码.*请找另一个码/]]) {
+    const page = await here.open(["honest"], { locale });
+    await give(page, sheet(shop));
+    await page.locator("#product-only").waitFor({ timeout: 20_000 });
+    assert.match(await page.locator(".told").innerText(), hint);
+    await picture(page, `start-${language}-shop-code`);
+    await page.locator("#product-only").click();
+    assert.match(await page.locator("main .notice").innerText(), hint);
+    assert.equal(await choose(page, "buyer"), says("overall.product-only", language));
+    // Typed.
+    await home(page);
+    await page.locator("#way-type").click();
+    await page.locator("#code").fill(here.gtin().slice(1));
+    await page.locator('button[type="submit"]').click();
+    await page.locator("#serial-error", { hasText: hint }).waitFor();
+    // Where another code is in the picture, that one counts, and a link to anything does not.
+    await home(page);
+    await give(page, sheet(shop, await qrCode("https://shop.example/offers"), await squareMatrix(here.liar.outcomes.recalled.scan)));
+    await page.locator("#purpose-holder").waitFor({ timeout: 20_000 });
+    assert.match(await page.locator("dl.pairs").innerText(), /CALLED-BACK/);
+    await page.context().close();
+  }
+});
+
+/** The photographs for another scanner, where pictures are wanted. */
+function keep(name, buffer) {
+  const folder = process.env.MEDPROOF_PICTURES;
+  if (!folder) return;
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, `photograph-${name.replaceAll(" ", "-")}.png`), buffer);
+}
