@@ -7,7 +7,12 @@ use medproof_core::{
     hash::Digest,
     identity::{PackId, ProductCode, Serial},
 };
-use medproof_ledger::{genesis_file::Role, index::Index, items, items::Subject, pool::Bundle};
+use medproof_ledger::{
+    genesis_file::Role,
+    index::Index,
+    items::{self, Subject},
+    pool::Bundle,
+};
 use medproof_rules::{
     RULES_VERSION,
     body::{Act, Body, Capacity, DispensePartly, ItemsAtSite, Portion, Site},

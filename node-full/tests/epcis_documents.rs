@@ -18,8 +18,8 @@ use medproof_core::{
     state::Path,
 };
 use medproof_demo::{
-    HOSPITAL, region,
-    region::{gln, gtin, sscc},
+    HOSPITAL,
+    region::{self, gln, gtin, sscc},
     year::{Scale, Year},
 };
 use medproof_ledger::{genesis_file::Role, index::Index};

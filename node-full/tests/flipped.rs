@@ -26,10 +26,8 @@ use medproof_core::{
 use medproof_ledger::{
     genesis_file::Role,
     index::Index,
-    items,
-    items::Subject,
-    node,
-    node::{Node, store_key},
+    items::{self, Subject},
+    node::{self, Node, store_key},
 };
 use medproof_rules::body::{Act, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};
 use medproof_server::http::{AppState, limits::Quotas};

@@ -24,8 +24,7 @@ use medproof_core::{
 use medproof_ledger::{
     genesis_file::Role,
     index::Index,
-    node,
-    node::{Node, store_key},
+    node::{self, Node, store_key},
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use medproof_store::{View, fsck};

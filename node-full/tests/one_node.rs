@@ -14,10 +14,8 @@ use medproof_core::{
 use medproof_ledger::{
     genesis_file::Role,
     index::{Index, Standing},
-    items,
-    items::Subject,
-    node,
-    node::Node,
+    items::{self, Subject},
+    node::{self, Node},
     proofs,
 };
 use medproof_rules::body::{

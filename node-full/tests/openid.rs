@@ -11,7 +11,7 @@ use axum::{
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_basics::{clock::Clock, config::Config, folder::Folder};
-use medproof_ledger::{node, node::Node};
+use medproof_ledger::node::{self, Node};
 use medproof_server::access::{Purpose, Staff};
 use ring::hmac;
 use serde_json::{Value, json};

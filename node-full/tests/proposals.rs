@@ -3,7 +3,12 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use crate::test_node::{ME, TestNode};
-use medproof_basics::{clock::Clock, config::Config, folder::Folder, keyring, keyring::MemberKey};
+use medproof_basics::{
+    clock::Clock,
+    config::Config,
+    folder::Folder,
+    keyring::{self, MemberKey},
+};
 use medproof_consensus::{Block, BlockValidity, Chain, NodeName, Origin, Round};
 use medproof_core::{encoding::Message, event::Event, hash::Digest, header::UnixMillis, keys::KeyNumber};
 use medproof_ledger::{
@@ -12,8 +17,7 @@ use medproof_ledger::{
     chain::signing_set,
     genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
     index::Index,
-    node,
-    node::Node,
+    node::{self, Node},
 };
 use medproof_rules::{
     RULES_VERSION,

@@ -12,8 +12,7 @@ use medproof_core::{
 };
 use medproof_ledger::{
     genesis_file::Role,
-    node,
-    node::{Node, store_key},
+    node::{self, Node, store_key},
 };
 use medproof_rules::body::{Act, ProductRegister};
 use medproof_store::{Store, write_newest};

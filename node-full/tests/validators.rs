@@ -4,7 +4,12 @@
 
 use crate::goods::amoxicillin;
 use ed25519_dalek::SigningKey;
-use medproof_basics::{clock::Clock, config::Config, folder::Folder, keyring, keyring::MemberKey};
+use medproof_basics::{
+    clock::Clock,
+    config::Config,
+    folder::Folder,
+    keyring::{self, MemberKey},
+};
 use medproof_consensus::{Handle, NodeName};
 use medproof_core::{
     hash::Digest,
@@ -14,10 +19,8 @@ use medproof_core::{
 use medproof_ledger::{
     genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
     index::Index,
-    items,
-    items::{Canonical, Subject},
-    node,
-    node::{Node, SubmitStatus},
+    items::{self, Canonical, Subject},
+    node::{self, Node, SubmitStatus},
     pool::{Bundle, Outcome},
 };
 use medproof_rules::body::{Act, Body, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};

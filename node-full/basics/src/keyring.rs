@@ -3,8 +3,7 @@
 use crate::{
     code::Code,
     error::{NodeError, Result},
-    folder,
-    folder::Folder,
+    folder::{self, Folder},
 };
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_core::{

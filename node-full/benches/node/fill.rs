@@ -7,7 +7,12 @@ use crate::{
     world::{SITE, World},
 };
 use medproof_basics::{clock::Clock, config::Config, folder::Folder};
-use medproof_ledger::{genesis_file::Role, index::Index, items, items::Subject, node::Node};
+use medproof_ledger::{
+    genesis_file::Role,
+    index::Index,
+    items::{self, Subject},
+    node::Node,
+};
 use medproof_rules::body::{Act, Body, Capacity, Items, ItemsAtSite, Receive, Ship};
 use medproof_server::http::limits::Quotas;
 use std::{fs, path::Path, sync::Arc};

@@ -12,7 +12,7 @@ use medproof_basics::{
     rows::Rows,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
-use medproof_ledger::{node, node::Node};
+use medproof_ledger::node::{self, Node};
 use medproof_records::{AccessContext, Kind, Records, Resource, Search};
 use medproof_server::access::{Caller, Purpose, Staff};
 use std::{sync::Arc, time::Instant};

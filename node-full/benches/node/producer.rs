@@ -11,8 +11,7 @@ use medproof_core::{certificate::Certificate, hash::Digest, identity::MemberId};
 use medproof_ledger::{
     genesis_file::Role,
     index::Index,
-    items,
-    items::Subject,
+    items::{self, Subject},
     node::{Node, validator_key},
     pool::Bundle,
 };

@@ -6,7 +6,10 @@ use crate::{
     results::{Results, Target},
     world::World,
 };
-use medproof_basics::{clock::Clock, folder, folder::Folder};
+use medproof_basics::{
+    clock::Clock,
+    folder::{self, Folder},
+};
 use medproof_core::{
     encoding::Message,
     genesis::Genesis,

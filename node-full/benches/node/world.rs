@@ -1,7 +1,10 @@
 //! The benchmark's members, products and packs, addressed by number.
 
 use crate::scale::Scale;
-use medproof_basics::{folder::Folder, keyring, keyring::MemberKey};
+use medproof_basics::{
+    folder::Folder,
+    keyring::{self, MemberKey},
+};
 use medproof_core::{
     hash::{Digest, sha256},
     identity::{Lot, MemberId, PackId, ProductCode, Serial},

@@ -15,7 +15,7 @@ use medproof_basics::{
     keyring,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber};
-use medproof_ledger::{node, node::Node};
+use medproof_ledger::node::{self, Node};
 use std::{fs, sync::Arc};
 
 /// The node's own member in the demonstration: the first hospital.

@@ -1,8 +1,7 @@
 //! The demo's sample scans and the light client's verdicts on them.
 
 use crate::{
-    region,
-    region::SeededRng,
+    region::{self, SeededRng},
     year::{Batch, Year},
 };
 use medproof_basics::{

@@ -3,8 +3,7 @@
 use crate::{
     HOSPITAL,
     purchase::{Purchase, Side},
-    region,
-    region::{Medicine, Party, SeededRng},
+    region::{self, Medicine, Party, SeededRng},
 };
 use medproof_basics::{
     code::Code,
@@ -16,7 +15,12 @@ use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, Sscc},
     leaf::Parent,
 };
-use medproof_ledger::{genesis_file::Role, index::Index, items, items::Subject, node::Node};
+use medproof_ledger::{
+    genesis_file::Role,
+    index::Index,
+    items::{self, Subject},
+    node::Node,
+};
 use medproof_rules::{
     Rule,
     body::{

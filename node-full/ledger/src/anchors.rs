@@ -15,8 +15,7 @@ use crate::{chain::tip, index::Index};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder,
-    folder::Folder,
+    folder::{self, Folder},
 };
 use medproof_core::{
     anchor::Anchor,

@@ -1,6 +1,10 @@
 //! Bundles: a proof together with the names and custody chains that its leaves commit to.
 
-use crate::{genesis_file::Role, index::Index, proofs, proofs::keys_for_scan};
+use crate::{
+    genesis_file::Role,
+    index::Index,
+    proofs::{self, keys_for_scan},
+};
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
     bundle::Bundle,

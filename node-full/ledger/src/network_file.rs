@@ -4,8 +4,7 @@ use crate::{consensus_errors, genesis_file::GenesisFile};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder,
-    folder::Folder,
+    folder::{self, Folder},
 };
 use medproof_consensus::{NodeName, Peer};
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,10 @@
 //! Adapts the local index to the node's PostgreSQL role, which the operator can change.
 
-use crate::{chain, chain::Ledger, index::tables, postgres::feed};
+use crate::{
+    chain::{self, Ledger},
+    index::tables,
+    postgres::feed,
+};
 use medproof_basics::{
     clock::Clock,
     code::Code,

@@ -2,8 +2,7 @@
 
 use crate::{
     datatype::DataType,
-    element,
-    element::{Element, Members, shortened},
+    element::{self, Element, Members, shortened},
     id::Id,
     kind::{COMMON_ELEMENTS, Kind},
     reference,

@@ -1,8 +1,12 @@
 //! Loads the records at startup, and recovers from a lost key file.
 
 use crate::{
-    ACCESS, RECORD, Records, epoch::Epochs, invitation::Invitations, link::PageLinkKey, staged::Staging, storage,
-    storage::Storage,
+    ACCESS, RECORD, Records,
+    epoch::Epochs,
+    invitation::Invitations,
+    link::PageLinkKey,
+    staged::Staging,
+    storage::{self, Storage},
 };
 use medproof_basics::{code::Code, config, error::Result, folder::Folder, rows::Rows};
 use std::{

@@ -3,7 +3,11 @@
 #![expect(clippy::expect_used, reason = "tests")]
 
 use super::*;
-use medproof_basics::{caller::Purpose, folder, folder::Folder, rows::MemoryRows};
+use medproof_basics::{
+    caller::Purpose,
+    folder::{self, Folder},
+    rows::MemoryRows,
+};
 use medproof_core::{hash::Digest, identity::MemberId};
 use std::{
     fs,

@@ -13,10 +13,7 @@ use medproof_basics::clock::format_time;
 use medproof_core::header::UnixMillis;
 use medproof_server::{
     access::{Purpose, Staff},
-    auth::types::{
-        api_key,
-        api_key::{ApiKeys, CreatedApiKey, KeyEvent, NewApiKey},
-    },
+    auth::types::api_key::{self, ApiKeys, CreatedApiKey, KeyEvent, NewApiKey},
     http::path_segment,
 };
 use serde_json::json;

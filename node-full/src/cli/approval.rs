@@ -14,13 +14,10 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{
-    clock,
-    clock::Clock,
+    clock::{self, Clock},
     code::Code,
-    error,
-    error::NodeError,
-    folder,
-    folder::Folder,
+    error::{self, NodeError},
+    folder::{self, Folder},
     keyring::{public_key, to_hex},
 };
 use medproof_core::{encoding::Message, genesis::Genesis, hash::Digest};

@@ -11,12 +11,14 @@ use super::{
 use clap::Args;
 use medproof_basics::{
     code::Code,
-    config,
-    config::Config,
+    config::{self, Config},
     error::NodeError,
     folder::{Folder, Scratch},
 };
-use medproof_ledger::{node::store_key, objects, objects::Objects};
+use medproof_ledger::{
+    node::store_key,
+    objects::{self, Objects},
+};
 use medproof_store::{Manifest, Progress, STORE_VERSION, Section, Store, StoreError};
 use serde_json::{Value, json};
 use std::{

@@ -8,7 +8,13 @@ use super::{
     serials::read_json,
 };
 use clap::{Args, ValueEnum};
-use medproof_basics::{clock::Clock, code::Code, error::NodeError, folder, messages, messages::Language};
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    error::NodeError,
+    folder,
+    messages::{self, Language},
+};
 use medproof_core::{
     anchor::Anchor,
     encoding::Message,

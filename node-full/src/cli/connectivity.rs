@@ -11,8 +11,8 @@ use medproof_basics::{
 };
 use medproof_consensus::Peer;
 use medproof_ledger::{
-    chain, genesis_file,
-    genesis_file::{GenesisFile, first_anchor},
+    chain,
+    genesis_file::{self, GenesisFile, first_anchor},
     health::{Condition, NetworkHealth},
     network_file::NetworkFile,
     node::{peer_name, peers, store_key, validator_key},

@@ -8,7 +8,13 @@
 //! ```
 
 use super::{backup::view, output::Result, progress, run_file::RunFile};
-use medproof_basics::{clock::Clock, code::Code, config::Config, error, error::NodeError, folder::Folder};
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    config::Config,
+    error::{self, NodeError},
+    folder::Folder,
+};
 use medproof_ledger::{
     backup,
     node::{Node, store_key},

@@ -9,7 +9,13 @@ use super::{
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
-use medproof_basics::{clock::Clock, code::Code, config::Config, error, error::NodeError, folder};
+use medproof_basics::{
+    clock::Clock,
+    code::Code,
+    config::Config,
+    error::{self, NodeError},
+    folder,
+};
 use medproof_core::encoding::Message;
 use medproof_demo::{
     outcomes::outcomes,

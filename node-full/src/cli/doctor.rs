@@ -9,8 +9,7 @@ use medproof_basics::{
     clock::Clock,
     code::Code,
     config::{Config, ServerRole},
-    error,
-    error::NodeError,
+    error::{self, NodeError},
     folder::Folder,
     keyring,
 };

@@ -13,10 +13,7 @@ use medproof_basics::{code::Code, error::NodeError};
 use medproof_lists::{DateOrder, List, Options, day, product_code};
 use medproof_server::{
     api::{names, problem::Problem},
-    medicines::service::{
-        import,
-        import::{Count, ListPart, RowOutcome, parts},
-    },
+    medicines::service::import::{self, Count, ListPart, RowOutcome, parts},
 };
 use serde_json::{Value, json};
 use std::{

@@ -7,7 +7,13 @@ use super::{
     run::Run,
 };
 use clap::Args;
-use medproof_basics::{code::Code, config::Config, error, error::NodeError, folder::Folder, text::check_name};
+use medproof_basics::{
+    code::Code,
+    config::Config,
+    error::{self, NodeError},
+    folder::Folder,
+    text::check_name,
+};
 use medproof_consensus::Peer;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{

@@ -13,8 +13,8 @@ use super::{
 use clap::{Args, Subcommand};
 use medproof_basics::{
     error::NodeError,
-    folder, keyring,
-    keyring::{MemberKey, member_file, member_keys, to_hex},
+    folder,
+    keyring::{self, MemberKey, member_file, member_keys, to_hex},
 };
 use medproof_core::{encoding::Message, genesis::Genesis, identity::MemberId, keys::KeyNumber};
 use medproof_server::members::types::KeyUpdate;

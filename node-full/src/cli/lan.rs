@@ -7,8 +7,7 @@ use medproof_basics::{
     code::Code,
     config::Api,
     error::{NodeError, Result},
-    folder,
-    folder::Folder,
+    folder::{self, Folder},
     keyring::to_hex,
 };
 use qrcode::{QrCode, render::unicode::Dense1x2};

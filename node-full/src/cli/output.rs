@@ -3,8 +3,7 @@
 use medproof_basics::{
     code::Code,
     error::NodeError,
-    messages,
-    messages::Language,
+    messages::{self, Language},
     phrases,
     text::{printable, printable_json},
 };

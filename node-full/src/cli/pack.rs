@@ -8,8 +8,8 @@ use super::{
     labels::Labels,
     node_client::NodeClient,
     output::{CommandOutput, Output, OutputMessage, Result, is_done, item_lines},
-    progress, serials,
-    serials::Source,
+    progress,
+    serials::{self, Source},
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, folder};

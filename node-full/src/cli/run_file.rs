@@ -3,8 +3,7 @@
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder,
-    folder::Folder,
+    folder::{self, Folder},
 };
 use serde::{Deserialize, Serialize};
 use std::{fs, net::SocketAddr, path::Path};

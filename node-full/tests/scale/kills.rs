@@ -8,9 +8,9 @@ use crate::{
     servers::{postgres::Postgres, s3::S3},
     testnet::until,
 };
-use medproof_basics::{
-    config,
-    config::ServerRole::{Read, Write},
+use medproof_basics::config::{
+    self,
+    ServerRole::{Read, Write},
 };
 use medproof_core::log::LeafIndex;
 use medproof_ledger::objects::Objects;

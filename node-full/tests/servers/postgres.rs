@@ -1,7 +1,7 @@
 //! A PostgreSQL server with the database `medproof`, whose owner has a password and is not a superuser.
 
 use super::{PASSWORD, Server, credentials_dir, free_port, program, stdout_of};
-use medproof_basics::{config, config::ServerRole};
+use medproof_basics::config::{self, ServerRole};
 use std::{
     fs,
     os::unix::{fs::chown, process::CommandExt},

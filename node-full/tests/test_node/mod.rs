@@ -18,13 +18,15 @@ use medproof_core::{
     header::UnixMillis,
     identity::{Lot, MemberId, ProductCode, Serial},
 };
-use medproof_ledger::{genesis_file, genesis_file::Role, node, node::Node};
+use medproof_ledger::{
+    genesis_file::{self, Role},
+    node::{self, Node},
+};
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use medproof_server::{
     access::{Caller, Purpose, Staff},
     auth::service::token::{Issuer, issuer},
-    http,
-    http::{AppState, limits::Quotas},
+    http::{self, AppState, limits::Quotas},
 };
 use medproof_tests::calendar;
 use serde_json::Value;

@@ -9,8 +9,7 @@ pub use timeouts::{Seconds, Timeouts};
 use crate::{
     code::Code,
     error::{NodeError, Result},
-    folder,
-    folder::Folder,
+    folder::{self, Folder},
 };
 use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};

@@ -4,10 +4,7 @@ use super::{
     Archive, SENT_TABLE,
     segment::{self, Span},
 };
-use crate::{
-    chain,
-    chain::{Ledger, tip},
-};
+use crate::chain::{self, Ledger, tip};
 use medproof_basics::{code::Code, error::Result};
 use medproof_consensus::Block;
 use medproof_core::{certificate::Certificate, header::Height};

@@ -20,7 +20,13 @@ use crate::{
     lag::Lag,
     objects::{Objects, Seal},
 };
-use medproof_basics::{code::Code, config, config::ServerRole, error::Result, folder::Folder, keyring};
+use medproof_basics::{
+    code::Code,
+    config::{self, ServerRole},
+    error::Result,
+    folder::Folder,
+    keyring,
+};
 use medproof_core::hash::Digest;
 use medproof_store::{Row, Store};
 use std::sync::{Arc, Mutex};

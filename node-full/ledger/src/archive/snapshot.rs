@@ -9,8 +9,7 @@ use crate::{chain::tip, index::tables, reindex};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder,
-    folder::Scratch,
+    folder::{self, Scratch},
     keyring,
 };
 use medproof_core::{header::Height, log::LeafIndex};

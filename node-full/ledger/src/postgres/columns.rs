@@ -1,6 +1,9 @@
 //! Maps index rows to the columns of `schema.sql`: the raw bytes for nodes, followed by decoded columns for people.
 
-use crate::index::{Index, ItemRow, decoded, project, stock_row, tables, tables::StepRow};
+use crate::index::{
+    Index, ItemRow, decoded, project, stock_row,
+    tables::{self, StepRow},
+};
 use medproof_basics::{
     error::Result,
     identifiers::{product_text, state_name},

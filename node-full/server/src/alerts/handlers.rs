@@ -1,9 +1,13 @@
 //! The alert inbox for staff.
 
 use crate::{
-    alerts::{service, service::AlertQuery},
+    alerts::service::{self, AlertQuery},
     api::problem::Problem,
-    http::{app_state::Shared, request, request::RequestContext, response},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
 };
 use axum::{
     body::Bytes,

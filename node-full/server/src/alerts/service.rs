@@ -7,7 +7,10 @@ use crate::{
     services::Services,
 };
 use medproof_basics::{
-    alert::{Alert, AlertOutcomeKind, Alerts, storage as alert, storage::TABLE},
+    alert::{
+        Alert, AlertOutcomeKind, Alerts,
+        storage::{self as alert, TABLE},
+    },
     code::Code,
     rows::Rows,
 };

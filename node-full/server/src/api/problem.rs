@@ -10,8 +10,7 @@ use axum::{
 use medproof_basics::{
     code::{Code, ErrorKind},
     error::NodeError,
-    messages,
-    messages::Language,
+    messages::{self, Language},
     phrases::{CAUSE_PHRASE, phrase},
 };
 use medproof_core::event::EventKind;

@@ -2,7 +2,7 @@
 
 use crate::{
     api::problem::Problem,
-    audit::service::{query as audit_query, query::AuditQuery},
+    audit::service::query::{self as audit_query, AuditQuery},
     http::{app_state::Shared, middleware, request::RequestContext, response},
 };
 use axum::{extract::State, response::Response};

@@ -1,7 +1,10 @@
 //! Endpoints for logins, accounts and API keys.
 
 use crate::{
-    access::{Rate, Staff, Staff::Admin},
+    access::{
+        Rate,
+        Staff::{self, Admin},
+    },
     auth::{
         handlers::{api_keys, login, me},
         types::{

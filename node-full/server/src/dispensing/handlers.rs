@@ -6,8 +6,7 @@ use crate::{
     http::{
         app_state::Shared,
         idempotency::DoNotCache,
-        request,
-        request::{RequestContext, call, parameter},
+        request::{self, RequestContext, call, parameter},
         response,
     },
     packs::{handlers::action_params::QueryParams, service::action::ActionParams},

@@ -2,7 +2,10 @@
 
 use crate::{
     access::Staff::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
-    events::{handlers, handlers::outbox, types::Recorded},
+    events::{
+        handlers::{self, outbox},
+        types::Recorded,
+    },
     http::{
         params::optional,
         response::EVENT,

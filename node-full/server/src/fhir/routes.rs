@@ -7,8 +7,7 @@ use crate::{
         permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
     },
     fhir::{
-        handlers,
-        handlers::{FHIR_JSON, bundle, patient_access, search},
+        handlers::{self, FHIR_JSON, bundle, patient_access, search},
         types::{Invitation, PatientToken, RedeemInvitation},
     },
     http::{

@@ -5,20 +5,17 @@
 //! ```
 
 use super::{
-    body,
-    body::MemoryBudget,
-    idempotency,
-    idempotency::IdempotencyStore,
+    body::{self, MemoryBudget},
+    idempotency::{self, IdempotencyStore},
     limits::{Key, Limits},
     metrics::Metrics,
     router,
 };
 use crate::{
-    access,
-    access::{Access, Caller, Endpoint, Verb},
+    access::{self, Access, Caller, Endpoint, Verb},
     api::problem::Problem,
     audit::service::{Audit, Decision, Entry, actor},
-    auth::service::{token, token::Verifier},
+    auth::service::token::{self, Verifier},
 };
 use axum::{
     extract::{ConnectInfo, MatchedPath, Request, State},

@@ -1,7 +1,10 @@
 //! The builder that declares an endpoint: route, handler, permission, limits and schema.
 
 use super::{Shared, params::Param, response::JSON};
-use crate::access::{Access, Endpoint, Purpose, Rate, Staff, Verb, permission, permission::Permission};
+use crate::access::{
+    Access, Endpoint, Purpose, Rate, Staff, Verb,
+    permission::{self, Permission},
+};
 use axum::{
     http::StatusCode,
     routing::{MethodFilter, MethodRouter},

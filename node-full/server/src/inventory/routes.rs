@@ -10,8 +10,7 @@ use crate::{
         route::Route,
     },
     inventory::{
-        handlers,
-        handlers::stats,
+        handlers::{self, stats},
         types::{
             MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, Wards,
             stock::{OwnStock, Statistics},

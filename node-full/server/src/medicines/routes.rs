@@ -12,8 +12,7 @@ use crate::{
         route::{MIB, Route},
     },
     medicines::{
-        handlers,
-        handlers::{export, import},
+        handlers::{self, export, import},
         service::import::ListPart,
         types::{
             Medicines, NewMedicine, NewProductAlias, RegisteredMedicine,

@@ -12,8 +12,7 @@ use crate::{
         route::Route,
     },
     members::{
-        handlers,
-        handlers::approval,
+        handlers::{self, approval},
         service::approval::Request,
         types::{KeyUpdate, MemberUpdate, Members, NewMember},
     },

@@ -11,8 +11,7 @@ use crate::{
         route::{MIB, Route},
     },
     packs::{
-        handlers,
-        handlers::{goods, verify},
+        handlers::{self, goods, verify},
         types::{
             PackItem, PacksResult, Verdicts,
             goods::{NewLot, NewPackAliases, NewPacks, UnitContents},

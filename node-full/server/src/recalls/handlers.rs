@@ -4,8 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::Shared,
-        request,
-        request::{RequestContext, parameter},
+        request::{self, RequestContext, parameter},
         response,
     },
     recalls::service,

@@ -3,8 +3,7 @@
 use crate::{
     access::Caller,
     api::{
-        names,
-        names::{parameter, product_text, state_name},
+        names::{self, parameter, product_text, state_name},
         problem::Problem,
     },
     events::service::{call::MemberRequest, role},

@@ -7,7 +7,7 @@ mod shared_events;
 
 pub(crate) use shared_events::events;
 
-use crate::epcis::service::{capture, capture::CapturedEvent};
+use crate::epcis::service::capture::{self, CapturedEvent};
 use medproof_basics::{error::Result, rows::Rows};
 use medproof_core::identity::MemberId;
 use medproof_ledger::postgres::EventCursor;

@@ -6,7 +6,7 @@
 //! ```
 
 use super::arrived_after;
-use crate::epcis::service::{capture, capture::CapturedEvent};
+use crate::epcis::service::capture::{self, CapturedEvent};
 use medproof_basics::{
     code::Code,
     error::Result,

@@ -2,12 +2,14 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, metrics, metrics::Gauge, request::RequestContext, response},
-    public::types::chain::Liveness,
-    status::{
-        service,
-        service::{age, network},
+    http::{
+        app_state::Shared,
+        metrics::{self, Gauge},
+        request::RequestContext,
+        response,
     },
+    public::types::chain::Liveness,
+    status::service::{self, age, network},
 };
 use axum::{extract::State, response::Response};
 use medproof_basics::{clock::Clock, messages::Language};

@@ -8,8 +8,7 @@ use crate::{
     },
     packs::types::PackItem,
     trade::{
-        handlers,
-        handlers::delivery,
+        handlers::{self, delivery},
         types::{Delivery, NewTradeStep, RecordedStep, Trades},
     },
 };

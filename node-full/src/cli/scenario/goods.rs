@@ -1,8 +1,11 @@
 //! The scenario's goods: one medicine, 500 packs in ten cases, and one pack of another lot.
 
 use super::super::output::Result;
-use medproof_basics::{code::Code, error, error::NodeError};
-use medproof_demo::{region, region::SeededRng};
+use medproof_basics::{
+    code::Code,
+    error::{self, NodeError},
+};
+use medproof_demo::region::{self, SeededRng};
 use serde_json::{Value, json};
 
 /// The goods in the scenario.

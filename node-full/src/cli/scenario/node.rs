@@ -2,7 +2,12 @@
 
 use super::super::{node_client::NodeClient, output::Result};
 use medproof_basics::{
-    clock::Clock, code::Code, config::Config, error, error::NodeError, folder::Folder, messages::Language,
+    clock::Clock,
+    code::Code,
+    config::Config,
+    error::{self, NodeError},
+    folder::Folder,
+    messages::Language,
 };
 use medproof_consensus::Handle;
 use medproof_core::{anchor::Anchor, identity::MemberId};

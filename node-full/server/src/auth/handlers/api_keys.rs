@@ -4,7 +4,11 @@ use super::login::{administrator, secret_response};
 use crate::{
     api::problem::Problem,
     auth::types::api_key::{ApiKeys, NewApiKey},
-    http::{app_state::Shared, request, request::RequestContext, response},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
 };
 use axum::{
     body::Bytes,

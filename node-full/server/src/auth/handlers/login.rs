@@ -13,8 +13,7 @@ use crate::{
         idempotency::DoNotCache,
         limits::Key,
         middleware::Origin,
-        request,
-        request::RequestContext,
+        request::{self, RequestContext},
         response,
     },
 };

@@ -18,9 +18,11 @@ use crate::{
     api::problem::Problem,
     dispensing::types::{Dispensing, Dispensings, NewDispensing},
     events::service::call::MemberRequest,
-    packs::{
-        service as packs,
-        service::{ActionRequest, ActionResult, Item, action::ActionParams, history, history::HistoryReader, scanned},
+    packs::service::{
+        self as packs, ActionRequest, ActionResult, Item,
+        action::ActionParams,
+        history::{self, HistoryReader},
+        scanned,
     },
     services::Services,
 };

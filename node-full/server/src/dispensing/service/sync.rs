@@ -21,7 +21,10 @@ use medproof_core::{
     leaf::Leaf,
     log::LeafIndex,
 };
-use medproof_ledger::{index::Index, items, items::Canonical};
+use medproof_ledger::{
+    index::Index,
+    items::{self, Canonical},
+};
 use medproof_records::{AccessContext, DispensedPack, DispensingKey, Id};
 use medproof_rules::body::{Body, number};
 use serde_json::{Value, json};

@@ -9,22 +9,18 @@ use crate::{
     access::Caller,
     api::{names::parameter, problem::Problem},
     dispensing::{
-        service::{actor, actor::Actor},
+        service::actor::{self, Actor},
         types::{Dispensing, UndoDispensing},
     },
     events::service::call::{MemberRequest, event_with_receipt},
-    packs::{
-        service as packs,
-        service::{ActionRequest, ActionResult, Item, action::ActionParams, history::HistoryReader},
-    },
+    packs::service::{self as packs, ActionRequest, ActionResult, Item, action::ActionParams, history::HistoryReader},
     services::Services,
 };
 use medproof_basics::{clock::day_of, code::Code, error::NodeError, keyring::from_hex};
 use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
 use medproof_ledger::{
     index::Index,
-    items,
-    items::{Canonical, Subject},
+    items::{self, Canonical, Subject},
     node::SubmitStatus,
     pool::Receipt,
 };

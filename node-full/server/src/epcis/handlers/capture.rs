@@ -7,8 +7,7 @@ use crate::{
     http::{
         app_state::{Shared, not_found},
         request::{RequestContext, charset, parameter},
-        response,
-        response::set,
+        response::{self, set},
     },
 };
 use axum::{

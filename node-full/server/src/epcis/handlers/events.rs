@@ -10,8 +10,7 @@ use crate::{
     http::{
         app_state::{AppState, Shared},
         request::{RequestContext, parameter},
-        response,
-        response::JSON,
+        response::{self, JSON},
     },
 };
 use axum::{

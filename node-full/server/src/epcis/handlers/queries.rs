@@ -6,11 +6,10 @@ use super::{
 };
 use crate::{
     api::problem::Problem,
-    epcis::service::{named_queries, named_queries::NamedQuery},
+    epcis::service::named_queries::{self, NamedQuery},
     http::{
         app_state::{AppState, Shared, not_found},
-        request,
-        request::{RequestContext, parameter},
+        request::{self, RequestContext, parameter},
         response,
     },
 };

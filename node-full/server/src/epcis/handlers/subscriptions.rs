@@ -2,8 +2,7 @@
 
 use super::{
     capture::{encoded, with_location},
-    events,
-    events::EPC_FORMAT,
+    events::{self, EPC_FORMAT},
     queries, with_gs1_headers,
 };
 use crate::{
@@ -11,8 +10,7 @@ use crate::{
     epcis::service::subscriptions::{Schedule, Subscription, SubscriptionParams, Trigger, format_time},
     http::{
         app_state::{Shared, not_found},
-        request,
-        request::{RequestContext, parameter},
+        request::{self, RequestContext, parameter},
         response,
     },
 };

@@ -5,7 +5,11 @@ pub(crate) mod outbox;
 use crate::{
     api::problem::Problem,
     events::service,
-    http::{app_state::Shared, request::RequestContext, response, response::EVENT},
+    http::{
+        app_state::Shared,
+        request::RequestContext,
+        response::{self, EVENT},
+    },
     public::types::proof::StreamedEvent,
 };
 use axum::{

@@ -33,10 +33,8 @@ use medproof_ledger::{
     chain,
     genesis_file::Role,
     index::Index,
-    items,
-    items::Canonical,
-    node,
-    node::{Node, SubmitStatus},
+    items::{self, Canonical},
+    node::{self, Node, SubmitStatus},
 };
 use medproof_rules::{
     Rule,

@@ -22,10 +22,8 @@ use crate::{
     http::{
         app_state::{AppState, Shared},
         idempotency::DoNotCache,
-        request,
-        request::{RequestContext, parameter},
-        response,
-        response::{DISCLOSURE, JSON, Representation, negotiate},
+        request::{self, RequestContext, parameter},
+        response::{self, DISCLOSURE, JSON, Representation, negotiate},
     },
 };
 use axum::{

@@ -6,7 +6,11 @@ use crate::{
         service::patient_login,
         types::{Invitation, RedeemInvitation},
     },
-    http::{app_state::Shared, request, request::RequestContext, response},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
 };
 use axum::{
     body::Bytes,

@@ -6,8 +6,7 @@ use crate::{
     fhir::service::search as record_search,
     http::{
         app_state::{AppState, Shared},
-        request,
-        request::RequestContext,
+        request::{self, RequestContext},
     },
 };
 use axum::{

@@ -2,7 +2,11 @@
 
 mod content;
 
-use super::{response, response::set, route::Route, router};
+use super::{
+    response::{self, set},
+    route::Route,
+    router,
+};
 use crate::access::{Access, Endpoint, Purpose, Staff, role_name};
 use axum::response::Response;
 use content::Schemas;

@@ -4,7 +4,11 @@ pub(crate) mod stats;
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, request, request::RequestContext, response},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
     inventory::{
         service::overview,
         types::{NewWard, Wards},

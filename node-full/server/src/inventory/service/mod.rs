@@ -21,7 +21,10 @@ use medproof_core::{
     identity::{MemberId, PackId},
     log::LeafIndex,
 };
-use medproof_ledger::{index::Index, items, items::Canonical};
+use medproof_ledger::{
+    index::Index,
+    items::{self, Canonical},
+};
 use medproof_rules::body::{Act, Body, Site, number};
 use std::{
     collections::BTreeMap,

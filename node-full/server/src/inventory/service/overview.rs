@@ -2,7 +2,10 @@
 
 use super::stock;
 use crate::{
-    api::{names, names::parameter, problem::Problem},
+    api::{
+        names::{self, parameter},
+        problem::Problem,
+    },
     inventory::types::{
         MonthlyReport, NewReorderLevel, ReorderLevels,
         stock::{OwnStock, Statistics},

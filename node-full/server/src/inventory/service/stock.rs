@@ -12,8 +12,7 @@ use medproof_core::{
 };
 use medproof_ledger::{
     index::{Index, Stock},
-    items,
-    items::Canonical,
+    items::{self, Canonical},
 };
 use medproof_rules::body::{Body, number};
 use std::{cmp::Reverse, collections::HashSet};

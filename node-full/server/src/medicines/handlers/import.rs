@@ -4,14 +4,10 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::{AppState, Shared},
-        request,
-        request::{RequestContext, parameter},
+        request::{self, RequestContext, parameter},
         response,
     },
-    medicines::service::{
-        import,
-        import::{ListPart, Plan},
-    },
+    medicines::service::import::{self, ListPart, Plan},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{DateOrder, List, Options};

@@ -5,8 +5,12 @@ pub(crate) mod import;
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, request, request::RequestContext, response},
-    medicines::{service, service::MedicineQuery},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
+    medicines::service::{self, MedicineQuery},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 

@@ -1,7 +1,10 @@
 //! Exports medicines, lots and stock, with headings that the import recognizes.
 
 use super::import;
-use medproof_basics::{error::Result, messages, messages::Language};
+use medproof_basics::{
+    error::Result,
+    messages::{self, Language},
+};
 use medproof_core::{
     identity::{MemberId, ProductCode},
     info::ProductInfo,

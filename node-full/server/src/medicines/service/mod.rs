@@ -5,8 +5,7 @@ pub mod import;
 
 use crate::{
     api::{
-        names,
-        names::{parameter, state_name},
+        names::{self, parameter, state_name},
         problem::Problem,
     },
     events::{service::call::MemberRequest, types::Recorded},

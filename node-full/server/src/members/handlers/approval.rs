@@ -3,7 +3,11 @@
 use crate::{
     api::problem::Problem,
     events::service::call::recorded,
-    http::{app_state::Shared, request, request::RequestContext, response},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
     members::service::{approving, governance},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};

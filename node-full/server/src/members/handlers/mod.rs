@@ -9,11 +9,10 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::Shared,
-        request,
-        request::{RequestContext, parameter},
+        request::{self, RequestContext, parameter},
         response,
     },
-    members::{service, service::ChangeOutcome},
+    members::service::{self, ChangeOutcome},
 };
 use axum::{
     body::Bytes,

@@ -2,7 +2,11 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, request, request::RequestContext, response},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
     packs::service::goods,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};

@@ -11,14 +11,12 @@ use crate::{
     http::{
         app_state::Shared,
         idempotency::DoNotCache,
-        request,
-        request::{RequestContext, call},
+        request::{self, RequestContext, call},
         response,
     },
     packs::{
         handlers::action_params::QueryParams,
-        service,
-        service::{ActionRequest, ActionResult},
+        service::{self, ActionRequest, ActionResult},
         types::{ItemResult, PackItem, PacksResult},
     },
 };

@@ -4,8 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::Shared,
-        request,
-        request::{RequestContext, call},
+        request::{self, RequestContext, call},
         response,
     },
     packs::{service::verdicts::verdicts, types::PackItem},

@@ -2,7 +2,10 @@
 
 use super::units;
 use crate::{
-    api::{names, names::parameter, problem::Problem},
+    api::{
+        names::{self, parameter},
+        problem::Problem,
+    },
     events::{
         service::call::{MemberRequest, recorded},
         types::Recorded,

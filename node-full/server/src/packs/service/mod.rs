@@ -16,7 +16,7 @@ pub(crate) use entry::Item;
 use crate::{
     access::{Caller, Staff},
     api::{names::parameter, problem::Problem},
-    dispensing::service::{actor, actor::Actor},
+    dispensing::service::actor::{self, Actor},
     events::service::{call::MemberRequest, outbox::ItemGuard},
     services::Services,
 };
@@ -29,8 +29,7 @@ use medproof_core::{
 };
 use medproof_ledger::{
     index::Index,
-    items,
-    items::{Canonical, Subject},
+    items::{self, Canonical, Subject},
     node::SubmitStatus,
 };
 use medproof_rules::body::{Act, Body, Capacity, Items, PackItem, Portion, number};

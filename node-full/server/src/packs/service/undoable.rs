@@ -8,7 +8,10 @@ use medproof_core::{
     identity::PackId,
     leaf::{Leaf, State, StateCode},
 };
-use medproof_ledger::{index::Index, items, items::Subject};
+use medproof_ledger::{
+    index::Index,
+    items::{self, Subject},
+};
 use medproof_rules::body::{Act, Body, Capacity, Site, Undo, number};
 
 /// Returns the kind of event that took all or part of a pack out of stock, if the caller may undo it now.

@@ -1,9 +1,17 @@
 //! Builds packing, unpacking and alias actions from scans.
 
 use super::scanned::subject;
-use crate::api::{names, names::parameter, problem::Problem};
+use crate::api::{
+    names::{self, parameter},
+    problem::Problem,
+};
 use medproof_basics::code::Code;
-use medproof_ledger::{index::Index, items, items::Subject, node::Node, proofs::check_scan_count};
+use medproof_ledger::{
+    index::Index,
+    items::{self, Subject},
+    node::Node,
+    proofs::check_scan_count,
+};
 use medproof_rules::body::{Act, Aggregate, AliasPair, Capacity, Disaggregate, Dissolve, Items, PackAlias};
 
 /// Builds the action that registers pack aliases. Each pair has the scan of the new code, then that of the known code.

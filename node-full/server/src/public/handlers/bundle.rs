@@ -6,8 +6,7 @@ use crate::{
     http::{
         app_state::Shared,
         request::{RequestContext, parameter},
-        response,
-        response::{BUNDLE, JSON, Representation, negotiate},
+        response::{self, BUNDLE, JSON, Representation, negotiate},
     },
     public::service::bundles,
 };

@@ -5,11 +5,10 @@ use crate::{
     http::{
         app_state::Shared,
         request::{RequestContext, parameter},
-        response,
-        response::{ANCHOR, JSON, Representation, UPDATE, negotiate},
+        response::{self, ANCHOR, JSON, Representation, UPDATE, negotiate},
     },
     public::{
-        service::{chain, chain::header_view},
+        service::chain::{self, header_view},
         types::chain::UpdateView,
     },
 };

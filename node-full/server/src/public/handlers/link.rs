@@ -6,8 +6,7 @@ use crate::{
     http::{
         app_state::Shared,
         request::RequestContext,
-        response,
-        response::{PROOF, Representation, negotiate},
+        response::{self, PROOF, Representation, negotiate},
     },
     public::service::proofs,
 };

@@ -4,10 +4,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::Shared,
-        request,
-        request::{RequestContext, parameter},
-        response,
-        response::NOTICE,
+        request::{self, RequestContext, parameter},
+        response::{self, NOTICE},
     },
     public::service::proofs,
 };

@@ -4,10 +4,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::Shared,
-        request,
-        request::RequestContext,
-        response,
-        response::{JSON, PROOF, Representation, negotiate},
+        request::{self, RequestContext},
+        response::{self, JSON, PROOF, Representation, negotiate},
     },
     public::service::products,
 };

@@ -4,16 +4,11 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::{AppState, Shared},
-        request,
-        request::{RequestContext, parameter},
-        response,
-        response::{BUCKET, JSON, PROOF, Representation, negotiate},
+        request::{self, RequestContext, parameter},
+        response::{self, BUCKET, JSON, PROOF, Representation, negotiate},
     },
     public::{
-        service::{
-            proofs,
-            proofs::{BucketSource, GuessQuota},
-        },
+        service::proofs::{self, BucketSource, GuessQuota},
         types::proof::{BucketView, ProofRequest, ProofView},
     },
 };

@@ -2,7 +2,11 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, request, request::RequestContext, response, response::FORK},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response::{self, FORK},
+    },
     public::service::submissions,
 };
 use axum::{

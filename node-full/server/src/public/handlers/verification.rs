@@ -8,10 +8,7 @@ use crate::{
     api::{names::parameter, problem::Problem},
     http::{app_state::Shared, request::RequestContext, response},
     public::{
-        service::{
-            verification,
-            verification::{VerificationRequest, own_gln},
-        },
+        service::verification::{self, VerificationRequest, own_gln},
         types::verification::Connectivity,
     },
 };

@@ -6,8 +6,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_basics::{
     error::Result,
-    keyring,
-    keyring::{public_key, to_hex},
+    keyring::{self, public_key, to_hex},
 };
 use medproof_core::{
     hash::sha256,

@@ -6,7 +6,7 @@ use crate::{
     services::Services,
 };
 use medproof_basics::{
-    alert::{storage as alert, storage::Alert},
+    alert::storage::{self as alert, Alert},
     code::Code,
     error::NodeError,
     keyring::to_hex,

@@ -2,7 +2,11 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, request, request::RequestContext, response},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
     packs::types::PackItem,
     trade::service::delivery,
 };

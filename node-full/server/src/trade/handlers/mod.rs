@@ -7,8 +7,12 @@ pub(crate) mod delivery;
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, request, request::RequestContext, response},
-    trade::{service, service::parties::StepFilter},
+    http::{
+        app_state::Shared,
+        request::{self, RequestContext},
+        response,
+    },
+    trade::service::{self, parties::StepFilter},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_core::log::LeafIndex;

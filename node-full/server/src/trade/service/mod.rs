@@ -12,8 +12,7 @@ use crate::{
 use medproof_basics::{
     clock,
     code::Code,
-    keyring,
-    keyring::{from_hex, to_hex},
+    keyring::{self, from_hex, to_hex},
 };
 use medproof_core::{event::Event, hash::Digest, identity::MemberId, log::LeafIndex};
 use medproof_ledger::{documents, index::Index, node::Node, pool::Receipt};

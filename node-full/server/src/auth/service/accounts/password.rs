@@ -4,8 +4,7 @@ use argon2::{Argon2, PasswordHasher, PasswordVerifier};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    keyring,
-    keyring::to_hex,
+    keyring::{self, to_hex},
 };
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};

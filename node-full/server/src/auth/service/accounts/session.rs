@@ -3,8 +3,7 @@
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    keyring,
-    keyring::to_hex,
+    keyring::{self, to_hex},
 };
 use sha2::{Digest, Sha256};
 use std::{

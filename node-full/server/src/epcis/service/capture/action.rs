@@ -1,6 +1,6 @@
 //! Converts the intent of an EPCIS event to a ledger action.
 
-use crate::packs::service::{action, action::ActionParams};
+use crate::packs::service::action::{self, ActionParams};
 use medproof_basics::{
     error::{NodeError, Result},
     keyring,
@@ -14,8 +14,7 @@ use medproof_core::{
 use medproof_epcis::mapping::{self, Intent, IntentDetail, Kind, Reason};
 use medproof_ledger::{
     index::Index,
-    items,
-    items::{Subject, unit_item},
+    items::{self, Subject, unit_item},
 };
 use medproof_rules::{
     Rule,

@@ -18,7 +18,10 @@ pub use plan::{Count, Plan, RowOutcome, RowPreview};
 pub use step::Step;
 pub(crate) use workflow::{apply, prepare, preview};
 
-use medproof_basics::{error::NodeError, messages, messages::Language};
+use medproof_basics::{
+    error::NodeError,
+    messages::{self, Language},
+};
 use serde_json::{Value, json};
 
 /// Converts a list error to a node error.

@@ -9,8 +9,7 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring::{public_key, to_hex},
-    messages,
-    messages::Language,
+    messages::{self, Language},
 };
 use medproof_consensus::Role;
 use medproof_core::identity::MemberId;

@@ -14,8 +14,8 @@ use medproof_basics::{
     code::Code,
     config::Login,
     error::{NodeError, Result},
-    folder, http_client,
-    http_client::is_safe,
+    folder,
+    http_client::{self, is_safe},
     keyring::random,
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
